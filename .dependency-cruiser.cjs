@@ -1,3 +1,6 @@
+/** The folders of core/detection that evaluate device rules, from the bottom up. */
+const DETECTION_LAYERS = ['state', 'series', 'kinds', 'evaluation', 'late', 'engine'];
+
 /** Layering: core <- contracts <- platform <- control <- services, cli. */
 module.exports = {
   forbidden: [
@@ -10,6 +13,13 @@ module.exports = {
       from: { path: '^services/[^/]+/[^/]+' },
       to: { circular: true, path: '^services/[^/]+/[^/]+' },
     },
+    ...DETECTION_LAYERS.slice(0, -1).map((layer, index) => ({
+      name: `detection-${layer}-sees-only-lower-layers`,
+      comment: `The layers are ${DETECTION_LAYERS.join(' <- ')}.`,
+      severity: 'error',
+      from: { path: `^core/detection/${layer}/` },
+      to: { path: `^core/detection/(${DETECTION_LAYERS.slice(index + 1).join('|')})/` },
+    })),
     { name: 'no-orphan-resolution', severity: 'error', from: {}, to: { couldNotResolve: true } },
     {
       name: 'core-sees-only-core',

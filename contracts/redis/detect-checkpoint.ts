@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { severitySchema, capStatusSchema, evidenceSchema, transitionKindSchema } from '../../core/alerts/alert.ts';
-import type { RuleState } from '../../core/detection/kinds/rule-state.ts';
+import type { ConditionRuleState, RuleState } from '../../core/detection/kinds/rule-state.ts';
 import type { SavedRuleState } from '../../core/detection/engine/rule-state-store.ts';
 import type { SenderClock } from '../../core/detection/engine/sender-clock.ts';
 import type { DeviceSeries } from '../../core/detection/series/series-store.ts';
@@ -44,7 +44,7 @@ const catchUpSchema = z.object({
  * Schema of the fields that were added to a rule's state after release 0.2.0.
  * @param thresholdState schema of a threshold rule's state
  */
-function ruleStateExtensionsSchema(thresholdState: z.ZodType<RuleState>) {
+function ruleStateExtensionsSchema(thresholdState: z.ZodType<ConditionRuleState>) {
   const backfillSchema = z.object({
     state: thresholdState,
     fromUs: z.number(),
@@ -85,6 +85,14 @@ const GEOPHONE_PREFIX = 'geophone:';
 export const ruleStateField = (key: string): string => `${STATE_PREFIX}${key}`;
 
 const positionSchema = z.object({ lat: z.number(), lon: z.number() });
+const inputSchema = z.object({ metric: z.string(), timeUs: z.int(), value: z.number(), unit: z.string().optional() });
+const pendingSchema = z.object({
+  arrivedUs: z.number(),
+  dueUs: z.number(),
+  rowFromUs: z.number().optional(),
+  waiting: z.array(inputSchema.extend({ arrivedUs: z.number(), isLate: z.literal(true).optional() })).optional(),
+  inputs: z.array(inputSchema).optional(),
+});
 const lastingSchema = z.object({
   timeUs: z.int(),
   countsUs: z.number(),
@@ -92,9 +100,7 @@ const lastingSchema = z.object({
   position: positionSchema.optional(),
   fromUs: z.int().optional(),
   dueFromUs: z.number().optional(),
-  inputs: z
-    .array(z.object({ metric: z.string(), timeUs: z.int(), value: z.number(), unit: z.string().optional() }))
-    .optional(),
+  inputs: z.array(inputSchema).optional(),
   unknownFromUs: z.number().optional(),
 });
 const metricStateSchema = z.object({
@@ -148,7 +154,7 @@ const stateSchemas = {
   formula: z.object({
     kind: z.literal('formula'),
     ...holdingFields,
-    pending: z.object({ arrivedUs: z.number(), dueUs: z.number(), rowFromUs: z.number().optional() }).optional(),
+    pending: pendingSchema.optional(),
   }),
   absence: z.object({
     kind: z.literal('absence'),

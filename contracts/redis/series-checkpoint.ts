@@ -27,6 +27,7 @@ const runSchema = z.object({
   side: z.string(),
   sinceUs: z.int(),
   limit: z.number().optional(),
+  peak: peakSchema.optional(),
   unit: z.string().optional(),
 });
 const positionSchema = z.object({ lat: z.number(), lon: z.number() });

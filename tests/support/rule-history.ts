@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { serialiseDetectionCheckpoint, parseDetectionCheckpoint } from '../../contracts/redis/detect-checkpoint.ts';
 import { evaluateRule } from '../../core/detection/evaluation/evaluate.ts';
-import { initialRuleState, type RuleState } from '../../core/detection/kinds/rule-state.ts';
+import { initialRuleState, isCondition, stateOfKind, type RuleState } from '../../core/detection/kinds/rule-state.ts';
 import type { NumericReading, RuleTransition } from '../../core/detection/state/reading-evaluation.ts';
 import type { DeviceRule } from '../../core/detection/rules/rule.ts';
 
@@ -19,17 +19,19 @@ export function evaluateReading(
   reading: NumericReading,
 ): { readonly state: RuleState; readonly transition: RuleTransition | undefined } {
   const surroundings = { arrivedUs: reading.timeUs, areaOf: () => undefined };
-  const { state, transitions } = evaluateRule(rule, before ?? initialRuleState(rule, false), reading, surroundings);
+  const known = stateOfKind(rule, before ?? initialRuleState(rule, false));
+  assert.ok(isCondition(rule) && isCondition(known));
+  const { state, transitions } = evaluateRule(rule, known, reading, surroundings);
   assert.ok(transitions.length <= 1, 'one reading has one transition');
   return { state, transition: transitions[0]?.transition };
 }
 
 /** The state as another worker finds it. */
-export function throughCheckpoint(state: RuleState): RuleState {
+export function throughCheckpoint<State extends RuleState>(state: State): State {
   const hash = serialiseDetectionCheckpoint({ position: '1-0', states: new Map([['key', state]]) });
   const kept = parseDetectionCheckpoint(hash).states.get('key');
   assert.ok(kept !== undefined);
-  return kept;
+  return kept as State;
 }
 
 /**

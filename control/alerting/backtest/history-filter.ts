@@ -1,4 +1,4 @@
-import { MAX_REORDER_DELAY_S } from '../../../core/detection/evaluation/timers.ts';
+import { MAX_REORDER_DELAY_S } from '../../../core/detection/state/reorder-buffer.ts';
 import { MAX_REFERENCE_AGE } from '../../../core/detection/kinds/rate-measure.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { inputMetricsOf } from '../../../core/detection/signal/geophone.ts';

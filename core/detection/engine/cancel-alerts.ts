@@ -1,12 +1,12 @@
 import { leastSeriousStatus, type CapStatus, type EndReason } from '../../alerts/alert.ts';
-import { isAlertingConditionRule, withActivePeriodClosed } from '../late/late-reading-evaluator.ts';
+import { withActivePeriodClosed } from '../late/late-reading-evaluator.ts';
 import type { DeviceRule } from '../rules/rule.ts';
-import { withoutRetainedReadings } from '../evaluation/clock-correction.ts';
-import type { RuleTransition } from '../state/reading-evaluation.ts';
+import { withoutRetainedReadings } from '../state/end-runs.ts';
+import { pendingOf, withPending } from '../kinds/formula.ts';
 import type { RuleTargetDevice } from './rule-index.ts';
 import type { RuleStateRecord } from './rule-state-store.ts';
 import type { RuleStateTracker } from './rule-state-tracker.ts';
-import type { ConditionRuleState } from '../kinds/rule-state.ts';
+import { isCondition, type ConditionRuleState } from '../kinds/rule-state.ts';
 import { cancellation, type TimerCausedTransition } from './timer-caused-transition.ts';
 
 /** The rule no longer applies to the device: resets its state and cancels its alert. */
@@ -38,8 +38,7 @@ export function cancelOutdated(
   nowUs: number,
 ): readonly TimerCausedTransition[] {
   const { state, late, raisedAs } = record;
-  if (raisedAs === undefined || state === undefined || state.kind === 'absence' || !isAlertingConditionRule(rule))
-    return [];
+  if (raisedAs === undefined || !isCondition(state) || rule.emits !== 'alert') return [];
   const status = statusOf(rule, target);
   const isPublished = state.held !== true && late?.catchUp?.excursion === undefined;
   if (!isPublished || leastSeriousStatus(status, raisedAs) === status) return [];
@@ -53,21 +52,9 @@ export function cancelOutdated(
 
 /** The alert log would take a raise that was due before the cancellation for a replay. */
 function withPendingFrom(state: ConditionRuleState, nowUs: number): ConditionRuleState {
-  if (state.kind !== 'formula' || state.pending === undefined) return state;
-  return { ...state, pending: { ...state.pending, dueUs: Math.max(state.pending.dueUs, nowUs) } };
+  const pending = pendingOf(state);
+  return withPending(state, pending && { ...pending, dueUs: Math.max(pending.dueUs, nowUs) });
 }
 
 export const statusOf = (rule: DeviceRule, { status = 'Actual' }: RuleTargetDevice): CapStatus =>
   leastSeriousStatus(rule.status, status);
-
-/** Records the status of a newly raised alert, so that it can be cancelled once that status is outdated. */
-export function recordStatus(
-  record: RuleStateRecord,
-  rule: DeviceRule,
-  target: RuleTargetDevice,
-  caused: readonly { readonly transition: RuleTransition }[],
-): void {
-  if (!isAlertingConditionRule(rule) || !caused.some(({ transition }) => transition.kind === 'raised')) return;
-  const status = statusOf(rule, target);
-  record.raisedAs = status === 'Actual' ? undefined : status;
-}

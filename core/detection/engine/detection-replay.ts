@@ -9,7 +9,7 @@ import type { TriggerMessage } from '../quorum/trigger.ts';
 import type { DeviceRule, QuorumRule, Rule } from '../rules/rule.ts';
 import type { HeldValue } from '../series/series-store.ts';
 import { Detector, triggerActivityOf, updatedPresence, type IncomingPack } from './detector.ts';
-import type { DevicePastAlert } from './evaluate-record.ts';
+import type { DevicePastAlert } from './rule-evaluator.ts';
 import { ReadingColumns } from '../state/reading-columns.ts';
 import type { NumericReading, RuleTransition } from '../state/reading-evaluation.ts';
 import { RuleIndex, type RuleTargetDevice } from './rule-index.ts';

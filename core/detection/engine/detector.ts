@@ -8,7 +8,7 @@ import { ReconcileTracker } from './reconcile-tracker.ts';
 import { GeophoneDifferentiator, type GeophoneState } from '../signal/geophone.ts';
 import { GroundMotionMonitors, type RuleMotionReport } from '../signal/ground-motion.ts';
 import { clockToleranceS } from './clock-tolerance.ts';
-import type { TransitionWithReadingIndex } from './evaluate-message.ts';
+import type { TransitionWithReadingIndex } from './rule-evaluator.ts';
 import { freshReadingCutoffUs, readingStalenessOf } from '../state/reading-age.ts';
 import type { ReadingColumns } from '../state/reading-columns.ts';
 import { POSITION_METRIC } from '../state/reading-evaluation.ts';

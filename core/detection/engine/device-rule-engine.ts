@@ -6,20 +6,20 @@ import { withoutOutageDelay } from '../evaluation/known-until.ts';
 import { reconcile, type ReconcileTime } from './reconcile.ts';
 import type { RuleChanges } from './rule-changes.ts';
 import { SeriesStore } from '../series/series-store.ts';
-import { cancelAndReset, recordStatus } from './cancel-alerts.ts';
-import { evaluateFormulaMessage } from './evaluate-formula.ts';
-import { evaluateMessage, type TransitionWithReadingIndex, type MessageEvaluationContext } from './evaluate-message.ts';
-import { resetRecordAfterClockStep, type DevicePastAlert } from './evaluate-record.ts';
-import { resetAfterClockStep } from '../evaluation/evaluate-timer.ts';
-import { reorderDelayUs } from '../evaluation/evaluate.ts';
+import { kindOf } from '../kinds/condition-kinds.ts';
+import { cancelAndReset } from './cancel-alerts.ts';
+import { commit } from './commit.ts';
+import { resetRecordAfterClockStep } from './evaluate-record.ts';
+import { evaluatorOf } from './evaluators.ts';
+import type { DevicePastAlert, MessageEvaluationContext, TransitionWithReadingIndex } from './rule-evaluator.ts';
 import { fireTimers, type ExpiredTimer } from './fire-timers.ts';
-import { applyMaintenance } from './maintenance-hold.ts';
 import type { ReadingColumns } from '../state/reading-columns.ts';
-import { rewindLateState, rewindRuleState } from './rewind-timers.ts';
+import { rewindUs, type BackwardStep } from './backward-step.ts';
+import type { LateReadingState } from '../late/late-state.ts';
 import type { RuleIndex, RuleTargetDevice } from './rule-index.ts';
 import { asNotRaised, parseRuleStateKey, type SavedRuleState } from './rule-state-store.ts';
 import { RuleStateTracker } from './rule-state-tracker.ts';
-import { initialRuleState, isSameRuleState } from '../kinds/rule-state.ts';
+import { initialRuleState, isCondition, isSameRuleState, NO_TRANSITIONS, stateOfKind } from '../kinds/rule-state.ts';
 import { hasTimers } from '../evaluation/timers.ts';
 import type { TimerCausedTransition } from './timer-caused-transition.ts';
 
@@ -87,9 +87,11 @@ export class DeviceRuleEngine {
       ageOf,
       skips,
       past: this.#tracker.past,
+      series: this.series,
       areaOf: (zone: string) => rules.areaOf(zone),
     };
-    let caused: readonly TransitionWithReadingIndex[] = NOTHING;
+    const committing = { tracker: this.#tracker, target, rules, nowUs: arrivedUs };
+    let caused: readonly TransitionWithReadingIndex[] = NO_TRANSITIONS;
     const direct = this.#tracker.store.applicableRules(target, rules, readings.presentMetrics());
     const fromGeophone = (derived && rules.geophoneRulesFor(target))?.map((rule) => ({
       rule,
@@ -99,15 +101,11 @@ export class DeviceRuleEngine {
       const { rule, record } = entry;
       const input = derived !== undefined && fromGeophone?.includes(entry) === true ? derived : readings;
       const { axes, late } = record;
-      const before = record.state ?? initialRuleState(rule, record.isRaisedWithoutState);
-      const { state, transitions } =
-        rule.kind === 'formula'
-          ? evaluateFormulaMessage(rule, before, input, this.series.valuesOf(target.device), context)
-          : evaluateMessage(rule, record, before, input, context);
-      if (state !== before || record.axes !== axes || record.late !== late) this.#tracker.save(record, rule, state);
-      if (transitions === undefined) continue;
-      recordStatus(record, rule, target, transitions);
-      caused = [...caused, ...applyMaintenance(this.#tracker, record, rule, rules, arrivedUs, transitions)];
+      const before = stateOfKind(rule, record.state ?? initialRuleState(rule, record.isRaisedWithoutState));
+      const evaluation = evaluatorOf(rule).evaluateMessage(rule, record, before, input, context);
+      if (evaluation.state === before && record.axes === axes && record.late === late) continue;
+      const published = commit(committing, record, rule, evaluation);
+      if (published.length > 0) caused = [...caused, ...published];
     }
     if (caused.length < 2) return caused;
     // Transitions of the same reading follow the order of the metric's rules.
@@ -128,15 +126,15 @@ export class DeviceRuleEngine {
     atUs: number,
     arrivedUs: number,
   ): readonly TimerCausedTransition[] {
-    const context = { arrivedUs, areaOf: (zone: string) => rules.areaOf(zone) };
+    const tracker = this.#tracker;
+    const context = { arrivedUs, areaOf: (zone: string) => rules.areaOf(zone), past: tracker.past };
     const { device } = target;
-    return rules.deviceRules.flatMap((rule) => {
-      const record = this.#tracker.store.find(rule.id, device);
-      if (record?.state === undefined) return [];
-      const reset = resetAfterClockStep(rule, device, record.state, atUs, context);
-      const { state, transitions } = resetRecordAfterClockStep(rule, record, record.state, reset, this.#tracker.past);
-      if (state !== record.state) this.#tracker.save(record, rule, state);
-      return transitions.map((each) => ({ rule, device, ...each, dueUs: arrivedUs }));
+    return rules.deviceRules.filter(isCondition).flatMap((rule) => {
+      const record = tracker.store.find(rule.id, device);
+      if (record?.state?.kind !== rule.kind) return [];
+      const reset = resetRecordAfterClockStep(rule, record, record.state, atUs, context);
+      const published = commit({ tracker, target, rules, nowUs: arrivedUs }, record, rule, reset);
+      return published.map((each) => ({ rule, device, ...each, dueUs: arrivedUs }));
     });
   }
 
@@ -146,8 +144,8 @@ export class DeviceRuleEngine {
     for (const record of this.#tracker.store.all()) {
       const { state, late } = record;
       const rule = rules.find(record.rule);
-      if (state === undefined || rule === undefined) continue;
-      const rewound = rewindRuleState(state, step, rule.kind === 'absence' ? 0 : Math.round(reorderDelayUs(rule)));
+      if (rule === undefined || state?.kind !== rule.kind) continue;
+      const rewound = evaluatorOf(rule).rewind(rule, state, step);
       record.late = rewindLateState(late, step);
       if (record.late !== late || !isSameRuleState(rewound, state)) this.#tracker.save(record, rule, rewound);
     }
@@ -178,10 +176,12 @@ export class DeviceRuleEngine {
 
   fireTimers(timer: ExpiredTimer, target: RuleTargetDevice, rules: RuleIndex, nowUs: number) {
     const { series, downtime } = this;
-    return fireTimers({ tracker: this.#tracker, series, downtime }, timer, target, rules, nowUs);
+    const tracker = this.#tracker;
+    const areaOf = (zone: string) => rules.areaOf(zone);
+    return fireTimers({ tracker, series, downtime, target, rules, nowUs, areaOf, past: tracker.past }, timer);
   }
 
-  /** Makes the device's states agree with the rules and with its held values: see core/detection/series/reconcile.ts. */
+  /** Makes the device's states agree with the rules and with its held values: see reconcile.ts. */
   reconcile(target: RuleTargetDevice, rules: RuleIndex, time: ReconcileTime): readonly TimerCausedTransition[] {
     return reconcile(this.#tracker, this.series, target, rules, time);
   }
@@ -193,7 +193,7 @@ export class DeviceRuleEngine {
     if (outageFromUs === undefined || series === undefined) return;
     for (const record of this.#tracker.store.recordsOf(device)) {
       const rule = rules.find(record.rule);
-      if (record.state === undefined || rule === undefined || !hasTimers(rule) || rule.lateness_s > 0) continue;
+      if (!isCondition(record.state) || rule === undefined || !hasTimers(rule) || rule.lateness_s > 0) continue;
       const state = withoutOutageDelay(record.state, series, outageFromUs);
       if (state !== record.state) this.#tracker.save(record, rule, state);
     }
@@ -203,14 +203,9 @@ export class DeviceRuleEngine {
   forgetBaselines(device: string, rules: RuleIndex): void {
     for (const rule of rules.deviceRules) {
       const record = this.#tracker.store.find(rule.id, device);
-      if (record?.state?.kind !== 'deviation') continue;
-      this.#tracker.save(record, rule, {
-        ...record.state,
-        inputs: {},
-        gathered: undefined,
-        baseline: undefined,
-        burst: undefined,
-      });
+      if (record === undefined || !isCondition(record.state)) continue;
+      const state = kindOf(record.state).withoutHistory?.(record.state);
+      if (state !== undefined) this.#tracker.save(record, rule, state);
     }
   }
 
@@ -263,5 +258,13 @@ export class DeviceRuleEngine {
   }
 }
 
-const NOTHING: readonly TransitionWithReadingIndex[] = [];
 const noAge = (): undefined => undefined;
+
+/** Returns the same object unless an upload, which pauses the rule's timers, began in the future. */
+function rewindLateState(late: LateReadingState | undefined, step: BackwardStep): LateReadingState | undefined {
+  if (late?.catchUp === undefined) return late;
+  const { arrivedUs, untilUs } = late.catchUp;
+  const byUs = arrivedUs - rewindUs(arrivedUs, step);
+  if (byUs === 0) return late;
+  return { ...late, catchUp: { ...late.catchUp, arrivedUs: arrivedUs - byUs, untilUs: untilUs - byUs } };
+}

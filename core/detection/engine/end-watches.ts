@@ -4,17 +4,18 @@ import { cancelAndReset } from './cancel-alerts.ts';
 import { isDeviceInRuleScope, type RuleTargetDevice } from './rule-index.ts';
 import type { RuleStateRecord } from './rule-state-store.ts';
 import type { RuleStateTracker } from './rule-state-tracker.ts';
-import type { ConditionRuleState, RuleState } from '../kinds/rule-state.ts';
+import { isCondition, type ConditionRuleState, type RuleState } from '../kinds/rule-state.ts';
 import type { TimerCausedTransition } from './timer-caused-transition.ts';
-import { hasTimers, measureNamesOf } from '../evaluation/timers.ts';
-import { namesOnlyRemovedProbes, type AbsenceState } from '../kinds/absence-state.ts';
-import { retainedResultOf, type FormulaState } from '../kinds/formula.ts';
+import { hasTimers } from '../evaluation/timers.ts';
+import { measureNamesOf } from '../kinds/condition-kinds.ts';
+import { comparesHeldValues } from '../rules/rule-kinds.ts';
+import type { Breach } from '../state/breach.ts';
+import { evaluatorOf } from './evaluators.ts';
 import { hasBreachedThreshold, ownProperty, type HysteresisState } from '../state/hysteresis.ts';
-import { namedMetricsOf } from '../rules/rule-metrics.ts';
 import { convertToRuleUnit } from '../rules/rule-unit.ts';
-import type { AbsenceRule, DeviceRule } from '../rules/rule.ts';
+import type { DeviceRule } from '../rules/rule.ts';
 import { mayBreach } from '../evaluation/compare-held-values.ts';
-import { sideOf, type HandedOverRun } from '../series/handed-over-run.ts';
+import { runSideOf, type HandedOverRun } from '../series/handed-over-run.ts';
 import type { HeldValue } from '../series/series-store.ts';
 
 type ValueLookup = (metric: string) => HeldValue | undefined;
@@ -23,6 +24,8 @@ type ValueLookup = (metric: string) => HeldValue | undefined;
 export interface EndedBreach extends Omit<HandedOverRun, 'sinceUs'> {
   /** Undefined if the value has fallen back into the hysteresis band. */
   readonly sinceUs: number | undefined;
+  /** That of the alert, if its peak is of this series. */
+  readonly ofAlert: Breach | undefined;
 }
 
 interface EndedWatches {
@@ -54,13 +57,16 @@ export function endWatches(
     return { breaches, cancelled: [] };
   }
   const all = seriesOf(state);
-  const isWatching = rule.enabled && isDeviceInRuleScope(rule, target) && !isAbandoned(rule, state, target);
+  const isWatching =
+    rule.enabled &&
+    isDeviceInRuleScope(rule, target) &&
+    !(state && evaluatorOf(state).isAbandoned(rule, state, target));
   const ended = isWatching ? all.filter((metric) => !readsSeries(rule, metric, valueOf(metric))) : all;
   if (isWatching && ended.length === 0) return NOTHING_ENDED;
   const breaches = breachesOf(record, ended, valueOf);
   // The previous worker may have raised the alert on the series that the rule has moved to.
   const hasMoved = isAdopted && hasTimers(rule) && measureNamesOf(rule).some((name) => mayBreach(rule, valueOf(name)));
-  if (isWatching && state !== undefined && state.kind !== 'absence' && (hasMoved || outlasts(state, all, ended))) {
+  if (isWatching && isCondition(state) && (hasMoved || outlasts(state, all, ended))) {
     tracker.save(record, rule, withoutSeries(state, ended));
     return { breaches, cancelled: [] };
   }
@@ -69,33 +75,14 @@ export function endWatches(
 
 /** The metrics that a state has seen. */
 function seriesOf(state: RuleState | undefined): readonly string[] {
-  if (state === undefined || state.kind === 'absence') return [];
+  if (!isCondition(state)) return [];
   return Object.keys(state.kind === 'deviation' ? state.inputs : state.metrics);
 }
 
 function readsSeries(rule: DeviceRule, metric: string, held: HeldValue | undefined): boolean {
-  if (!measureNamesOf(rule).includes(metric)) return false;
+  const names = isCondition(rule) ? measureNamesOf(rule) : rule.scope.metrics;
+  if (!names.includes(metric)) return false;
   return held === undefined || convertToRuleUnit(rule, { ...held, device: '' }) !== undefined;
-}
-
-/** Whether the state is about something that its rule, though it applies to the device, no longer watches. */
-function isAbandoned(rule: DeviceRule, state: RuleState | undefined, target: RuleTargetDevice): boolean {
-  if (state === undefined) return false;
-  if (state.kind === 'absence') return rule.kind === 'absence' && isSilenceUnwatched(rule, state, target);
-  if (state.kind === 'formula') return hasOnlyOtherInputs(rule, state);
-  // Release 0.5.0 keeps such a state for a device that has left the scope.
-  return state.held === true && state.untoldUs === undefined && state.kind !== 'deviation' && state.kind !== 'rate';
-}
-
-function hasOnlyOtherInputs(rule: DeviceRule, state: FormulaState): boolean {
-  const metrics = namedMetricsOf(rule);
-  return retainedResultOf(state)?.inputs?.every(({ metric }) => !metrics.includes(metric)) === true;
-}
-
-function isSilenceUnwatched(rule: AbsenceRule, state: AbsenceState, { device, metrics }: RuleTargetDevice): boolean {
-  if (namesOnlyRemovedProbes(rule, device, state)) return true;
-  if (metrics === undefined || state.heardUs === undefined) return false;
-  return !rule.scope.metrics.some((metric) => metric === state.last?.metric || metrics.has(metric));
 }
 
 /** Whether the state, and its alert if it has one, still stands without the ended series. */
@@ -119,13 +106,15 @@ function breachesOf(
   metrics: readonly string[],
   valueOf: ValueLookup,
 ): readonly EndedBreach[] {
-  if (limits === undefined || (state?.kind !== 'threshold' && state?.kind !== 'geofence')) return [];
+  if (limits === undefined || !comparesHeldValues(state)) return [];
   const { unit } = state;
   return metrics.flatMap((metric) => {
     const known = ownProperty(state.metrics, metric);
     const held = valueOf(metric);
     if (held === undefined || !hasBreachedThreshold(known)) return [];
     const value = unit && held.unit ? converterBetween(held.unit, unit)?.convert(held.value) : held.value;
-    return value === undefined ? [] : [{ metric, ...sideOf(limits, value), unit, sinceUs: known?.beyondSinceUs }];
+    if (value === undefined) return [];
+    const ofAlert = state.breach?.metric === metric ? state.breach : undefined;
+    return [{ metric, ...runSideOf(limits, value), unit, sinceUs: known?.beyondSinceUs, peak: known?.peak, ofAlert }];
   });
 }

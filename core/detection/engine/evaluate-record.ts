@@ -1,44 +1,36 @@
 /**
- * Evaluates one reading or timer of a rule and device. Late readings of rules that raise alerts go through
+ * Evaluates one reading or timer of a condition. Late readings of rules that raise alerts go through
  * core/detection/late/late-reading-evaluator.ts, whose state these functions update in the record.
  */
-import type { SkippedReadingRecorder } from '../../sensor-health/skipped-readings.ts';
-import type { PastAlert } from '../late/excursions.ts';
-import { lateTimerDueUs, LateReadingEvaluator, isAlertingConditionRule } from '../late/late-reading-evaluator.ts';
-import type { DeviceRule } from '../rules/rule.ts';
-import { evaluateTimer, nextTimerDueUs } from '../evaluation/evaluate-timer.ts';
+import { evaluateTimer, resetAfterClockStep } from '../evaluation/evaluate-timer.ts';
 import { evaluateRule } from '../evaluation/evaluate.ts';
-import type { ReadingWithAge } from '../state/reading-age.ts';
-import type { RuleStateRecord } from './rule-state-store.ts';
 import { hasDroppedSample, skipReasonOf } from '../evaluation/skip-reason.ts';
-import type { EvaluationContext, RuleEvaluation, RuleState } from '../kinds/rule-state.ts';
-
-export interface DevicePastAlert extends PastAlert {
-  readonly rule: DeviceRule;
-  readonly device: string;
-}
+import type { ConditionRule } from '../kinds/condition-kinds.ts';
+import type { ConditionRuleEvaluation, ConditionRuleState } from '../kinds/rule-state.ts';
+import { LateReadingEvaluator } from '../late/late-reading-evaluator.ts';
+import type { ReadingWithAge } from '../state/reading-age.ts';
+import type { DevicePastAlert, RecordContext, TimerContext, TimerEvaluation } from './rule-evaluator.ts';
+import type { RuleStateRecord } from './rule-state-store.ts';
 
 /** Evaluates one reading, and reports it to `skips` if the rule ignores it. */
 export function evaluateRecordReading(
-  rule: DeviceRule,
+  rule: ConditionRule,
   record: RuleStateRecord,
-  state: RuleState,
+  state: ConditionRuleState,
   reading: ReadingWithAge,
-  context: EvaluationContext & { readonly skips: SkippedReadingRecorder | undefined; readonly past: DevicePastAlert[] },
-): RuleEvaluation {
+  context: RecordContext,
+): ConditionRuleEvaluation {
   const { age, metric } = reading;
   const { skips, past } = context;
-  let evaluation: RuleEvaluation;
+  const isInUpload = age?.isLate === true || (record.late?.catchUp ?? record.late?.backfill) !== undefined;
+  let evaluation: ConditionRuleEvaluation;
   let isEvaluated: boolean;
-  if (
-    isAlertingConditionRule(rule) &&
-    (age?.isLate === true || (record.late?.catchUp ?? record.late?.backfill) !== undefined)
-  ) {
+  if (rule.emits === 'alert' && isInUpload) {
     const step = new LateReadingEvaluator(rule, record.device, state, record.late);
     isEvaluated = step.evaluate(reading, context);
     evaluation = adopt(rule, record, step, past);
   } else {
-    evaluation = recordAlertedPeriods(rule, record, state, evaluateRule(rule, state, reading, context), past);
+    evaluation = recordAlertedPeriods(rule, record, evaluateRule(rule, state, reading, context), past);
     isEvaluated = evaluation.state !== state;
   }
   const reason = isEvaluated ? undefined : skipReasonOf(rule, state, reading);
@@ -47,72 +39,61 @@ export function evaluateRecordReading(
   return evaluation;
 }
 
-/** When the record's next timer is due, Unix microseconds by the server's clock. */
-export function recordTimerDueUs(
-  { device, late }: RuleStateRecord,
-  rule: DeviceRule,
-  state: RuleState,
-): number | undefined {
-  return late !== undefined && isAlertingConditionRule(rule)
-    ? lateTimerDueUs(rule, device, state, late)
-    : nextTimerDueUs(rule, device, state);
-}
-
-/** Fires the timer that was due at `atUs`. No reading has arrived up to `nowUs`. */
+/** Fires the timer that was due at `atUs`. */
 export function fireRecordTimer(
-  rule: DeviceRule,
+  rule: ConditionRule,
   record: RuleStateRecord,
-  state: RuleState,
+  state: ConditionRuleState,
   atUs: number,
-  nowUs: number,
-  { areaOf, past }: Pick<EvaluationContext, 'areaOf'> & { readonly past: DevicePastAlert[] },
-): RuleEvaluation & { readonly dueUs: number } {
-  if (isAlertingConditionRule(rule) && record.late !== undefined) {
-    const step = new LateReadingEvaluator(rule, record.device, state, record.late);
-    const dueUs = step.fireTimer(atUs, nowUs, areaOf);
-    return { ...adopt(rule, record, step, past), dueUs };
-  }
-  const evaluation = evaluateTimer(rule, state, record.device, atUs, nowUs, areaOf);
-  return { ...recordAlertedPeriods(rule, record, state, evaluation, past), dueUs: evaluation.dueUs };
+  { nowUs, areaOf, past }: TimerContext,
+): TimerEvaluation {
+  if (rule.emits !== 'alert') return evaluateTimer(rule, state, record.device, atUs, nowUs, areaOf);
+  const step = new LateReadingEvaluator(rule, record.device, state, record.late);
+  const dueUs = step.fireTimer(atUs, nowUs, areaOf);
+  return { ...adopt(rule, record, step, past), dueUs };
 }
 
-/** Drops the record's pending axes and late-reading state after the device's clock was set back. */
+/**
+ * Resets the state, and drops the record's pending axes and late-reading state, after the device's clock was set back.
+ *
+ * @param atUs current time by the device's clock
+ */
 export function resetRecordAfterClockStep(
-  rule: DeviceRule,
+  rule: ConditionRule,
   record: RuleStateRecord,
-  before: RuleState,
-  evaluation: RuleEvaluation,
-  past: DevicePastAlert[],
-): RuleEvaluation {
+  before: ConditionRuleState,
+  atUs: number,
+  context: RecordContext,
+): ConditionRuleEvaluation {
+  const evaluation = resetAfterClockStep(rule, record.device, before, atUs, context);
   record.axes = undefined;
-  if (!isAlertingConditionRule(rule) || record.late === undefined) return evaluation;
+  if (rule.emits !== 'alert' || record.late === undefined) return evaluation;
   const step = new LateReadingEvaluator(rule, record.device, before, record.late);
   step.apply(evaluation);
   step.restart();
-  return adopt(rule, record, step, past);
+  return adopt(rule, record, step, context.past);
 }
 
 /** Records when live alerts were active, so that a backlog of the same period is not reported again. */
 export function recordAlertedPeriods(
-  rule: DeviceRule,
+  rule: ConditionRule,
   record: RuleStateRecord,
-  before: RuleState,
-  evaluation: RuleEvaluation,
+  evaluation: ConditionRuleEvaluation,
   past: DevicePastAlert[],
-): RuleEvaluation {
-  if (evaluation.transitions.length === 0 || !isAlertingConditionRule(rule)) return evaluation;
-  const step = new LateReadingEvaluator(rule, record.device, before, record.late);
+): ConditionRuleEvaluation {
+  if (evaluation.transitions.length === 0 || rule.emits !== 'alert') return evaluation;
+  const step = new LateReadingEvaluator(rule, record.device, evaluation.state, record.late);
   step.apply(evaluation);
   return adopt(rule, record, step, past);
 }
 
 function adopt(
-  rule: DeviceRule,
+  rule: ConditionRule,
   record: RuleStateRecord,
   step: LateReadingEvaluator,
   past: DevicePastAlert[],
-): RuleEvaluation {
-  record.late = step.late;
+): ConditionRuleEvaluation {
+  if (record.late !== undefined || step.hasRecord) record.late = step.late;
   for (const alert of step.past) past.push({ rule, device: record.device, ...alert });
   return { state: step.state, transitions: step.transitions };
 }

@@ -2,6 +2,7 @@ import { withActivePeriodClosed } from '../late/late-reading-evaluator.ts';
 import type { MaintenanceWindow } from '../rules/maintenance.ts';
 import type { DeviceRule } from '../rules/rule.ts';
 import { cancelAndReset } from './cancel-alerts.ts';
+import { evaluatorOf } from './evaluators.ts';
 import type { RuleTransition } from '../state/reading-evaluation.ts';
 import type { RuleIndex } from './rule-index.ts';
 import type { RuleStateRecord } from './rule-state-store.ts';
@@ -64,10 +65,7 @@ function hold(
   state: RuleState,
   { fromUs }: MaintenanceWindow,
 ): void {
-  const held: RuleState =
-    state.kind === 'absence'
-      ? { ...state, held: true, toldUs: fromUs }
-      : { ...state, held: true, untoldUs: fromUs, toldUs: undefined, toldSeverity: undefined };
+  const held = evaluatorOf(state).suspend(state, fromUs);
   record.late = record.late && withActivePeriodClosed(record.late, held);
   tracker.save(record, rule, held);
 }

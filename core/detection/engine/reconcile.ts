@@ -7,9 +7,11 @@ import { suspendForMaintenance } from './maintenance-hold.ts';
 import type { RuleIndex, RuleTargetDevice } from './rule-index.ts';
 import type { RuleStateRecord } from './rule-state-store.ts';
 import type { RuleStateTracker } from './rule-state-tracker.ts';
-import { initialRuleState } from '../kinds/rule-state.ts';
+import { initialRuleState, isCondition } from '../kinds/rule-state.ts';
 import type { TimerCausedTransition } from './timer-caused-transition.ts';
-import { hasTimers, measureNamesOf, type RuleWithTimers } from '../evaluation/timers.ts';
+import { measureNamesOf } from '../kinds/condition-kinds.ts';
+import { comparesHeldValues } from '../rules/rule-kinds.ts';
+import { hasTimers, type RuleWithTimers } from '../evaluation/timers.ts';
 import { isIdle } from '../kinds/formula.ts';
 import { ownProperty } from '../state/hysteresis.ts';
 import { compareHeldValues, type ComparisonContext } from '../evaluation/compare-held-values.ts';
@@ -42,7 +44,7 @@ export function reconcile(
   for (const record of records) {
     const rule = rules.find(record.rule);
     const { breaches, cancelled } = endWatches(tracker, record, rule, target, { valueOf, nowUs });
-    for (const { sinceUs, ...breach } of breaches) {
+    for (const { sinceUs, ofAlert: _ofAlert, ...breach } of breaches) {
       const held = valueOf(breach.metric);
       if (sinceUs !== undefined && held !== undefined) series.handOver(device, held, { ...breach, sinceUs });
     }
@@ -62,10 +64,10 @@ export function reconcile(
   // A formula whose inputs are no longer held must not keep its run.
   for (const { rule: id, state } of records) {
     const rule = rules.find(id);
-    if (rule?.kind === 'formula' && state?.kind === 'formula' && !isIdle(state)) watching.add(rule);
+    if (rule?.kind === 'formula' && state?.kind === rule.kind && !isIdle(state)) watching.add(rule);
   }
   const successors = [...watching].filter(hasTimers).flatMap((rule) => compare(tracker, rule, device, context));
-  const handedOver = ended.length === 0 ? [] : takeOverAlerts(tracker, target, rules, ended, successors);
+  const handedOver = ended.length === 0 ? [] : takeOverAlerts({ tracker, target, rules, nowUs }, ended, successors);
   const suspended = suspendForMaintenance(tracker, device, rules, nowUs);
   for (const record of records) tracker.resetTimer(record, rules.find(record.rule));
   return [...handedOver, ...outdated, ...suspended];
@@ -82,7 +84,6 @@ function compare(
   const raised = known?.raised ?? record.isRaisedWithoutState;
   const { held, untoldUs, pausedUs } = known ?? {};
   const before = known?.kind === rule.kind ? known : { ...initialRuleState(rule, raised), held, untoldUs, pausedUs };
-  if (before.kind === 'absence') return [];
   const isEdited = limits !== undefined && limits.version !== rule.version;
   const { state, isChanged, started } = compareHeldValues(rule, before, isEdited, context);
   if (isChanged) tracker.save(record, rule, state);
@@ -98,7 +99,7 @@ function retainedValuesOf(
 ): readonly HeldValue[] {
   return records.flatMap(({ rule: id, state }) => {
     const rule = rules.find(id);
-    if (rule === undefined || (state?.kind !== 'threshold' && state?.kind !== 'geofence')) return [];
+    if (!isCondition(rule) || !comparesHeldValues(state)) return [];
     return measureNamesOf(rule).flatMap((metric) => {
       const lasting = ownProperty(state.metrics, metric)?.lasting;
       if (lasting === undefined) return [];

@@ -1,5 +1,7 @@
 /** What a removed sensor last measured says nothing about now. Its alerts stay until its replacement's readings end them. */
-import { withoutRuns } from '../evaluation/clock-correction.ts';
+import { kindOf } from '../kinds/condition-kinds.ts';
+import { isCondition } from '../kinds/rule-state.ts';
+import { withoutRuns } from '../state/end-runs.ts';
 import type { RuleIndex, RuleTargetDevice } from './rule-index.ts';
 import type { RuleStateTracker } from './rule-state-tracker.ts';
 import type { SeriesStore } from '../series/series-store.ts';
@@ -21,7 +23,7 @@ export function forgetReplacedHardware(
   const records = tracker.store.recordsOf(device);
   const arrivals = series.find(device)?.values.map(({ arrivedUs }) => arrivedUs) ?? [];
   for (const { state } of arrivals.length === 0 ? records : []) {
-    if (state === undefined || state.kind === 'absence') continue;
+    if (!isCondition(state)) continue;
     for (const { lasting } of Object.values(state.metrics)) if (lasting) arrivals.push(lasting.countsUs);
   }
   // Until the new hardware has enrolled, every message is from the old one, also one that slipped in after the replacement.
@@ -30,7 +32,8 @@ export function forgetReplacedHardware(
   for (const record of records) {
     const { state } = record;
     const rule = rules.find(record.rule);
-    if (rule === undefined || state === undefined || state.kind === 'absence') continue;
-    tracker.save(record, rule, { ...withoutRuns(state), waiting: undefined });
+    if (rule === undefined || !isCondition(state)) continue;
+    const ended = withoutRuns(state);
+    tracker.save(record, rule, { ...(kindOf(ended).withoutWaiting?.(ended) ?? ended), waiting: undefined });
   }
 }

@@ -1,9 +1,10 @@
 import type { RuleIndex } from './rule-index.ts';
 import type { RuleStateRecord } from './rule-state-store.ts';
-import { hasTimers, measureNamesOf, type RuleWithTimers } from '../evaluation/timers.ts';
+import { kindOf } from '../kinds/condition-kinds.ts';
+import { isCondition } from '../kinds/rule-state.ts';
+import { hasTimers, type RuleWithTimers } from '../evaluation/timers.ts';
 import { hasBreachedThreshold } from '../state/hysteresis.ts';
 import { metricsOf } from '../late/excursions.ts';
-import { namedMetricsOf } from '../rules/rule-metrics.ts';
 import { mayBreach } from '../evaluation/compare-held-values.ts';
 import type { HeldValue } from '../series/series-store.ts';
 
@@ -23,7 +24,7 @@ export class RuleChanges {
       this.#ids.add(rule.id);
       this.#hasAbsenceRule ||= rule.kind === 'absence';
       if (!rule.enabled || !hasTimers(rule)) continue;
-      for (const metric of rule.kind === 'formula' ? namedMetricsOf(rule) : measureNamesOf(rule))
+      for (const metric of kindOf(rule).inputsOf(rule))
         this.#byMetric.set(metric, [...(this.#byMetric.get(metric) ?? []), rule]);
     }
   }
@@ -36,5 +37,6 @@ export class RuleChanges {
 }
 
 function isBusy({ state, timerUs }: RuleStateRecord): boolean {
-  return timerUs !== Infinity || (state !== undefined && (state.raised || metricsOf(state).some(hasBreachedThreshold)));
+  if (timerUs !== Infinity || state?.raised === true) return true;
+  return isCondition(state) && metricsOf(state).some(hasBreachedThreshold);
 }

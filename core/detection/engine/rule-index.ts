@@ -1,7 +1,8 @@
 import type { CapStatus } from '../../alerts/alert.ts';
 import { zoneAreaSchema, type ZoneArea } from '../../geo/zone-area.ts';
 import { namedMetricsOf } from '../rules/rule-metrics.ts';
-import { POSITION_METRIC } from '../state/reading-evaluation.ts';
+import { kindOf } from '../kinds/condition-kinds.ts';
+import { isCondition } from '../kinds/rule-state.ts';
 import { NO_MAINTENANCE, type MaintenanceByDevice, type MaintenanceWindow } from '../rules/maintenance.ts';
 import type { DeviceRule, QuorumRule, Rule } from '../rules/rule.ts';
 import { readsGeophones } from '../signal/geophone.ts';
@@ -75,8 +76,8 @@ export class RuleIndex {
     this.#triggerRules = new Set(deviceRules.filter(({ emits }) => emits === 'trigger').map(({ id }) => id));
     for (const rule of deviceRules) {
       if (!rule.enabled) continue;
-      for (const metric of rule.kind === 'geofence' ? [POSITION_METRIC] : new Set(namedMetricsOf(rule)))
-        this.#add(metric, rule);
+      const inputs = isCondition(rule) ? kindOf(rule).inputsOf(rule) : rule.scope.metrics;
+      for (const metric of new Set(inputs)) this.#add(metric, rule);
     }
   }
 

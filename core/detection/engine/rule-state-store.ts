@@ -5,9 +5,9 @@ import { hasTrait } from '../rules/rule-kinds.ts';
 import type { DeviceRule } from '../rules/rule.ts';
 import type { WatchedLimits } from '../series/handed-over-run.ts';
 import type { PendingAxisReadings } from '../signal/align-axes.ts';
-import { withoutRetainedReadings } from '../evaluation/clock-correction.ts';
+import { withoutRetainedReadings } from '../state/end-runs.ts';
 import type { RuleIndex, RuleTargetDevice } from './rule-index.ts';
-import type { RuleState } from '../kinds/rule-state.ts';
+import { isCondition, type RuleState } from '../kinds/rule-state.ts';
 
 /** A rule's state as it is checkpointed. */
 export type SavedRuleState = RuleState & {
@@ -68,7 +68,7 @@ export function parseRuleStateKey(key: string): { readonly rule: string; readonl
 /** Lets the held value or the next reading raise the state's alert again. Suppressed and withheld alerts stay as they are. */
 export function asNotRaised(state: SavedRuleState, late = state.late): SavedRuleState {
   if (!state.raised || state.held === true || late?.catchUp?.excursion !== undefined) return state;
-  if (state.kind === 'absence') return { ...state, raised: false };
+  if (!isCondition(state)) return { ...state, raised: false };
   return { ...withoutRetainedReadings(state), raised: false, breach: undefined };
 }
 

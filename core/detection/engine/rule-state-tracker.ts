@@ -1,6 +1,7 @@
 import { TimerWheel } from '../../time/timer-wheel.ts';
 import type { DeviceRule } from '../rules/rule.ts';
-import { recordTimerDueUs, type DevicePastAlert } from './evaluate-record.ts';
+import { timerDueUs } from './evaluators.ts';
+import type { DevicePastAlert } from './rule-evaluator.ts';
 import { RuleStateStore, parseRuleStateKey, type RuleStateRecord, type SavedRuleState } from './rule-state-store.ts';
 import { initialRuleState, isSameRuleState, type RuleState } from '../kinds/rule-state.ts';
 
@@ -32,7 +33,7 @@ export class RuleStateTracker {
     record.state = state;
     record.limits = rule;
     this.store.markChanged(record);
-    const due = recordTimerDueUs(record, rule, state);
+    const due = timerDueUs(rule, record);
     // A timer is only ever moved earlier. One that fires early is harmless, and cheaper than rescheduling on every
     // reading.
     if (due !== undefined && record.timerUs > due) this.setTimer(record, due);
@@ -52,8 +53,7 @@ export class RuleStateTracker {
 
   /** Sets the record's timer anew, as it may be due at another time under a changed rule. */
   resetTimer(record: RuleStateRecord, rule: DeviceRule | undefined): void {
-    const { state } = record;
-    const due = rule?.enabled === true && state !== undefined ? recordTimerDueUs(record, rule, state) : undefined;
+    const due = rule?.enabled === true ? timerDueUs(rule, record) : undefined;
     if ((due ?? Infinity) !== record.timerUs) this.setTimer(record, due);
   }
 

@@ -2,16 +2,17 @@
  * When one rule replaces another during an excursion, the new alert is raised at once, whatever its duration, and before
  * the old one is cancelled. A siren that sounds for any active alert therefore stays on.
  */
-import { recordStatus, statusOf } from './cancel-alerts.ts';
+import { ruleUnitOf } from '../rules/rule-unit.ts';
+import { convertPeak } from '../state/breach.ts';
+import { statusOf } from './cancel-alerts.ts';
+import { commit, type CommitContext } from './commit.ts';
 import { recordAlertedPeriods } from './evaluate-record.ts';
-import { applyMaintenance } from './maintenance-hold.ts';
-import type { RuleIndex, RuleTargetDevice } from './rule-index.ts';
+import type { RuleTargetDevice } from './rule-index.ts';
 import type { RuleStateRecord } from './rule-state-store.ts';
-import type { RuleStateTracker } from './rule-state-tracker.ts';
 import { toOrderedTransition } from '../kinds/rule-state.ts';
 import type { TimerCausedTransition } from './timer-caused-transition.ts';
 import { fireRuleTimer, type RuleWithTimers } from '../evaluation/timers.ts';
-import type { EndReason, Evidence } from '../../alerts/alert.ts';
+import type { Evidence } from '../../alerts/alert.ts';
 import type { StartedRun } from '../evaluation/compare-held-values.ts';
 import type { EndedBreach } from './end-watches.ts';
 
@@ -29,19 +30,17 @@ export interface Successor extends StartedRun {
 
 /** Returns the raises of the successors, followed by the cancellations. */
 export function takeOverAlerts(
-  tracker: RuleStateTracker,
-  target: RuleTargetDevice,
-  rules: RuleIndex,
+  context: CommitContext,
   ended: readonly EndedAlert[],
   successors: readonly Successor[],
 ): readonly TimerCausedTransition[] {
   const raises: TimerCausedTransition[] = [];
   const cancellations = ended.map((alert) => {
     const { cancellation, allowedBy } = alert;
-    const next = successorOf(alert, successors, target);
+    const next = successorOf(alert, successors, context.target);
     if (next === undefined)
       return allowedBy ? withEvidence(cancellation, { allowed_by: allowedBy }, 'limits_changed') : cancellation;
-    for (const raise of raiseNow(tracker, target, rules, next, cancellation.dueUs)) {
+    for (const raise of raiseNow(context, next, alert)) {
       raises.push(withEvidence(raise, { replaces: cancellation.rule.id }));
     }
     // A successor that is muted takes nothing over.
@@ -71,28 +70,26 @@ function successorOf(
     )[0];
 }
 
+/** The new alert keeps the start and the peak of the ended one. */
 function raiseNow(
-  tracker: RuleStateTracker,
-  target: RuleTargetDevice,
-  rules: RuleIndex,
-  { rule, record, atUs }: Successor,
-  nowUs: number,
+  context: CommitContext,
+  { rule, record, metric, unit, atUs }: Successor,
+  { breaches }: EndedAlert,
 ): readonly TimerCausedTransition[] {
   const { device, state: before } = record;
   if (before?.kind !== rule.kind || before.raised) return [];
-  const fired = fireRuleTimer({ ...rule, duration_s: 0 }, device, before, atUs);
-  const evaluation = { state: fired.state, transitions: fired.transitions.map(toOrderedTransition) };
-  const { state, transitions } = recordAlertedPeriods(rule, record, before, evaluation, tracker.past);
-  tracker.save(record, rule, state);
-  recordStatus(record, rule, target, transitions);
-  const published = applyMaintenance(tracker, record, rule, rules, nowUs, transitions);
-  return published.map((each) => ({ rule, device, ...each, dueUs: nowUs }));
+  const { ofAlert, unit: endedUnit = unit } = breaches.find((each) => each.metric === metric) ?? {};
+  const breach = ofAlert && { ...ofAlert, peak: convertPeak(ofAlert.peak, endedUnit, ruleUnitOf(rule) ?? unit) };
+  const { state, transitions } = fireRuleTimer(rule, device, before, atUs, { breach });
+  const fired = { state, transitions: transitions.map(toOrderedTransition) };
+  const published = commit(context, record, rule, recordAlertedPeriods(rule, record, fired, context.tracker.past));
+  return published.map((each) => ({ rule, device, ...each, dueUs: context.nowUs }));
 }
 
 function withEvidence(
   caused: TimerCausedTransition,
   added: Partial<Evidence>,
-  endReason?: EndReason,
+  endReason = caused.transition.endReason,
 ): TimerCausedTransition {
   const { transition } = caused;
   return { ...caused, transition: { ...transition, endReason, evidence: { ...transition.evidence, ...added } } };

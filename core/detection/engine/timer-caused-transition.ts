@@ -1,8 +1,8 @@
 import type { EndReason } from '../../alerts/alert.ts';
 import type { DeviceRule } from '../rules/rule.ts';
-import { peakEvidenceOf } from '../evaluation/alert-lifecycle.ts';
+import { endEvidenceOf } from '../evaluation/evidence.ts';
 import type { RuleTransition } from '../state/reading-evaluation.ts';
-import type { RuleState } from '../kinds/rule-state.ts';
+import { isCondition, type RuleState } from '../kinds/rule-state.ts';
 
 /** A transition caused by a timer, or by a change of the rule or of the device's zones or tags. */
 export interface TimerCausedTransition {
@@ -21,9 +21,7 @@ export function cancellation(
   endReason: EndReason,
   nowUs: number,
 ): TimerCausedTransition {
-  const { breach, unit } = state?.kind === rule.kind && 'metrics' in state ? state : {};
-  const peak = peakEvidenceOf(rule, breach);
-  const evidence = { rule_version: rule.version, ...(peak && { peak }), ...(peak && unit && { unit }), readings: [] };
+  const evidence = isCondition(state) ? endEvidenceOf(rule, state) : { rule_version: rule.version, readings: [] };
   const transition = { kind: 'cancelled', atUs: nowUs, severity: rule.severity, evidence, endReason } as const;
   return { rule, device, transition, place: -1, dueUs: nowUs };
 }

@@ -25,7 +25,7 @@ export function findWiderRule(
     const value = convertToRuleUnit(rule, { ...ended.held, device: target.device })?.value;
     if (value === undefined || classifyAgainstLimits(rule, value) === 'beyond') return false;
     const state = store.find(rule.id, target.device)?.state;
-    const isNew = state?.kind !== 'threshold' || ownProperty(state.metrics, metric) === undefined;
+    const isNew = state?.kind !== rule.kind || ownProperty(state.metrics, metric) === undefined;
     return rule.or_below !== undefined || (isNew && (rule.when === side || rule.when === 'beyond'));
   });
 }

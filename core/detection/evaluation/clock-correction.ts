@@ -1,16 +1,8 @@
 /** Repairs a rule's ordering state after a device's clock, or one of its readings, was in the future. */
-import type { ConditionState } from '../kinds/condition-state.ts';
-import {
-  ownProperty,
-  hasBreachedThreshold,
-  type HysteresisState,
-  type MetricHysteresisState,
-  type RetainedReading,
-} from '../state/hysteresis.ts';
-import type { ReorderBuffer } from '../state/reorder-buffer.ts';
-import type { AlertLifecycleState } from './alert-lifecycle.ts';
-
-type OrderedState = ConditionState & AlertLifecycleState & ReorderBuffer;
+import { kindOf } from '../kinds/condition-kinds.ts';
+import type { ConditionRuleState } from '../kinds/rule-state.ts';
+import type { Peak } from '../state/breach.ts';
+import { mapMetrics, ownProperty, type MetricHysteresisState, type RetainedReading } from '../state/hysteresis.ts';
 
 /**
  * Lowers each metric's newest time to `reachedUs`, so that a reading dated after its envelope does not block later
@@ -18,16 +10,16 @@ type OrderedState = ConditionState & AlertLifecycleState & ReorderBuffer;
  *
  * @param before the state before that reading; times that were already evaluated then stay blocked
  */
-export function clampLastReadingTimes<State extends OrderedState>(
-  state: State,
+export function clampLastReadingTimes(
+  state: ConditionRuleState,
   reachedUs: number,
-  before?: OrderedState,
-): State {
+  before?: ConditionRuleState,
+): ConditionRuleState {
   const newestOf = (name: string, { newestUs }: MetricHysteresisState): number =>
     Math.min(newestUs, Math.max(reachedUs, ownProperty(before?.metrics ?? {}, name)?.newestUs ?? -Infinity));
   if (Object.entries(state.metrics).every(([name, metric]) => metric.newestUs <= newestOf(name, metric))) return state;
   const metrics = mapMetrics(state, (metric, name) => ({ ...metric, newestUs: newestOf(name, metric) }));
-  return state.kind === 'deviation' ? { ...state, metrics, gathered: undefined } : { ...state, metrics };
+  return { ...(kindOf(state).withoutWaiting?.(state) ?? state), metrics };
 }
 
 /**
@@ -37,7 +29,7 @@ export function clampLastReadingTimes<State extends OrderedState>(
  * @param atUs current time by the device's clock
  * @param countsUs current time by the log's clock
  */
-export function resetReadingOrder<State extends OrderedState>(state: State, atUs: number, countsUs: number): State {
+export function resetReadingOrder(state: ConditionRuleState, atUs: number, countsUs: number): ConditionRuleState {
   const restart = ({ fromUs: _fromUs, unknownFromUs, ...lasting }: RetainedReading): RetainedReading => {
     const stepUs = Math.round(atUs - lasting.timeUs - (countsUs - lasting.countsUs));
     return {
@@ -47,16 +39,20 @@ export function resetReadingOrder<State extends OrderedState>(state: State, atUs
       ...(unknownFromUs !== undefined && { unknownFromUs: unknownFromUs + stepUs }),
     };
   };
+  const resetPeak = ({ value, timeUs }: Peak): Peak => ({ value, timeUs: Math.min(timeUs, atUs) });
   const resetMetric = (metric: MetricHysteresisState): MetricHysteresisState => ({
     ...metric,
     newestUs: 0,
     ...(metric.beyondSinceUs !== undefined && { beyondSinceUs: atUs }),
+    ...(metric.peak !== undefined && { peak: resetPeak(metric.peak) }),
     ...(metric.withinSinceUs !== undefined && { withinSinceUs: atUs }),
     ...(metric.lasting !== undefined && { lasting: restart(metric.lasting) }),
   });
-  const reset: State = {
+  const { breach } = state;
+  const reset: ConditionRuleState = {
     ...state,
     metrics: mapMetrics(state, resetMetric),
+    breach: breach && { ...breach, sinceUs: Math.min(breach.sinceUs, atUs), peak: resetPeak(breach.peak) },
     levels: state.levels?.map((level) => ({ ...level, metrics: mapMetrics(level, resetMetric) })),
     raises: state.raises?.map((raisedUs) => Math.min(raisedUs, atUs)),
     toldUs: state.toldUs === undefined ? undefined : Math.min(state.toldUs, atUs),
@@ -66,31 +62,5 @@ export function resetReadingOrder<State extends OrderedState>(state: State, atUs
     arrivedUs: undefined,
     reachedUs: undefined,
   };
-  if (reset.kind === 'rate') return { ...reset, samples: {}, newest: undefined };
-  return reset.kind === 'deviation' ? { ...reset, gathered: undefined } : reset;
-}
-
-/** Drops the retained readings, so that no timer fires before the next reading. */
-export function withoutRetainedReadings<State extends HysteresisState>(state: State): State {
-  return { ...state, metrics: mapMetrics(state, (metric) => ({ ...metric, lasting: undefined })) };
-}
-
-/** Ends the runs of the condition and of its levels, and drops the retained readings. Alerts stay as they are. */
-export function withoutRuns(state: OrderedState): OrderedState {
-  return { ...withoutOwnRuns(state), levels: state.levels?.map(withoutOwnRuns) };
-}
-
-function withoutOwnRuns<State extends HysteresisState>(state: State): State {
-  const metrics = mapMetrics(state, (metric) => {
-    const { newestUs, isLower } = metric;
-    return state.raised && hasBreachedThreshold(metric) ? { newestUs, isLower, alarmed: true } : { newestUs };
-  });
-  return { ...state, metrics };
-}
-
-export function mapMetrics(
-  { metrics }: HysteresisState,
-  change: (metric: MetricHysteresisState, name: string) => MetricHysteresisState,
-): HysteresisState['metrics'] {
-  return Object.fromEntries(Object.entries(metrics).map(([name, metric]) => [name, change(metric, name)]));
+  return kindOf(reset).withoutTimes?.(reset) ?? reset;
 }

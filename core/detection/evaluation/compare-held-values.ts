@@ -2,32 +2,34 @@
  * Brings a rule's state into line with the held values. It only starts and ends runs; timers then raise and clear, as they
  * do after a reading. A state that agrees with the values is left alone, so comparing twice changes nothing.
  */
-import type { ZoneArea } from '../../geo/zone-area.ts';
 import { DAY_US } from '../../time/units.ts';
-import { withoutRetainedReadings } from './clock-correction.ts';
+import type { AreaLookup } from '../kinds/condition-kind.ts';
+import { kindOf, measureNamesOf } from '../kinds/condition-kinds.ts';
+import { convertPeak, worsePeak } from '../state/breach.ts';
+import { withoutRetainedReadings } from '../state/end-runs.ts';
+import { inRuleUnit } from './change-unit.ts';
 import { isSameRuleState, type ConditionRuleState } from '../kinds/rule-state.ts';
-import { measureNamesOf, type RuleWithTimers } from './timers.ts';
+import type { RuleWithTimers } from './timers.ts';
 import { programOf } from '../formula/program.ts';
-import { isIdle, retainedResultOf } from '../kinds/formula.ts';
-import { geofenceLimits, geofenceMeasureOf } from '../kinds/geofence.ts';
-import { classifyAgainstLimits, hasBreachedThreshold, ownProperty } from '../state/hysteresis.ts';
+import { isIdle, pendingOf, retainedResultOf, withRetainedResult, withUnknownResult } from '../kinds/formula.ts';
+import {
+  classifyAgainstLimits,
+  hasBreachedThreshold,
+  ownProperty,
+  withMetric,
+  type MetricHysteresisState,
+} from '../state/hysteresis.ts';
 import { convertToRuleUnit, ruleUnitOf } from '../rules/rule-unit.ts';
 import type { FormulaRule } from '../rules/rule.ts';
-import { sideOf, type HandedOverRun } from '../series/handed-over-run.ts';
-import {
-  heldResultOf,
-  isRetainedResultOf,
-  withUnknownResult,
-  withRetainedResult,
-  type HeldResult,
-} from '../kinds/held-result.ts';
-import { observe, withLevels, withMetric } from './observe-measure.ts';
+import { runSideOf, type HandedOverRun } from '../series/handed-over-run.ts';
+import { heldResultOf, isRetainedResultOf, type HeldResult } from '../kinds/held-result.ts';
+import { observe, withLevels } from './observe-measure.ts';
 import { deviceTimeUsOf, measuredUsOf, type HeldValue } from '../series/series-store.ts';
 
 export interface ComparisonContext {
   readonly valueOf: (metric: string) => HeldValue | undefined;
   readonly runs: readonly HandedOverRun[];
-  readonly areaOf: (zone: string) => ZoneArea | undefined;
+  readonly areaOf: AreaLookup;
   /** By the log's clock. */
   readonly nowUs: number;
   /** Newer readings may be waiting in the log, so a held value starts nothing but a run that was handed over. */
@@ -38,6 +40,8 @@ export interface ComparisonContext {
 export interface StartedRun {
   readonly metric: string;
   readonly side: string;
+  /** The unit of the series. */
+  readonly unit: string | undefined;
   /** The time of the comparison, by the device's clock. */
   readonly atUs: number;
 }
@@ -60,16 +64,15 @@ export function compareHeldValues(
   context: ComparisonContext,
 ): Comparison {
   if (rule.kind === 'formula') return compareResult(rule, before, isEdited, context);
-  const unit = ruleUnitOf(rule);
-  const state = before.unit === unit ? before : { ...withoutRetainedReadings(before), unit };
-  let comparison: Comparison = { state, isChanged: false, started: [] };
   const names = measureNamesOf(rule);
+  const state = inRuleUnit(rule, before, names.map((name) => context.valueOf(name)?.unit).find(Boolean));
+  let comparison: Comparison = { state, isChanged: false, started: [] };
   // If an alert was restored without its cause, that may be a series whose value is unknown.
   const mayClear =
     Object.values(state.metrics).some(hasBreachedThreshold) || names.every((name) => context.valueOf(name));
   for (const name of names) {
     const held = context.valueOf(name);
-    const value = held && measureOf(rule, held, context.areaOf);
+    const value = held && kindOf(rule).measureHeld?.(rule, held, context.areaOf);
     if (held === undefined || value === undefined || hasNewerReading(state, held)) continue;
     comparison = compareValue(rule, comparison, { held, value, isEdited, mayClear }, context);
   }
@@ -86,7 +89,7 @@ function compareResult(
   const program = programOf(rule);
   const comparison: Comparison = { state, isChanged: false, started: [] };
   // The store already has the inputs that the pending result will be computed from.
-  if (state.kind === 'formula' && state.pending !== undefined && !isEdited) return comparison;
+  if (pendingOf(state) !== undefined && !isEdited) return comparison;
   const held = heldResultOf(program, context.valueOf);
   const hasExpired = held !== undefined && deviceTimeUsOf(held, context.nowUs) >= (held.unknownFromUs ?? Infinity);
   const retained = retainedResultOf(state);
@@ -102,12 +105,6 @@ function compareResult(
   if (isIdle(state) || (hasExpired && !isEdited)) return comparison;
   const unknown = withUnknownResult(isOutdated ? withoutRetainedReadings(state) : state);
   return { ...comparison, state: unknown, isChanged: isEdited || !isSameRuleState(unknown, state) };
-}
-
-/** The number that the rule compares with its limits; undefined if it cannot read the value. */
-function measureOf(rule: RuleWithTimers, held: HeldValue, areaOf: ComparisonContext['areaOf']): number | undefined {
-  if (rule.kind === 'geofence') return geofenceMeasureOf(rule, held.position, areaOf(rule.zone));
-  return convertToRuleUnit(rule, { ...held, device: '' })?.value;
 }
 
 /** False if the value is certainly not beyond the rule's limits. */
@@ -139,12 +136,13 @@ function compareValue(
 ): Comparison {
   const { state, started } = comparison;
   const { metric, timeUs, position, inputs, unknownFromUs } = held;
-  const limits = rule.kind === 'geofence' ? geofenceLimits(rule) : rule;
+  const limits = kindOf(rule).limitsOf(rule);
   const measure = { metric, value, timeUs: deviceTimeUsOf(held, nowUs) };
   const known = ownProperty(state.metrics, metric);
   // Marks older readings as past ones, also for a rule that has never seen a reading of the series.
   const idle = known ?? { newestUs: timeUs };
-  const next = { ...observe(limits, state, measure), newestUs: idle.newestUs };
+  const { metric: observed, breach } = observe(limits, state, measure);
+  const next = { ...observed, newestUs: idle.newestUs };
   const isRunning = next.beyondSinceUs !== undefined;
   const wasRunning = known?.beyondSinceUs !== undefined;
 
@@ -160,7 +158,7 @@ function compareValue(
     known?.lasting !== undefined && isRunning === wasRunning && isCalm === (known.withinSinceUs !== undefined);
   if (isSame && !isEdited) return comparison;
   const isNewRun = !state.raised && !wasRunning;
-  const { side } = sideOf(rule, value);
+  const { side } = runSideOf(rule, value);
   const inherited = isNewRun ? runs.find((run) => run.metric === metric && run.side === side) : undefined;
   const isTooOld = isNewRun && nowUs - measuredUsOf(held) > MAX_STARTING_AGE_US;
   const mustWait = !isSame && inherited === undefined && (isBehind || isTooOld || (isCalm && !mayClear));
@@ -180,11 +178,17 @@ function compareValue(
     ...next,
     lasting,
     ...(isWithinByEdit && { isWithinByEdit }),
-    ...(inherited && { beyondSinceUs: inherited.sinceUs }),
+    ...(inherited && continueRun(rule, inherited, next, held.unit)),
   };
   return {
-    state: withLevels(rule, withMetric(state, metric, compared), measure),
+    state: withLevels(rule, withMetric({ ...state, breach }, metric, compared), measure),
     isChanged: true,
-    started: isNewRun ? [...started, { metric, side, atUs: measure.timeUs }] : started,
+    started: isNewRun ? [...started, { metric, side, unit: held.unit, atUs: measure.timeUs }] : started,
   };
+}
+
+/** The start and the peak of a run that an earlier rule has begun. */
+function continueRun(rule: RuleWithTimers, run: HandedOverRun, own: MetricHysteresisState, unit: string | undefined) {
+  const earlier = run.peak && convertPeak(run.peak, run.unit ?? unit, ruleUnitOf(rule) ?? unit);
+  return { beyondSinceUs: run.sinceUs, peak: worsePeak(kindOf(rule).limitsOf(rule), earlier, own.peak) };
 }

@@ -1,22 +1,19 @@
 /**
  * Advances a rule's state without a reading: by a timer, or because the device's clock was set back.
  */
-import { absenceDueUs, fireAbsenceTimer } from '../kinds/absence.ts';
-import { fireStepTimer, isSteppedRate, nextStepTimer, type StepTimer } from './rate-timer.ts';
-import { ruleUnitOf } from '../rules/rule-unit.ts';
-import type { DeviceRule } from '../rules/rule.ts';
-import { resetReadingOrder } from './clock-correction.ts';
-import { evaluateReleasedReadings, reorderDelayUs } from './evaluate.ts';
-import { flushReorderBuffer, reorderFlushDueUs } from '../state/reorder-buffer.ts';
+import type { ConditionRule } from '../kinds/condition-kinds.ts';
 import {
-  toTransitionList,
+  NO_TRANSITIONS,
   toOrderedTransition,
-  type ConditionRule,
+  type ConditionRuleEvaluation,
   type ConditionRuleState,
   type EvaluationContext,
-  type RuleEvaluation,
-  type RuleState,
 } from '../kinds/rule-state.ts';
+import { ruleUnitOf } from '../rules/rule-unit.ts';
+import { flushReorderBuffer, reorderFlushDueUs } from '../state/reorder-buffer.ts';
+import { resetReadingOrder } from './clock-correction.ts';
+import { evaluateReleasedReadings, reorderDelayUs } from './evaluate.ts';
+import { fireStepTimer, isSteppedRate, nextStepTimer, type StepTimer } from './rate-timer.ts';
 import {
   ARRIVAL_GRACE_US,
   fireDueTimers,
@@ -29,11 +26,7 @@ import {
 } from './timers.ts';
 
 /** When the state's next timer is due, Unix microseconds by the server's clock. */
-export function nextTimerDueUs(rule: DeviceRule, device: string, state: RuleState): number | undefined {
-  if (rule.kind === 'absence') return state.kind === 'absence' ? absenceDueUs(rule, device, state) : undefined;
-  if (state.kind === 'absence') return undefined;
-  // A pending result fires the timers that precede it.
-  if (rule.kind === 'formula' && state.kind === 'formula' && state.pending !== undefined) return state.pending.dueUs;
+export function nextTimerDueUs(rule: ConditionRule, device: string, state: ConditionRuleState): number | undefined {
   const flushUs = reorderFlushDueUs(state, reorderDelayUs(rule));
   const timer = heldValueTimerOf(rule, device, state);
   return timer === undefined || (flushUs !== undefined && flushUs < timer.dueUs) ? flushUs : timer.dueUs;
@@ -49,7 +42,7 @@ export function heldValueTimerOf(
 }
 
 /** The result of a timer, with the time at which it was due (Unix microseconds by the server's clock). */
-interface TimerEvaluation extends RuleEvaluation {
+interface TimerEvaluation extends ConditionRuleEvaluation {
   readonly dueUs: number;
 }
 
@@ -60,19 +53,13 @@ interface TimerEvaluation extends RuleEvaluation {
  * @param nowUs time up to which no further reading has arrived
  */
 export function evaluateTimer(
-  rule: DeviceRule,
-  before: RuleState,
+  rule: ConditionRule,
+  before: ConditionRuleState,
   device: string,
   atUs: number,
   nowUs: number,
   areaOf: EvaluationContext['areaOf'],
 ): TimerEvaluation {
-  if (rule.kind === 'absence') {
-    if (before.kind !== 'absence') return { state: before, transitions: [], dueUs: atUs };
-    const { state, transition } = fireAbsenceTimer(rule, device, before, atUs, nowUs);
-    return { state, transitions: toTransitionList(transition), dueUs: transition?.atUs ?? atUs };
-  }
-  if (before.kind === 'absence') return { state: before, transitions: [], dueUs: atUs };
   const flushUs = reorderFlushDueUs(before, reorderDelayUs(rule)) ?? Infinity;
   if (hasTimers(rule)) {
     const untilUs = Math.min(nowUs, flushUs);
@@ -99,23 +86,22 @@ export function evaluateTimer(
 export function fireTimersUntil(
   rule: ConditionRule,
   device: string,
-  before: RuleState,
+  before: ConditionRuleState,
   untilUs: number,
-): RuleEvaluation {
-  if (before.kind !== rule.kind || !hasTimers(rule)) return { state: before, transitions: [] };
+): ConditionRuleEvaluation {
+  if (!hasTimers(rule)) return { state: before, transitions: NO_TRANSITIONS };
   const { state, transitions } = fireDueTimers(rule, device, before, untilUs);
   return { state, transitions: transitions.map(toOrderedTransition) };
 }
 
 /** Handles a device clock that was set back: flushes the reorder buffer, then resets ordering and durations. */
 export function resetAfterClockStep(
-  rule: DeviceRule,
+  rule: ConditionRule,
   device: string,
-  before: RuleState,
+  before: ConditionRuleState,
   atUs: number,
   context: EvaluationContext,
-): RuleEvaluation {
-  if (before.kind === 'absence' || rule.kind === 'absence') return { state: before, transitions: [] };
+): ConditionRuleEvaluation {
   const { state, transitions } = evaluateReleasedReadings(rule, before, flushReorderBuffer(before, device), context);
   return { state: resetReadingOrder(state, atUs, context.arrivedUs), transitions };
 }

@@ -3,8 +3,8 @@
  * device. Until they have had time to arrive, it is known only until the outage began.
  */
 import type { IngestDowntime } from '../../telemetry/downtime.ts';
-import { mapMetrics } from './clock-correction.ts';
-import type { RuleState } from '../kinds/rule-state.ts';
+import { mapMetrics } from '../state/hysteresis.ts';
+import type { ConditionRuleState } from '../kinds/rule-state.ts';
 import type { RuleTimer } from './timers.ts';
 import { measuredUsOf, type DeviceSeries, type HeldValue } from '../series/series-store.ts';
 
@@ -23,15 +23,18 @@ export function isKnownAt(
   return timer.dueUs < (downtime.backlogSinceUs(nowUs, promptUs) ?? Infinity);
 }
 
-export const wasDelayedByOutage = (held: HeldValue, outageFromUs = Infinity): boolean =>
+const wasDelayedByOutage = (held: HeldValue, outageFromUs: number): boolean =>
   held.ageUs > 0 && measuredUsOf(held) >= outageFromUs;
 
 /**
  * Timers count from a reading's arrival, because its successors may be just as late. After an outage they wait for those
  * anyway, so the readings that it delayed count from their measurement. Returns `state` itself if there are none.
  */
-export function withoutOutageDelay(state: RuleState, { values }: DeviceSeries, outageFromUs: number): RuleState {
-  if (state.kind === 'absence') return state;
+export function withoutOutageDelay(
+  state: ConditionRuleState,
+  { values }: DeviceSeries,
+  outageFromUs: number,
+): ConditionRuleState {
   const delayed = values.filter((held) => wasDelayedByOutage(held, outageFromUs));
   if (delayed.length === 0) return state;
   const metrics = mapMetrics(state, (metric, name) => {

@@ -2,42 +2,28 @@
 import type { ConditionRuleState } from '../kinds/rule-state.ts';
 import type { RuleWithTimers } from './timers.ts';
 import {
-  advanceHysteresis,
-  ownProperty,
+  Hysteresis,
+  withMetric,
   type HysteresisLimits,
   type HysteresisState,
   type MetricHysteresisState,
   type ObservedValue,
 } from '../state/hysteresis.ts';
-import { hasTrait, type RuleWith } from '../rules/rule-kinds.ts';
+import type { Breach } from '../state/breach.ts';
+import { hasTrait } from '../rules/rule-kinds.ts';
 
 const NOT_RAISED: HysteresisState = { raised: false, metrics: {} };
 
-export function withObservedMeasure(
-  rule: RuleWithTimers & RuleWith<'hasLimit'>,
-  state: ConditionRuleState,
-  measure: ObservedValue,
-): ConditionRuleState {
-  return withLevels(rule, withMetric(state, measure.metric, observe(rule, state, measure)), measure);
-}
-
-/** The state of the measure's metric. */
+/** The state of the measure's metric, and the breach that the measure may have made worse. */
 export function observe(
   limits: HysteresisLimits,
   state: HysteresisState,
-  measure: ObservedValue,
-): MetricHysteresisState {
-  const withoutEnd = { ...limits, duration_s: Infinity, clear_after_s: Infinity };
-  const { metrics } = advanceHysteresis(withoutEnd, state, measure, []);
-  return ownProperty(metrics, measure.metric) ?? { newestUs: measure.timeUs };
-}
-
-export function withMetric<State extends HysteresisState>(
-  state: State,
-  name: string,
-  metric: MetricHysteresisState,
-): State {
-  return { ...state, metrics: { ...state.metrics, [name]: metric } };
+  { metric, timeUs, value = NaN }: ObservedValue,
+): { readonly metric: MetricHysteresisState; readonly breach: Breach | undefined } {
+  const hysteresis = new Hysteresis(limits, state, []);
+  const tracker = hysteresis.trackerOf(metric);
+  hysteresis.observe(tracker, timeUs, value);
+  return { metric: tracker.state, breach: hysteresis.breach };
 }
 
 export function withLevels(
@@ -48,7 +34,11 @@ export function withLevels(
   if (!hasTrait(rule, 'hasLimit') || (rule.levels.length === 0 && state.levels === undefined)) return state;
   const levels = rule.levels.map((level, index) => {
     const before = state.levels?.[index] ?? NOT_RAISED;
-    return withMetric(before, measure.metric, observe({ ...rule, ...level, or_below: undefined }, before, measure));
+    return withMetric(
+      before,
+      measure.metric,
+      observe({ ...rule, ...level, or_below: undefined }, before, measure).metric,
+    );
   });
   // A level that was removed has no timer, so the severity is checked as if an update were waiting.
   const untoldUs = state.untoldUs ?? (state.toldSeverity === undefined ? undefined : measure.timeUs);

@@ -3,12 +3,12 @@
  * so that durations and repeats elapse as they do for a threshold. A metric's `lasting` is the time up to which it has
  * been evaluated, by both clocks.
  */
-import { advanceAlertLifecycle, effectiveClearDelayS } from './alert-lifecycle.ts';
 import type { RuleTransition } from '../state/reading-evaluation.ts';
 import type { ConditionRuleState } from '../kinds/rule-state.ts';
-import { MAX_REORDER_DELAY_S, nextRuleTimer, type ReadingWatermarkFn, type RuleTimer } from './timers.ts';
+import { MAX_REORDER_DELAY_S } from '../state/reorder-buffer.ts';
+import { applyHeldMeasure, nextRuleTimer, type ReadingWatermarkFn, type RuleTimer } from './timers.ts';
 import type { DeviceRule, RateRule } from '../rules/rule.ts';
-import { advanceHysteresis, ownProperty, type MetricHysteresisState, type RetainedReading } from '../state/hysteresis.ts';
+import { ownProperty, type MetricHysteresisState, type RetainedReading } from '../state/hysteresis.ts';
 import { measureSteps, windowUsOf } from '../kinds/rate-measure.ts';
 import { withNewest, type RateSample } from '../kinds/rate-samples.ts';
 import { toLimitCheck } from '../kinds/rate.ts';
@@ -77,25 +77,9 @@ export function fireStepTimer(
   const [timeUs, value] = series.newest;
   const rate = measureSteps(rule, series.samples, atUs);
   const measured = toLimitCheck(rule, rate, { device, metric, timeUs, value }, atUs);
-  const limits = { ...rule, clear_after_s: effectiveClearDelayS(rule, before) };
-  const after = advanceHysteresis(limits, before, measured.measure, measured.names);
-  const { raised, metrics } = after;
-  const { alert, transition } = advanceAlertLifecycle(rule, device, before, after, measured);
   const lasting = { timeUs: atUs, countsUs: logTimeUs(series.lasting, atUs), value };
-  // A reading from before the timer may still arrive.
-  const next = { ...ownProperty(metrics, metric), newestUs: series.known.newestUs, lasting };
-  const { held, pausedUs, levels, raises, toldUs, untoldUs, toldSeverity } = alert;
-  const lifecycle = { held, pausedUs, levels, raises, toldUs, untoldUs, toldSeverity };
-  return {
-    state: {
-      ...before,
-      ...lifecycle,
-      raised,
-      breach: raised ? after.breach : undefined,
-      metrics: { ...metrics, [metric]: next },
-    },
-    transitions: transition === undefined ? [] : [transition],
-  };
+  const { state, transition } = applyHeldMeasure(rule, device, before, measured, lasting);
+  return { state, transitions: transition === undefined ? [] : [transition] };
 }
 
 function timerOfMetric(
@@ -111,10 +95,11 @@ function timerOfMetric(
   const overUs = windowUsOf(rule);
   const stepUs = (samples.find(([timeUs]) => timeUs + overUs > lasting.timeUs)?.[0] ?? Infinity) + overUs;
   const held = nextRuleTimer(
-    { ...rule, kind: 'threshold', scope: { metrics: [metric] } },
+    rule,
     device,
     { ...state, metrics: { [metric]: { ...known, lasting } } },
     (last) => Math.min(reached(last), stepUs),
+    [metric],
   );
   // A time that has been evaluated recurs while another metric keeps the alert active.
   const atUs = held !== undefined && held.atUs > lasting.timeUs ? Math.min(held.atUs, stepUs) : stepUs;

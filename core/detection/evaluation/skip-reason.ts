@@ -2,12 +2,12 @@ import type { ReadingSkipReason } from '../../sensor-health/skipped-readings.ts'
 import { DEVIATION_METRIC_KEY } from '../kinds/deviation.ts';
 import { ownProperty } from '../state/hysteresis.ts';
 import { convertToRuleUnit } from '../rules/rule-unit.ts';
-import type { DeviceRule } from '../rules/rule.ts';
+import type { ConditionRule } from '../kinds/condition-kinds.ts';
 import type { NumericReading } from '../state/reading-evaluation.ts';
-import type { RuleState } from '../kinds/rule-state.ts';
+import type { ConditionRuleState } from '../kinds/rule-state.ts';
 
 /** Whether a deviation rule discarded an incomplete sample in favour of a newer one. */
-export function hasDroppedSample(before: RuleState, after: RuleState): boolean {
+export function hasDroppedSample(before: ConditionRuleState, after: ConditionRuleState): boolean {
   if (before.kind !== 'deviation' || after.kind !== 'deviation' || before.gathered === undefined) return false;
   return (
     after.gathered !== undefined && after.gathered.timeUs > before.gathered.timeUs && after.baseline === before.baseline
@@ -16,11 +16,10 @@ export function hasDroppedSample(before: RuleState, after: RuleState): boolean {
 
 /** Why a reading left a rule's state unchanged. Undefined if the rule did not need the reading. */
 export function skipReasonOf(
-  rule: DeviceRule,
-  state: RuleState,
+  rule: ConditionRule,
+  state: ConditionRuleState,
   reading: NumericReading,
 ): ReadingSkipReason | undefined {
-  if (state.kind === 'absence') return undefined;
   if (convertToRuleUnit(rule, reading) === undefined) return 'wrong_unit';
   const { metric, timeUs } = reading;
   const newestUs =

@@ -7,8 +7,13 @@
  *
  * A timer is evaluated as if the last readings were repeated at its event time.
  */
-import { RESULT_MEASURES } from '../kinds/formula.ts';
-import { geofenceLimits } from '../kinds/geofence.ts';
+import { kindOf, measureNamesOf, type ConditionRule } from '../kinds/condition-kinds.ts';
+import { isSameRuleState, type ConditionRuleState } from '../kinds/rule-state.ts';
+import { latestDueRepeatUs, nextRuleActiveTimeUs } from '../rules/next-active-time.ts';
+import { holdsMeasure, type RuleWith } from '../rules/rule-kinds.ts';
+import type { DeviceRule } from '../rules/rule.ts';
+import type { AlertLifecycleState } from '../state/alert-lifecycle-state.ts';
+import { continueBreach, type Breach } from '../state/breach.ts';
 import {
   advanceHysteresis,
   hasBreachedThreshold,
@@ -16,12 +21,9 @@ import {
   type HysteresisState,
   type RetainedReading,
 } from '../state/hysteresis.ts';
-import { latestDueRepeatUs, nextRuleActiveTimeUs } from '../rules/next-active-time.ts';
-import { holdsMeasure, type RuleWith } from '../rules/rule-kinds.ts';
-import type { DeviceRule } from '../rules/rule.ts';
-import { effectiveClearDelayS, advanceAlertLifecycle, type AlertLifecycleState } from './alert-lifecycle.ts';
-import { POSITION_METRIC, type NumericReading, type RuleTransition } from '../state/reading-evaluation.ts';
-import { isSameRuleState, type ConditionRuleState } from '../kinds/rule-state.ts';
+import type { LimitCheckResult, NumericReading, RuleTransition } from '../state/reading-evaluation.ts';
+import { MAX_REORDER_DELAY_S } from '../state/reorder-buffer.ts';
+import { advanceAlertLifecycle, effectiveClearDelayS, withFlappingDelay } from './alert-lifecycle.ts';
 
 export type RuleWithTimers = RuleWith<'holdsMeasure'>;
 type TimerState = HysteresisState & AlertLifecycleState;
@@ -34,12 +36,6 @@ export interface RuleTimer {
   /** The series that must still have its held value then. Undefined for a repeat, which decides nothing. */
   readonly metric?: string | undefined;
 }
-
-/**
- * Maximum time in the reorder buffer, in seconds. A rule with a larger `lateness_s` accepts old readings and has no
- * other timers.
- */
-export const MAX_REORDER_DELAY_S = 60;
 
 /**
  * Timers run this far behind the newest message, to allow for the delay between ingest accepting a message and
@@ -58,29 +54,36 @@ export type ReadingWatermarkFn = (last: RetainedReading) => number;
  * The next timer of a state.
  *
  * @param reached repeats that were missed before this time are skipped, not made up for
+ * @param names the measures to consider
  */
 export function nextRuleTimer(
-  rule: RuleWithTimers,
+  rule: ConditionRule,
   device: string,
   state: TimerState,
   reached: ReadingWatermarkFn = () => -Infinity,
+  names = measureNamesOf(rule),
 ): RuleTimer | undefined {
-  const next = conditionTimer(rule, state, state);
+  const next = conditionTimer(rule, names, state, state);
   if (!state.raised) return next;
   let first = next;
-  for (const level of state.levels ?? []) first = earlierTimer(rule, first, conditionTimer(rule, level, state));
+  for (const level of state.levels ?? []) first = earlierTimer(rule, first, conditionTimer(rule, names, level, state));
   if (rule.repeat_every_s === undefined && state.untoldUs === undefined) return first;
-  const last = newestRetained(rule, state);
+  const last = newestRetained(names, state);
   if (last === undefined) return first;
   const untilUs = Math.min(reached(last), first?.atUs ?? Infinity) - 1;
   return earlierTimer(rule, first, repeatTimer(rule, device, state, last, untilUs));
 }
 
 /** When the condition will be raised or cleared if no further reading arrives. */
-function conditionTimer(rule: RuleWithTimers, condition: HysteresisState, state: TimerState): RuleTimer | undefined {
+function conditionTimer(
+  rule: ConditionRule,
+  names: readonly string[],
+  condition: HysteresisState,
+  state: TimerState,
+): RuleTimer | undefined {
   let next: RuleTimer | undefined;
   if (!condition.raised) {
-    for (const name of measureNamesOf(rule)) {
+    for (const name of names) {
       const sinceUs = ownProperty(condition.metrics, name)?.beyondSinceUs;
       if (sinceUs !== undefined) next = earlierTimer(rule, next, durationTimer(state, name, sinceUs, rule.duration_s));
     }
@@ -89,10 +92,10 @@ function conditionTimer(rule: RuleWithTimers, condition: HysteresisState, state:
   // Flapping delays the clearing of the alert, but not of a severity level.
   const quietS = condition === state ? effectiveClearDelayS(rule, state) : rule.clear_after_s;
   let alarmed = false;
-  for (const name of measureNamesOf(rule)) alarmed ||= hasBreachedThreshold(ownProperty(condition.metrics, name));
+  for (const name of names) alarmed ||= hasBreachedThreshold(ownProperty(condition.metrics, name));
   // All metrics that alarmed must be clear. If none is known to have alarmed (a restored alert), any clear metric
   // suffices.
-  for (const name of measureNamesOf(rule)) {
+  for (const name of names) {
     const known = ownProperty(condition.metrics, name);
     if (known === undefined || (alarmed && !hasBreachedThreshold(known))) continue;
     const sinceUs = known.withinSinceUs;
@@ -106,14 +109,14 @@ function conditionTimer(rule: RuleWithTimers, condition: HysteresisState, state:
 
 /** When an active alert is next published: a repeat, or an update that was suppressed. */
 function repeatTimer(
-  rule: RuleWithTimers,
+  rule: ConditionRule,
   device: string,
   { toldUs, untoldUs, held, metrics }: TimerState,
   last: RetainedReading,
   untilUs: number,
 ): RuleTimer | undefined {
   const everyUs = rule.repeat_every_s === undefined ? undefined : Math.ceil(rule.repeat_every_s * 1e6);
-  let updateUs = untoldUs;
+  let updateUs = held === true && untoldUs !== undefined ? Math.max(untoldUs, last.fromUs ?? -Infinity) : untoldUs;
   if (updateUs === undefined && everyUs !== undefined) {
     updateUs = latestDueRepeatUs(rule, device, (toldUs ?? last.timeUs) + everyUs, { everyUs, untilUs });
   }
@@ -144,7 +147,7 @@ const isKnown = ({ unknownFromUs = Infinity }: RetainedReading, atUs: number): b
 
 /** The earlier timer: by event time if the rule reorders readings, otherwise by due time. */
 function earlierTimer(
-  { lateness_s: latenessS }: RuleWithTimers,
+  { lateness_s: latenessS }: ConditionRule,
   a: RuleTimer | undefined,
   b: RuleTimer | undefined,
 ): RuleTimer | undefined {
@@ -152,44 +155,83 @@ function earlierTimer(
   return (latenessS > 0 ? b.atUs < a.atUs : b.dueUs < a.dueUs) ? b : a;
 }
 
-function newestRetained(rule: RuleWithTimers, { metrics }: HysteresisState): RetainedReading | undefined {
+function newestRetained(names: readonly string[], { metrics }: HysteresisState): RetainedReading | undefined {
   let newest: RetainedReading | undefined;
-  for (const name of measureNamesOf(rule)) {
+  for (const name of names) {
     const lasting = ownProperty(metrics, name)?.lasting;
     if (lasting !== undefined && (newest === undefined || lasting.countsUs > newest.countsUs)) newest = lasting;
   }
   return newest;
 }
 
-/** Fires a timer: evaluates the retained readings again as if they had been taken at `atUs`. */
+/** An alert that another rule hands over. */
+export interface TakenOverAlert {
+  /** In the unit of the rule that takes it over. */
+  readonly breach: Breach | undefined;
+}
+
+/**
+ * Fires a timer: evaluates the retained readings again as if they had been taken at `atUs`.
+ *
+ * @param takenOver the alert to continue at once, whatever the rule's duration
+ */
 export function fireRuleTimer<State extends TimerState>(
   rule: RuleWithTimers,
   device: string,
   before: State,
   atUs: number,
+  takenOver?: TakenOverAlert,
 ): { readonly state: State; readonly transitions: readonly RuleTransition[] } {
   const names = measureNamesOf(rule);
-  const clearAfter = effectiveClearDelayS(rule, before);
-  const limits = { ...(rule.kind === 'geofence' ? geofenceLimits(rule) : rule), clear_after_s: clearAfter };
   const transitions: RuleTransition[] = [];
   let state = before;
   for (const name of alarmedFirst(names, before)) {
-    const known = ownProperty(state.metrics, name);
-    if (known?.lasting === undefined) continue;
-    const { lasting, newestUs } = known;
+    const lasting = ownProperty(state.metrics, name)?.lasting;
+    if (lasting === undefined) continue;
     const { value, position } = lasting;
-    const measure = { metric: name, timeUs: atUs, value: isKnown(lasting, atUs) ? value : NaN };
-    const after = advanceHysteresis(limits, state, measure, names);
-    const { raised, metrics } = after;
-    const breach = raised ? after.breach : undefined;
-    const readings = () => evidenceReadingsOf(device, name, lasting);
-    const measured = { measure, names, readings, computedValue: lasting.inputs && value };
-    const { alert, transition } = advanceAlertLifecycle(rule, device, state, after, measured);
-    const next = { ...(ownProperty(metrics, name) ?? known), newestUs, lasting };
-    state = { ...state, ...EMPTY_ALERT_STATE, ...alert, raised, breach, metrics: { ...metrics, [name]: next } };
+    const measured = {
+      measure: { metric: name, timeUs: atUs, value: isKnown(lasting, atUs) ? value : NaN },
+      names,
+      readings: () => evidenceReadingsOf(device, name, lasting),
+      computedValue: lasting.inputs && value,
+      skipsDuration: takenOver !== undefined,
+    };
+    const { state: next, transition } = applyHeldMeasure(rule, device, state, measured, lasting, takenOver?.breach);
+    state = next;
     if (transition !== undefined) transitions.push(position === undefined ? transition : { ...transition, position });
   }
   return { state, transitions };
+}
+
+/**
+ * Applies a measure that no new reading has caused. A reading from before it may still arrive, and is then news.
+ *
+ * @param lasting what the measure's next timer starts from
+ * @param earlier the breach that the condition continues
+ */
+export function applyHeldMeasure<State extends TimerState>(
+  rule: ConditionRule,
+  device: string,
+  before: State,
+  measured: LimitCheckResult,
+  lasting: RetainedReading,
+  earlier?: Breach,
+): { readonly state: State; readonly transition: RuleTransition | undefined } {
+  const { measure, names, skipsDuration } = measured;
+  const limits = kindOf(rule).limitsOf(withFlappingDelay(rule, before));
+  const { raised, metrics, breach: own } = advanceHysteresis(limits, before, measure, names, skipsDuration);
+  const breach = earlier && own ? continueBreach(limits, earlier, own) : own;
+  const { alert, transition } = advanceAlertLifecycle(rule, device, before, { raised, metrics, breach }, measured);
+  const newestUs = ownProperty(before.metrics, measure.metric)?.newestUs ?? lasting.timeUs;
+  const state = {
+    ...before,
+    ...EMPTY_ALERT_STATE,
+    ...alert,
+    raised,
+    breach: raised ? breach : undefined,
+    metrics: { ...metrics, [measure.metric]: { ...ownProperty(metrics, measure.metric), newestUs, lasting } },
+  };
+  return { state, transition };
 }
 
 /** Fires the timers that would have fired between two buffered readings, had they arrived in time. */
@@ -232,7 +274,7 @@ function alarmedFirst(names: readonly string[], { metrics }: HysteresisState): r
 }
 
 /** The retained reading as evidence, with its original time. A position becomes `lat` and `lon`, and a result its inputs. */
-export function evidenceReadingsOf(
+function evidenceReadingsOf(
   device: string,
   metric: string,
   { timeUs, value, position, inputs }: Pick<RetainedReading, 'timeUs' | 'value' | 'position' | 'inputs'>,
@@ -243,11 +285,4 @@ export function evidenceReadingsOf(
     { device, metric: 'lat', timeUs, value: position.lat },
     { device, metric: 'lon', timeUs, value: position.lon },
   ];
-}
-
-const GEOFENCE_MEASURES = [POSITION_METRIC];
-
-export function measureNamesOf(rule: DeviceRule): readonly string[] {
-  if (rule.kind === 'formula') return RESULT_MEASURES;
-  return rule.kind === 'geofence' ? GEOFENCE_MEASURES : rule.scope.metrics;
 }

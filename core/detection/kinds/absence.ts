@@ -12,7 +12,7 @@
  * see services/worker/detect/reconcile-sweep.ts.
  */
 import type { Evidence } from '../../alerts/alert.ts';
-import { pausedUsOf, type AlertLifecycleState } from '../evaluation/alert-lifecycle.ts';
+import { pausedUsOf, type AlertLifecycleState } from '../state/alert-lifecycle-state.ts';
 import type { NumericReading, RuleTransition } from '../state/reading-evaluation.ts';
 import { isRuleScheduledAndUnmuted } from '../rules/active-hours.ts';
 import { latestDueRepeatUs, nextRuleActiveTimeUs } from '../rules/next-active-time.ts';

@@ -15,6 +15,7 @@ import { BaselineTracker, type Baseline } from '../signal/baseline.ts';
 import { BurstTracker, type BurstState } from '../signal/burst.ts';
 import { InputFilter, type InputFilterState } from '../signal/input-conditioning.ts';
 import { Hysteresis, isNewerReading, ownProperty, type HysteresisState } from '../state/hysteresis.ts';
+import type { ConditionKind } from './condition-kind.ts';
 
 export interface DeviationState extends HysteresisState {
   readonly kind: 'deviation';
@@ -39,6 +40,21 @@ const MAX_VALUE = 1e100;
 export const MAX_AXIS_SKEW_US = 50_000;
 const MEASURES = [DEVIATION_METRIC_KEY];
 
+const withoutSample = (state: DeviationState): DeviationState => ({ ...state, gathered: undefined });
+
+export const DEVIATION: ConditionKind<DeviationRule, DeviationState> = {
+  initialState: (raised) => ({ kind: 'deviation', raised, metrics: {}, inputs: {} }),
+  inputsOf: (rule) => rule.scope.metrics,
+  measureNamesOf: (rule) => rule.scope.metrics,
+  limitsOf: (rule) => rule,
+  evaluate: (rule, before, reading, _areaOf, reachedUs) => evaluateDeviationReading(rule, before, reading, reachedUs),
+  evaluateRange: (rule, before, range) =>
+    before.gathered === undefined ? evaluateDeviation(rule, before, range) : undefined,
+  withoutHistory: (state) => ({ ...state, inputs: {}, gathered: undefined, baseline: undefined, burst: undefined }),
+  withoutWaiting: withoutSample,
+  withoutTimes: withoutSample,
+};
+
 const clamp = (value: number): number => Math.max(-MAX_VALUE, Math.min(MAX_VALUE, value));
 
 /** The distinct metrics of a rule, in the order in which a sample lists them. */
@@ -56,7 +72,7 @@ function ignoresSteps({ emits, highpass_hz: cutOffHz, spike_s: spikeS, scope }: 
  * the condition, updates a trigger, or reaches `stopUs`. Stops before a sample that is not newer than the previous one;
  * undefined if that is the first.
  */
-export function evaluateDeviation(
+function evaluateDeviation(
   rule: DeviationRule,
   before: DeviationState,
   { readings, from, to, stopUs }: ReadingRange,
@@ -134,7 +150,7 @@ const sample = new ReadingColumns();
  *
  * @param reachedUs an incomplete sample dated after this time is implausible, and is replaced by the reading
  */
-export function evaluateDeviationReading(
+function evaluateDeviationReading(
   rule: DeviationRule,
   before: DeviationState,
   reading: NumericReading,

@@ -7,12 +7,23 @@ import { areaContainsPoint, type ZoneArea } from '../../geo/zone-area.ts';
 import { isNewerReading, advanceHysteresis, type HysteresisState, type HysteresisLimits } from '../state/hysteresis.ts';
 import { POSITION_METRIC, type ConditionEvaluation, type NumericReading } from '../state/reading-evaluation.ts';
 import type { GeofenceRule } from '../rules/rule.ts';
+import type { ConditionKind } from './condition-kind.ts';
 
 export interface GeofenceState extends HysteresisState {
   readonly kind: 'geofence';
 }
 
 const NAMES = [POSITION_METRIC];
+
+export const GEOFENCE: ConditionKind<GeofenceRule, GeofenceState> = {
+  initialState: (raised) => ({ kind: 'geofence', raised, metrics: {} }),
+  inputsOf: () => NAMES,
+  measureNamesOf: () => NAMES,
+  limitsOf: geofenceLimits,
+  evaluate: (rule, before, reading, areaOf) => evaluateGeofence(rule, before, reading, areaOf(rule.zone)),
+  measureHeld: (rule, { position }, areaOf) => geofenceMeasureOf(rule, position, areaOf(rule.zone)),
+  evidenceOf: ({ zone }) => ({ zone }),
+};
 
 /** @param area geometry of the rule's zone; positions are ignored while it is unknown */
 export function evaluateGeofence(
@@ -34,7 +45,7 @@ export function evaluateGeofence(
 }
 
 /** A matching position measures 1, and any other 0. */
-export function geofenceMeasureOf(
+function geofenceMeasureOf(
   { when }: GeofenceRule,
   position: Position | undefined,
   area: ZoneArea | undefined,

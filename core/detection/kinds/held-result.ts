@@ -1,10 +1,8 @@
 /** A formula's result as a held value. It is derived from the series store, and kept only in the rule's state. */
-import { withoutRuns } from '../evaluation/clock-correction.ts';
 import type { ConditionRuleState } from './rule-state.ts';
 import type { FormulaProgram } from '../formula/program.ts';
 import { newestOf, readingOf, RESULT_METRIC, resultAt, retainedInputsOf, retainedResultOf } from './formula.ts';
-import { ownProperty, type RetainedReading } from '../state/hysteresis.ts';
-import { withMetric } from '../evaluation/observe-measure.ts';
+import type { RetainedReading } from '../state/hysteresis.ts';
 import type { HeldValue } from '../series/series-store.ts';
 
 /** A held value, with what a formula's result has in addition. */
@@ -36,17 +34,4 @@ export function heldResultOf(
 export function isRetainedResultOf(program: FormulaProgram, state: ConditionRuleState): boolean {
   const { inputs = [], value } = retainedResultOf(state) ?? {};
   return resultAt(program, inputs, newestOf(inputs)?.timeUs ?? 0) === value;
-}
-
-export function withRetainedResult(state: ConditionRuleState, lasting: RetainedReading): ConditionRuleState {
-  const known = ownProperty(state.metrics, RESULT_METRIC);
-  return withMetric(state, RESULT_METRIC, { newestUs: lasting.timeUs, ...known, lasting });
-}
-
-/** An unknown result ends all runs, and clears nothing. An alert keeps its last known result, for its repeats. */
-export function withUnknownResult(state: ConditionRuleState): ConditionRuleState {
-  const retained = state.raised ? retainedResultOf(state) : undefined;
-  const ended = withoutRuns(state);
-  if (retained === undefined) return ended;
-  return withRetainedResult(ended, { ...retained, unknownFromUs: retained.timeUs });
 }

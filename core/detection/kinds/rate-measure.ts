@@ -6,6 +6,7 @@
  *       stepped   ▮━━━━━━━━━━━━━━▮━━▮━━━     the change since the reference over `over_s`
  *                           ◀─ over_s ─▶
  */
+import { excess } from '../../alerts/limit-side.ts';
 import type { RateRule } from '../rules/rule.ts';
 import { classifyAgainstLimits } from '../state/hysteresis.ts';
 import type { RateSample } from './rate-samples.ts';
@@ -39,7 +40,7 @@ export function measureSlope(
   if (inside === undefined || inside[0] - reference[0] <= overUs || !alertsOnChange(rule)) return slope;
   if (slope === undefined) return measurePart(rule, inside, newest);
   const part = rateOf(rule, inside, newest, overUs);
-  return excessOf(rule, part) > excessOf(rule, slope) ? part : slope;
+  return excess(rule.when, part.perS) > excess(rule.when, slope.perS) ? part : slope;
 }
 
 /**
@@ -65,12 +66,6 @@ function measurePart(rule: RateRule, from: RateSample, newest: RateSample): Meas
 /** False for a rule that alerts on too little change, which any short part of a window would show. */
 function alertsOnChange(rule: RateRule): boolean {
   return classifyAgainstLimits(rule, 0) !== 'beyond';
-}
-
-/** Grows as a rate comes nearer to alerting. */
-function excessOf({ when }: RateRule, { perS }: MeasuredRate): number {
-  if (when === 'beyond') return Math.abs(perS);
-  return when === 'above' ? perS : -perS;
 }
 
 /** Samples of gauges, and samples from before the rule became a counter, have no reset fields. */

@@ -6,6 +6,7 @@
 import type { ConditionEvaluation, LimitCheckResult, NumericReading } from '../state/reading-evaluation.ts';
 import type { RateRule } from '../rules/rule.ts';
 import { advanceHysteresis, isNewerReading, ownProperty, type HysteresisState } from '../state/hysteresis.ts';
+import type { ConditionKind } from './condition-kind.ts';
 import { advanceCounter } from './rate-counter.ts';
 import { measureSlope, measureSteps, windowUsOf, type MeasuredRate } from './rate-measure.ts';
 import { earlierSamples, neededSamples, withNewest, withSample, withStep, type RateSample } from './rate-samples.ts';
@@ -17,6 +18,19 @@ export interface RateState extends HysteresisState {
   /** The newest reading of each metric, whether or not it is in `samples`. Also a counter's possible dropouts. */
   readonly newest?: Readonly<Record<string, RateSample>> | undefined;
 }
+
+const withoutSamples = (state: RateState): RateState => ({ ...state, samples: {}, newest: undefined });
+
+export const RATE: ConditionKind<RateRule, RateState> = {
+  initialState: (raised) => ({ kind: 'rate', raised, metrics: {}, samples: {} }),
+  inputsOf: (rule) => rule.scope.metrics,
+  measureNamesOf: (rule) => rule.scope.metrics,
+  limitsOf: (rule) => rule,
+  evaluate: evaluateRate,
+  convertMeasure: (value, converter) => converter.scale(value),
+  withoutHistory: withoutSamples,
+  withoutTimes: withoutSamples,
+};
 
 export function evaluateRate(
   rule: RateRule,

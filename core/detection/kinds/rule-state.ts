@@ -1,26 +1,29 @@
 /**
  * The per-device state of a rule, and the types that all ways of evaluating it share.
  */
-import type { ZoneArea } from '../../geo/zone-area.ts';
-import type { AbsenceState } from './absence-state.ts';
-import type { ConditionState } from './condition-state.ts';
-import type { AbsenceRule, DeviceRule } from '../rules/rule.ts';
-import type { AlertLifecycleState } from '../evaluation/alert-lifecycle.ts';
+import type { DeviceRule } from '../rules/rule.ts';
+import type { AlertLifecycleState } from '../state/alert-lifecycle-state.ts';
 import type { RuleTransition } from '../state/reading-evaluation.ts';
 import type { ReorderBuffer } from '../state/reorder-buffer.ts';
-
-export type ConditionRule = Exclude<DeviceRule, AbsenceRule>;
+import type { AbsenceState } from './absence-state.ts';
+import type { AreaLookup } from './condition-kind.ts';
+import { kindOf, type ConditionRule, type ConditionState } from './condition-kinds.ts';
 
 export type ConditionRuleState = ConditionState & AlertLifecycleState & ReorderBuffer;
+export type AbsenceRuleState = AbsenceState & AlertLifecycleState;
 
 /** The state of one rule for one device. */
-export type RuleState = ConditionRuleState | (AbsenceState & AlertLifecycleState);
+export type RuleState = ConditionRuleState | AbsenceRuleState;
 
-export interface RuleEvaluation {
+export interface RuleEvaluation<State = RuleState> {
   /** The input state itself (same reference) if nothing changed. */
-  readonly state: RuleState;
+  readonly state: State;
   readonly transitions: readonly OrderedTransition[];
 }
+
+export type ConditionRuleEvaluation = RuleEvaluation<ConditionRuleState>;
+
+export const NO_TRANSITIONS: readonly never[] = [];
 
 export interface OrderedTransition {
   readonly transition: RuleTransition;
@@ -37,24 +40,26 @@ export interface EvaluationContext {
    * messages look out of order. Unlimited by default.
    */
   readonly reachedUs?: number | undefined;
-  readonly areaOf: (zone: string) => ZoneArea | undefined;
+  readonly areaOf: AreaLookup;
+}
+
+/** Tests a rule, or a rule's state. */
+export function isCondition<Subject extends Pick<DeviceRule, 'kind'>>(
+  subject: Subject | undefined,
+): subject is Extract<Subject, Pick<ConditionRule, 'kind'>> {
+  return subject !== undefined && subject.kind !== 'absence';
 }
 
 /** The state for a device of which only the alert's status is known. */
+export function initialRuleState(rule: Pick<ConditionRule, 'kind'>, raised: boolean): ConditionRuleState;
+export function initialRuleState(rule: Pick<DeviceRule, 'kind'>, raised: boolean): RuleState;
 export function initialRuleState({ kind }: Pick<DeviceRule, 'kind'>, raised: boolean): RuleState {
-  switch (kind) {
-    case 'threshold':
-      return { kind, raised, metrics: {} };
-    case 'rate':
-      return { kind, raised, metrics: {}, samples: {} };
-    case 'deviation':
-      return { kind, raised, metrics: {}, inputs: {} };
-    case 'geofence':
-    case 'formula':
-      return { kind, raised, metrics: {} };
-    case 'absence':
-      return { kind, raised };
-  }
+  return kind === 'absence' ? { kind, raised } : kindOf({ kind }).initialState(raised);
+}
+
+/** The state itself, unless the rule's kind has changed. Then only its alert is retained. */
+export function stateOfKind(rule: Pick<DeviceRule, 'kind'>, known: RuleState): RuleState {
+  return known.kind === rule.kind ? known : { ...initialRuleState(rule, known.raised), held: known.held };
 }
 
 /** Deep equality. Used to stop a timer that is due but changes nothing, which would otherwise fire forever. */
@@ -67,5 +72,5 @@ export function toOrderedTransition(transition: RuleTransition, place: number): 
 }
 
 export function toTransitionList(transition: RuleTransition | undefined): readonly OrderedTransition[] {
-  return transition === undefined ? [] : [{ transition, place: 0 }];
+  return transition === undefined ? NO_TRANSITIONS : [{ transition, place: 0 }];
 }

@@ -2,20 +2,36 @@
  * A threshold rule compares each reading's value with its limits: see hysteresis.ts for the state machine. A reading
  * that is not newer than the previous one of its metric is ignored.
  */
-import type { ReadingRange } from '../state/reading-columns.ts';
+import { fullReadingRange, ReadingColumns, type ReadingRange } from '../state/reading-columns.ts';
 import type { RangeEvaluation } from '../state/reading-evaluation.ts';
+import { convertToRuleUnit } from '../rules/rule-unit.ts';
 import type { ThresholdRule } from '../rules/rule.ts';
 import { Hysteresis, type HysteresisState, type MetricHysteresisTracker } from '../state/hysteresis.ts';
+import type { ConditionKind } from './condition-kind.ts';
 
 export interface ThresholdState extends HysteresisState {
   readonly kind: 'threshold';
 }
 
+const single = new ReadingColumns();
+
+export const THRESHOLD: ConditionKind<ThresholdRule, ThresholdState> = {
+  initialState: (raised) => ({ kind: 'threshold', raised, metrics: {} }),
+  inputsOf: (rule) => rule.scope.metrics,
+  measureNamesOf: (rule) => rule.scope.metrics,
+  limitsOf: (rule) => rule,
+  evaluate: (rule, before, reading) =>
+    evaluateThreshold(rule, before, fullReadingRange(single.load([reading]))) ?? { state: before },
+  evaluateRange: evaluateThreshold,
+  measureHeld: (rule, held) => convertToRuleUnit(rule, { ...held, device: '' })?.value,
+  convertMeasure: (value, converter) => converter.convert(value),
+};
+
 /**
  * Evaluates readings up to and including the first that raises or clears the condition, or reaches `stopUs`. Stops
  * before a reading that is not newer than the previous one of its metric; undefined if that is the first.
  */
-export function evaluateThreshold(
+function evaluateThreshold(
   rule: ThresholdRule,
   before: ThresholdState,
   { readings, from, to, stopUs }: ReadingRange,

@@ -1,14 +1,16 @@
-import { peakEvidenceOf } from '../evaluation/alert-lifecycle.ts';
+import { endEvidenceOf } from '../evaluation/evidence.ts';
+import type { ConditionRule } from '../kinds/condition-kinds.ts';
+import { worsePeak } from '../state/breach.ts';
 import { fireTimersUntil } from '../evaluation/evaluate-timer.ts';
 import { evaluateAfterGap } from '../evaluation/evaluate.ts';
 import type { ReadingWithAge } from '../state/reading-age.ts';
 import { skipReasonOf } from '../evaluation/skip-reason.ts';
-import { initialRuleState, type ConditionRule, type EvaluationContext, type RuleState } from '../kinds/rule-state.ts';
-import { isNewerReading, ownProperty } from '../state/hysteresis.ts';
+import { initialRuleState, type ConditionRuleState, type EvaluationContext } from '../kinds/rule-state.ts';
+import { isNewerReading, ownProperty, withMetric } from '../state/hysteresis.ts';
 import { convertToRuleUnit } from '../rules/rule-unit.ts';
 import type { ThresholdRule } from '../rules/rule.ts';
 import type { ExcursionLedger } from './excursion-ledger.ts';
-import { metricsOf, withExtremeReading } from './excursions.ts';
+import { metricsOf } from './excursions.ts';
 import type { BackfillState, LateReadingState, ReadingGap } from './late-state.ts';
 import { gapsAfter, splitGap } from './reading-gaps.ts';
 
@@ -20,21 +22,22 @@ const GAP_WAIT = { share: 1 / 4, minUs: 20e6, maxUs: 180e6 };
 /** Evaluates a backlog that arrives behind newer readings in a separate rule state, which yields only past alerts. */
 export class BackfillEvaluator {
   /** The rule's main state. A run that began in the backlog is backdated in it. */
-  liveState: RuleState;
+  liveState: ConditionRuleState;
   backfill: BackfillState | undefined;
   gaps: readonly ReadingGap[] | undefined;
-  readonly #rule: ConditionRule;
+  /** Undefined for the kinds that skip such a backlog. */
+  readonly #rule: ThresholdRule | undefined;
   readonly #device: string;
   readonly #ledger: ExcursionLedger;
 
   constructor(
     rule: ConditionRule,
     device: string,
-    state: RuleState,
+    state: ConditionRuleState,
     late: LateReadingState | undefined,
     ledger: ExcursionLedger,
   ) {
-    this.#rule = rule;
+    this.#rule = rule.kind === 'threshold' ? withoutLateness(rule) : undefined;
     this.#device = device;
     this.#ledger = ledger;
     this.liveState = state;
@@ -44,12 +47,11 @@ export class BackfillEvaluator {
 
   /** Returns false if the reading was skipped. */
   evaluate(reading: ReadingWithAge, context: EvaluationContext): boolean {
-    if (this.#rule.kind !== 'threshold' || skipReasonOf(this.#rule, this.liveState, reading) !== 'out_of_order')
-      return false;
+    const rule = this.#rule;
+    if (rule === undefined || skipReasonOf(rule, this.liveState, reading) !== 'out_of_order') return false;
     const { timeUs } = reading;
-    const rule = withoutLateness(this.#rule);
     const known = this.backfill;
-    if (known?.state.kind === 'threshold' && !isNewerReading(known.state, reading)) {
+    if (known !== undefined && !isNewerReading(known.state, reading)) {
       if (timeUs >= known.fromUs) return false;
       this.#close();
       this.backfill = undefined;
@@ -84,19 +86,18 @@ export class BackfillEvaluator {
   ): BackfillState {
     const { state, transitions } = evaluateAfterGap(rule, before.state, reading, context);
     let { excursion } = before;
-    for (const { transition } of transitions)
-      excursion = this.#ledger.trackBackfill(excursion, before.state, transition);
+    for (const { transition } of transitions) excursion = this.#ledger.trackBackfill(excursion, transition);
     return {
       state,
       fromUs: Math.min(before.fromUs, reading.timeUs),
       newestUs: Math.max(before.newestUs, reading.timeUs),
       untilUs: before.untilUs,
-      excursion: excursion && withExtremeReading(rule, excursion, reading),
+      excursion,
     };
   }
 
   #gapsAfter({ state }: BackfillState): readonly ReadingGap[] {
-    return state.kind === 'threshold' ? gapsAfter(this.gaps, state) : [];
+    return gapsAfter(this.gaps, state);
   }
 
   /** Continues a backfill with the live reading that ended its gap. */
@@ -130,14 +131,11 @@ export class BackfillEvaluator {
   /** A run beyond the limit that the live readings continue counts towards `duration_s` from its start in the backlog. */
   #backdateLiveRuns(backfill: BackfillState): void {
     for (const { metric, toUs } of this.#gapsAfter(backfill)) {
-      if (this.liveState.kind !== 'threshold' || backfill.state.kind !== 'threshold') return;
       const live = ownProperty(this.liveState.metrics, metric);
-      const beyondSinceUs = ownProperty(backfill.state.metrics, metric)?.beyondSinceUs;
-      if (live?.beyondSinceUs !== toUs || beyondSinceUs === undefined) continue;
-      this.liveState = {
-        ...this.liveState,
-        metrics: { ...this.liveState.metrics, [metric]: { ...live, beyondSinceUs } },
-      };
+      const { beyondSinceUs, peak: earlier } = ownProperty(backfill.state.metrics, metric) ?? {};
+      if (this.#rule === undefined || live?.beyondSinceUs !== toUs || beyondSinceUs === undefined) continue;
+      const peak = worsePeak(this.#rule, earlier, live.peak);
+      this.liveState = withMetric(this.liveState, metric, { ...live, beyondSinceUs, peak });
     }
   }
 
@@ -147,8 +145,8 @@ export class BackfillEvaluator {
    */
   #close(): void {
     let backfill = this.backfill;
-    if (this.#rule.kind !== 'threshold' || backfill === undefined || !isOpen(backfill)) return;
-    const rule = withoutLateness(this.#rule);
+    const rule = this.#rule;
+    if (rule === undefined || backfill === undefined || !isOpen(backfill)) return;
     const gaps = this.#gapsAfter(backfill);
     for (const gap of gaps) backfill = this.#endGap(rule, backfill, gap);
     let { state, excursion } = backfill;
@@ -158,8 +156,7 @@ export class BackfillEvaluator {
     // Outside a gap, the backlog repeats a period that the live readings have already decided.
     if (excursion === undefined && atUs > newestUs && (gaps.length > 0 || this.gaps === undefined)) {
       const held = fireTimersUntil(rule, this.#device, state, atUs);
-      for (const { transition } of held.transitions)
-        excursion = this.#ledger.trackBackfill(excursion, state, transition);
+      for (const { transition } of held.transitions) excursion = this.#ledger.trackBackfill(excursion, transition);
       ({ state } = held);
     }
     if (excursion === undefined) return;
@@ -167,17 +164,15 @@ export class BackfillEvaluator {
     const { transitions } = fireTimersUntil(rule, this.#device, state, liveUs);
     const cleared = transitions.find(({ transition }) => transition.kind === 'cleared')?.transition;
     if (cleared === undefined && isBeyond(state) && this.liveState.raised) return;
-    const peak = peakEvidenceOf(rule, 'breach' in state ? state.breach : undefined);
-    const evidence = { rule_version: rule.version, ...(peak && { peak }), readings: [] };
+    const evidence = endEvidenceOf(rule, state);
     this.#ledger.trackBackfill(
       excursion,
-      state,
       cleared ?? { kind: 'cleared', atUs, severity: excursion.peak.severity, evidence, endReason: 'recovered' },
     );
   }
 }
 
-const isBeyond = (state: RuleState): boolean =>
+const isBeyond = (state: ConditionRuleState): boolean =>
   metricsOf(state).some(({ beyondSinceUs }) => beyondSinceUs !== undefined);
 
 /** Whether the backfill may still yield a past alert without further readings. */

@@ -1,9 +1,10 @@
 import type { RuleTransition } from '../state/reading-evaluation.ts';
-import type { ConditionRule, RuleState } from '../kinds/rule-state.ts';
+import type { ConditionRule } from '../kinds/condition-kinds.ts';
 import {
   addAlertedPeriod,
   beginExcursion,
   isPeriodAlerted,
+  toPastAlert,
   updateExcursion,
   type AlertedPeriods,
   type LateExcursion,
@@ -22,30 +23,21 @@ export class ExcursionLedger {
   }
 
   /** Applies a transition to a withheld excursion. Returns the excursion if it is still open. */
-  track(
-    excursion: LateExcursion | undefined,
-    before: RuleState,
-    transition: RuleTransition,
-  ): LateExcursion | undefined {
-    if (transition.kind === 'raised') return beginExcursion(this.#rule, before, transition);
+  track(excursion: LateExcursion | undefined, transition: RuleTransition): LateExcursion | undefined {
+    if (transition.kind === 'raised') return beginExcursion(transition);
     if (excursion === undefined) return undefined;
     if (transition.kind === 'updated') return updateExcursion(excursion, transition);
-    const { sinceUs, peak: raised } = excursion;
-    const atUs = Math.max(raised.atUs, transition.atUs);
-    this.past.push({ sinceUs, raised, cleared: { ...transition, atUs, severity: raised.severity } });
-    this.reported = addAlertedPeriod(this.reported, [sinceUs, atUs]);
+    const alert = toPastAlert(this.#rule, excursion, transition);
+    this.past.push(alert);
+    this.reported = addAlertedPeriod(this.reported, [alert.sinceUs, alert.cleared.atUs]);
     return undefined;
   }
 
   /** Like `track`, for readings that arrive out of order: only those can repeat a period that was already reported. */
-  trackBackfill(
-    excursion: LateExcursion | undefined,
-    before: RuleState,
-    transition: RuleTransition,
-  ): LateExcursion | undefined {
+  trackBackfill(excursion: LateExcursion | undefined, transition: RuleTransition): LateExcursion | undefined {
     const isEnd = excursion !== undefined && transition.kind !== 'raised' && transition.kind !== 'updated';
     if (isEnd && isPeriodAlerted(this.reported, [excursion.sinceUs, Math.max(excursion.peak.atUs, transition.atUs)]))
       return undefined;
-    return this.track(excursion, before, transition);
+    return this.track(excursion, transition);
   }
 }

@@ -1,16 +1,15 @@
 /** Limit excursions found in late readings, and the periods that have already been reported. */
 import { isSeverityAtLeast } from '../../notifications/route-match.ts';
-import type { NumericReading, RuleTransition } from '../state/reading-evaluation.ts';
-import type { ConditionRule, RuleState } from '../kinds/rule-state.ts';
-import type { MetricHysteresisState } from '../state/hysteresis.ts';
-import { isOnLowerSide } from '../rules/rule-limits.ts';
-import { convertToRuleUnit } from '../rules/rule-unit.ts';
+import type { ConditionRule } from '../kinds/condition-kinds.ts';
+import { hasTrait } from '../rules/rule-kinds.ts';
+import type { HysteresisState, MetricHysteresisState } from '../state/hysteresis.ts';
+import type { RuleTransition } from '../state/reading-evaluation.ts';
 
 /** An alert that late readings have raised and that has not been published. Times are by the device's clock. */
 export interface LateExcursion {
   /** When the limit was crossed. */
   readonly sinceUs: number;
-  /** The `raised` transition, with the highest severity and the most extreme reading so far. */
+  /** The `raised` transition, with the highest severity so far. */
   readonly peak: RuleTransition;
   /** The `raised` transition, with the current severity. */
   readonly current: RuleTransition;
@@ -36,18 +35,16 @@ export interface AlertedPeriods {
 export const NO_ALERTED_PERIODS: AlertedPeriods = { spans: [] };
 const MAX_SPANS = 16;
 
-export const metricsOf = (state: RuleState): readonly MetricHysteresisState[] =>
-  state.kind === 'absence' ? [] : Object.values(state.metrics);
+export const metricsOf = ({ metrics }: HysteresisState): readonly MetricHysteresisState[] => Object.values(metrics);
 
-/** @param before the rule's state before the alert was raised */
-export function beginExcursion(rule: ConditionRule, before: RuleState, raised: RuleTransition): LateExcursion {
-  const crossings = metricsOf(before).map(({ beyondSinceUs = Infinity }) => beyondSinceUs);
-  const sinceUs = Math.min(raised.atUs - Math.round(rule.duration_s * 1e6), ...crossings);
-  return { sinceUs, peak: raised, current: raised };
+export function beginExcursion(raised: RuleTransition): LateExcursion {
+  return { sinceUs: raised.evidence.since_us ?? raised.atUs, peak: raised, current: raised };
 }
 
 export function updateExcursion(excursion: LateExcursion, updated: RuleTransition): LateExcursion {
-  const current = { ...updated, kind: 'raised', atUs: excursion.peak.atUs } as const;
+  const { since_us: sinceUs, side } = excursion.current.evidence;
+  const evidence = { ...updated.evidence, since_us: sinceUs, side };
+  const current = { ...updated, kind: 'raised', atUs: excursion.peak.atUs, evidence } as const;
   return {
     ...excursion,
     current,
@@ -55,23 +52,20 @@ export function updateExcursion(excursion: LateExcursion, updated: RuleTransitio
   };
 }
 
-/** For threshold rules, makes the most extreme reading the excursion's evidence. */
-export function withExtremeReading(
-  rule: ConditionRule,
-  excursion: LateExcursion,
-  given: NumericReading,
-): LateExcursion {
-  const { peak } = excursion;
-  const [known] = peak.evidence.readings;
-  const reading = convertToRuleUnit(rule, given);
-  if (rule.kind !== 'threshold' || known === undefined || reading === undefined) return excursion;
-  // The peak stays on the side of a range whose limit the evidence names.
-  const isBelow = rule.when === 'below' || isOnLowerSide(rule, peak.evidence.limit ?? known.value);
-  const excess = (value: number): number => (rule.when === 'beyond' ? Math.abs(value) : isBelow ? -value : value);
-  if (excess(reading.value) <= excess(known.value)) return excursion;
-  const { device, metric, timeUs, value } = reading;
-  const evidence = { ...peak.evidence, readings: [{ device, metric, time_us: timeUs, value }] };
-  return { ...excursion, peak: { ...peak, evidence } };
+/** A withheld raise is published with the peak that the upload has shown since. */
+export function withPeak(raised: RuleTransition, peak: RuleTransition['evidence']['peak']): RuleTransition {
+  return peak === undefined ? raised : { ...raised, evidence: { ...raised.evidence, peak } };
+}
+
+/** If the peak is a reading, it is also the reading that a past alert shows. */
+export function toPastAlert(rule: ConditionRule, excursion: LateExcursion, cleared: RuleTransition): PastAlert {
+  const { peak } = cleared.evidence;
+  const device = excursion.peak.evidence.readings[0]?.device;
+  let raised = withPeak(excursion.peak, peak);
+  if (peak !== undefined && device !== undefined && !hasTrait(rule, 'computesMeasure'))
+    raised = { ...raised, evidence: { ...raised.evidence, readings: [{ device, ...peak }] } };
+  const atUs = Math.max(raised.atUs, cleared.atUs);
+  return { sinceUs: excursion.sinceUs, raised, cleared: { ...cleared, atUs, severity: raised.severity } };
 }
 
 export function isPeriodAlerted({ spans, activeSinceUs = Infinity }: AlertedPeriods, [fromUs, toUs]: Span): boolean {

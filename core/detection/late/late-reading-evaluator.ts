@@ -12,17 +12,19 @@ import { evaluateTimer, fireTimersUntil, nextTimerDueUs } from '../evaluation/ev
 import { evaluateAfterGap, evaluateRule, reorderDelayUs } from '../evaluation/evaluate.ts';
 import type { ReadingWithAge } from '../state/reading-age.ts';
 import type { RuleTransition } from '../state/reading-evaluation.ts';
-import type {
-  ConditionRule,
-  EvaluationContext,
-  OrderedTransition,
-  RuleEvaluation,
-  RuleState,
+import { peakEvidenceOf } from '../evaluation/evidence.ts';
+import type { ConditionRule } from '../kinds/condition-kinds.ts';
+import {
+  isCondition,
+  type ConditionRuleEvaluation,
+  type ConditionRuleState,
+  type EvaluationContext,
+  type OrderedTransition,
+  type RuleState,
 } from '../kinds/rule-state.ts';
-import type { DeviceRule } from '../rules/rule.ts';
 import { BackfillEvaluator } from './backfill-evaluator.ts';
 import { ExcursionLedger } from './excursion-ledger.ts';
-import { closeAlertedPeriod, metricsOf, NO_ALERTED_PERIODS, withExtremeReading, type PastAlert } from './excursions.ts';
+import { closeAlertedPeriod, metricsOf, NO_ALERTED_PERIODS, withPeak, type PastAlert } from './excursions.ts';
 import type { CatchUpState, LateReadingState } from './late-state.ts';
 
 /** How long to wait for the next message of an upload. It grows with the age of the readings: 3 s at an age of 90 s. */
@@ -30,15 +32,11 @@ const HOLD = { share: 1 / 30, minUs: 2e6, maxUs: 15e6 };
 
 export const uploadWaitUs = (ageUs: number): number => Math.min(HOLD.maxUs, Math.max(HOLD.minUs, ageUs * HOLD.share));
 
-export function isAlertingConditionRule(rule: DeviceRule): rule is ConditionRule {
-  return rule.emits === 'alert' && rule.kind !== 'absence';
-}
-
 /** When the next timer of a state with late readings is due, by the log's clock. */
 export function lateTimerDueUs(
-  rule: DeviceRule,
+  rule: ConditionRule,
   device: string,
-  state: RuleState,
+  state: ConditionRuleState,
   late: LateReadingState,
 ): number | undefined {
   const due = Math.min(
@@ -50,14 +48,20 @@ export function lateTimerDueUs(
 }
 
 /** Timers are paused during an upload: the next reading decides how long the previous value held. */
-function ruleDueUs(rule: DeviceRule, device: string, state: RuleState, catchUp: CatchUpState | undefined): number {
-  const isPaused = catchUp !== undefined && state.kind !== 'absence' && state.waiting === undefined;
+function ruleDueUs(
+  rule: ConditionRule,
+  device: string,
+  state: ConditionRuleState,
+  catchUp: CatchUpState | undefined,
+): number {
+  const isPaused = catchUp !== undefined && state.waiting === undefined;
   return (isPaused ? undefined : nextTimerDueUs(rule, device, state)) ?? Infinity;
 }
 
 /** Closes the active period of a restored state whose alert ended after the checkpoint. */
 export function withActivePeriodClosed(late: LateReadingState, state: RuleState): LateReadingState {
-  const newestUs = Math.max(0, ...metricsOf(state).map((metric) => metric.newestUs));
+  const metrics = isCondition(state) ? metricsOf(state) : [];
+  const newestUs = Math.max(0, ...metrics.map((metric) => metric.newestUs));
   return { ...late, reported: closeAlertedPeriod(late.reported, newestUs) };
 }
 
@@ -71,7 +75,7 @@ export class LateReadingEvaluator {
   readonly #ledger: ExcursionLedger;
   readonly #behind: BackfillEvaluator;
 
-  constructor(rule: ConditionRule, device: string, state: RuleState, late: LateReadingState | undefined) {
+  constructor(rule: ConditionRule, device: string, state: ConditionRuleState, late: LateReadingState | undefined) {
     this.#rule = rule;
     this.#device = device;
     this.#catchUp = late?.catchUp;
@@ -79,12 +83,17 @@ export class LateReadingEvaluator {
     this.#behind = new BackfillEvaluator(rule, device, state, late, this.#ledger);
   }
 
-  get state(): RuleState {
+  get state(): ConditionRuleState {
     return this.#behind.liveState;
   }
 
   get past(): readonly PastAlert[] {
     return this.#ledger.past;
+  }
+
+  /** Whether `late` has anything to remember. */
+  get hasRecord(): boolean {
+    return (this.#catchUp ?? this.#behind.backfill) !== undefined || this.#ledger.reported !== NO_ALERTED_PERIODS;
   }
 
   get late(): LateReadingState {
@@ -103,9 +112,6 @@ export class LateReadingEvaluator {
     if (isLate) this.#extendCatchUp(reading, context.arrivedUs);
     else this.#markLiveReading(reading, context.arrivedUs);
     this.apply(evaluation);
-    if (this.#catchUp?.excursion !== undefined) {
-      this.#catchUp = { ...this.#catchUp, excursion: withExtremeReading(this.#rule, this.#catchUp.excursion, reading) };
-    }
     if (!isLate && this.#rule.lateness_s === 0) this.#endCatchUp();
     return true;
   }
@@ -132,16 +138,14 @@ export class LateReadingEvaluator {
   }
 
   /** Applies an evaluation of the rule's main state, and either publishes or withholds each transition. */
-  apply({ state, transitions }: RuleEvaluation): void {
-    let before = this.state;
+  apply({ state, transitions }: ConditionRuleEvaluation): void {
     this.#behind.liveState = state;
     for (const { transition } of transitions) {
       const catchUp = this.#catchUp;
       const isWithheld = transition.kind === 'raised' && transition.atUs < (catchUp?.liveFromUs ?? Infinity);
       if (catchUp !== undefined && (isWithheld || catchUp.excursion !== undefined)) {
-        this.#catchUp = { ...catchUp, excursion: this.#ledger.track(catchUp.excursion, before, transition) };
+        this.#catchUp = { ...catchUp, excursion: this.#ledger.track(catchUp.excursion, transition) };
       } else this.#publish(transition);
-      if (transition.kind === 'cleared') before = state;
     }
   }
 
@@ -184,6 +188,7 @@ export class LateReadingEvaluator {
   #endCatchUp(): void {
     const excursion = this.#catchUp?.excursion;
     this.#catchUp = undefined;
-    if (excursion !== undefined) this.#publish(excursion.current);
+    if (excursion === undefined) return;
+    this.#publish(withPeak(excursion.current, peakEvidenceOf(this.#rule, this.state.breach)));
   }
 }

@@ -1,4 +1,4 @@
-import type { RuleState } from '../kinds/rule-state.ts';
+import type { ConditionRuleState } from '../kinds/rule-state.ts';
 import type { LateExcursion, AlertedPeriods } from './excursions.ts';
 
 /** An upload in progress: late readings are arriving that are still the newest of their metric. */
@@ -15,7 +15,7 @@ export interface CatchUpState {
 
 /** A separate rule state for a backlog that arrives after newer readings. */
 export interface BackfillState {
-  readonly state: RuleState;
+  readonly state: ConditionRuleState;
   /** Times of the backlog's first and newest readings. */
   readonly fromUs: number;
   readonly newestUs: number;

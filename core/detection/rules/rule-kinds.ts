@@ -117,3 +117,12 @@ export function hasTrait<Subject extends { readonly kind: RuleKind }, Name exten
 
 /** Like `hasTrait`, which is too slow to call several times for each reading. */
 export const holdsMeasure = (rule: Rule): rule is RuleWith<'holdsMeasure'> => TRAITS[rule.kind].holdsMeasure;
+
+type HeldValueKind = Exclude<KindWith<'holdsMeasure'>, KindWith<'computesMeasure'>>;
+
+/** Whether each measure of a rule, or of its state, belongs to one held value, so that another rule can continue it. */
+export function comparesHeldValues<Subject extends { readonly kind: RuleKind }>(
+  subject: Subject | undefined,
+): subject is Extract<Subject, { readonly kind: HeldValueKind }> {
+  return subject !== undefined && TRAITS[subject.kind].holdsMeasure && !TRAITS[subject.kind].computesMeasure;
+}

@@ -1,5 +1,7 @@
 /** A watch that ends while its series is beyond the limit leaves its run there, for the next watch on that side. */
+import { isBeyond, sideOf, type Side } from '../../alerts/limit-side.ts';
 import { converterBetween } from '../../telemetry/unit-conversion.ts';
+import type { Peak } from '../state/breach.ts';
 import type { ReadingColumns } from '../state/reading-columns.ts';
 import type { NumericReading } from '../state/reading-evaluation.ts';
 
@@ -11,7 +13,9 @@ export interface HandedOverRun {
   readonly sinceUs: number;
   /** The run lasts while readings are beyond this limit. A geofence has none, so its run lasts until the next position. */
   readonly limit?: number | undefined;
-  /** Unit of `limit`, if the rule had one. */
+  /** Absent in a run of release 0.6.0. */
+  readonly peak?: Peak | undefined;
+  /** Unit of `limit` and `peak`, if the rule had one. */
   readonly unit?: string | undefined;
 }
 
@@ -25,13 +29,11 @@ export interface WatchedLimits {
 }
 
 /** The side of the limits that a value, in the rule's unit, is beyond or nearest to. */
-export function sideOf(limits: WatchedLimits, value: number): Pick<HandedOverRun, 'side' | 'limit'> {
+export function runSideOf(limits: WatchedLimits, value: number): Pick<HandedOverRun, 'side' | 'limit'> {
   const { when, limit, or_below: lower, zone } = limits;
-  if (limit === undefined) return { side: `${when} ${zone}` };
-  if (when === 'below') return { side: 'below', limit };
-  if (when === 'beyond' && value < 0) return { side: 'below', limit: -limit };
-  const isLower = when === 'above' && lower !== undefined && value < lower.clear_limit;
-  return isLower ? { side: 'below', limit: lower.limit } : { side: 'above', limit };
+  if (limit === undefined || when === undefined || when === 'inside' || when === 'outside')
+    return { side: `${when} ${zone}` };
+  return sideOf({ when, limit, or_below: lower }, value);
 }
 
 /** A series keeps the earliest run of each side. */
@@ -41,26 +43,29 @@ export function withRun(runs: readonly HandedOverRun[], run: HandedOverRun): rea
   return [...runs.filter((each) => each !== known), run];
 }
 
-/** The runs that none of a message's readings of `metric` after `afterUs` ends. */
+/** The runs that none of a message's readings of `metric` after `afterUs` ends, with their new peaks. */
 export function runsLastingThrough(
   runs: readonly HandedOverRun[],
   readings: ReadingColumns,
   metric: string,
   afterUs: number,
 ): readonly HandedOverRun[] {
-  return runs.filter((run) => {
-    if (run.metric !== metric) return true;
-    for (let index = 0; index < readings.length; index += 1) {
+  return runs.flatMap((before) => {
+    let run: HandedOverRun | undefined = before;
+    for (let index = 0; index < readings.length && run?.metric === metric; index += 1) {
       const isNews = readings.metricAt(index) === metric && (readings.timesUs[index] ?? 0) > afterUs;
-      if (isNews && !continuesRun(run, readings.at(index))) return false;
+      if (isNews) run = continueRun(run, readings.at(index));
     }
-    return true;
+    return run ?? [];
   });
 }
 
-function continuesRun({ side, limit, unit }: HandedOverRun, reading: NumericReading): boolean {
+/** Undefined if the reading ends the run. */
+function continueRun(run: HandedOverRun, reading: NumericReading): HandedOverRun | undefined {
+  const { limit, unit, peak } = run;
+  const side: Side = run.side === 'above' ? 'above' : 'below';
   const isConverted = unit !== undefined && reading.unit !== undefined;
   const value = isConverted ? converterBetween(reading.unit, unit)?.convert(reading.value) : reading.value;
-  if (limit === undefined || value === undefined) return false;
-  return side === 'above' ? value > limit : value < limit;
+  if (limit === undefined || value === undefined || !isBeyond(side, value, limit)) return undefined;
+  return isBeyond(side, value, peak?.value ?? limit) ? { ...run, peak: { value, timeUs: reading.timeUs } } : run;
 }

@@ -155,7 +155,11 @@ export class SeriesStore {
     for (const held of series.values) {
       held.timeUs = Math.min(oldestUs - 1, Math.round(createdUs - (arrivedUs - measuredUsOf(held))));
     }
-    series.runs = series.runs.map((run) => ({ ...run, sinceUs: createdUs }));
+    series.runs = series.runs.map((run) => ({
+      ...run,
+      sinceUs: createdUs,
+      peak: run.peak && { ...run.peak, timeUs: createdUs },
+    }));
     this.#changed.add(device);
   }
 

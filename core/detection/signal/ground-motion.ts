@@ -10,7 +10,7 @@ import {
 import type { PhasePickerSettings } from '../../seismology/motion-tracker.ts';
 import type { MotionReport } from '../../seismology/motion.ts';
 import { converterBetween } from '../../telemetry/unit-conversion.ts';
-import type { TransitionWithReadingIndex } from '../engine/evaluate-message.ts';
+import type { TransitionWithReadingIndex } from '../engine/rule-evaluator.ts';
 import { ReadingColumns } from '../state/reading-columns.ts';
 import { isDeviceInRuleScope, type RuleIndex, type RuleTargetDevice } from '../engine/rule-index.ts';
 import { isRuleScheduledAndUnmuted } from '../rules/active-hours.ts';

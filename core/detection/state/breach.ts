@@ -29,9 +29,14 @@ export function worsePeak(limits: SidedLimits, earlier: Peak | undefined, later:
   return isWorse(limits, later.value, earlier.value) ? later : earlier;
 }
 
-/** Undefined if the units are incompatible. Without both of them, the value is taken as it is. */
-export function convertPeak(peak: Peak | undefined, from: string | undefined, to: string | undefined) {
-  if (peak === undefined || from === undefined || to === undefined || from === to) return peak;
-  const converter = converterBetween(from, to);
-  return converter && { value: converter.convert(peak.value), timeUs: peak.timeUs };
+/** Without two compatible units, the value is taken as it is. */
+export function convertPeak(peak: Peak, from = '', to = ''): Peak {
+  const converter = from === to ? undefined : converterBetween(from, to);
+  return converter === undefined ? peak : { value: converter.convert(peak.value), timeUs: peak.timeUs };
+}
+
+/** The breach of an alert that continues an earlier one. */
+export function continueBreach(limits: SidedLimits, earlier: Breach, later: Breach): Breach {
+  const { metric, peak } = isWorse(limits, later.peak.value, earlier.peak.value) ? later : earlier;
+  return { sinceUs: Math.min(earlier.sinceUs, later.sinceUs), metric, peak };
 }

@@ -28,7 +28,7 @@ export interface HysteresisLimits {
   readonly clear_after_s: number;
 }
 
-/** The newest reading of a metric. Timers assume that its value holds until the next reading: see engine/timers.ts. */
+/** The newest reading of a metric. Timers assume that its value holds until the next reading: see evaluation/timers.ts. */
 export interface RetainedReading {
   /** Time of the reading, Unix microseconds by the device's clock. */
   readonly timeUs: number;
@@ -95,6 +95,21 @@ export function ownProperty<T>(byMetric: Readonly<Record<string, T>>, metric: st
   return Object.hasOwn(byMetric, metric) ? byMetric[metric] : undefined;
 }
 
+export function mapMetrics(
+  { metrics }: HysteresisState,
+  change: (metric: MetricHysteresisState, name: string) => MetricHysteresisState,
+): HysteresisState['metrics'] {
+  return Object.fromEntries(Object.entries(metrics).map(([name, metric]) => [name, change(metric, name)]));
+}
+
+export function withMetric<State extends HysteresisState>(
+  state: State,
+  name: string,
+  metric: MetricHysteresisState,
+): State {
+  return { ...state, metrics: { ...state.metrics, [name]: metric } };
+}
+
 export const hasBreachedThreshold = (metric: MetricHysteresisState | undefined): boolean =>
   metric !== undefined && (metric.alarmed === true || metric.beyondSinceUs !== undefined);
 
@@ -138,16 +153,20 @@ export class MetricHysteresisTracker {
 
   get state(): MetricHysteresisState {
     const { newestUs, beyondSinceUs, withinSinceUs, isLower } = this;
-    const state: Mutable<MetricHysteresisState> = { newestUs, alarmed: this.alarmed || undefined };
+    const alarmed = this.alarmed || undefined;
+    const isRunning = !Number.isNaN(beyondSinceUs);
+    const isWithin = !Number.isNaN(withinSinceUs);
+    // Most messages end like this, and a literal is faster than adding fields.
+    if (isWithin && !isRunning && isLower === undefined && !this.isWithinByEdit)
+      return { newestUs, alarmed, withinSinceUs };
+    const state: Mutable<MetricHysteresisState> = { newestUs, alarmed };
     if (isLower !== undefined) state.isLower = isLower;
-    if (!Number.isNaN(beyondSinceUs)) {
+    if (isRunning) {
       state.beyondSinceUs = beyondSinceUs;
       state.peak = { value: this.peak, timeUs: this.peakUs };
     }
-    if (!Number.isNaN(withinSinceUs)) {
-      state.withinSinceUs = withinSinceUs;
-      if (this.isWithinByEdit) state.isWithinByEdit = true;
-    }
+    if (isWithin) state.withinSinceUs = withinSinceUs;
+    if (isWithin && this.isWithinByEdit) state.isWithinByEdit = true;
     return state;
   }
 }
@@ -291,15 +310,22 @@ export class Hysteresis {
 /** The start of a run that includes `timeUs`. The stored start is NaN, or later if a reading was dated in the future. */
 const earlier = (sinceUs: number, timeUs: number): number => (sinceUs < timeUs ? sinceUs : timeUs);
 
-/** Advances a stored state by one measure, which must be newer than the newest of its metric. */
+/**
+ * Advances a stored state by one measure, which must be newer than the newest of its metric.
+ *
+ * @param skipsDuration a measure beyond the limit raises at once
+ */
 export function advanceHysteresis(
   limits: HysteresisLimits,
   state: HysteresisState,
   { metric, timeUs, value = NaN }: ObservedValue,
   names: readonly string[],
+  skipsDuration = false,
 ): HysteresisState {
   const hysteresis = new Hysteresis(limits, state, names);
-  hysteresis.add(hysteresis.trackerOf(metric), timeUs, value);
+  const tracker = hysteresis.trackerOf(metric);
+  hysteresis.add(tracker, timeUs, value);
+  if (skipsDuration && !state.raised) hysteresis.raise(tracker);
   return hysteresis.state;
 }
 

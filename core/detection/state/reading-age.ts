@@ -7,7 +7,7 @@ import {
 } from '../../telemetry/reading.ts';
 import type { DeviceRule } from '../rules/rule.ts';
 import type { NumericReading } from './reading-evaluation.ts';
-import { MAX_REORDER_DELAY_S } from '../evaluation/timers.ts';
+import { MAX_REORDER_DELAY_S } from './reorder-buffer.ts';
 
 /** Describes a reading that is too old for at least some rules. */
 export interface ReadingStaleness {
@@ -23,7 +23,7 @@ export interface ReadingStaleness {
 /** A reading together with its age on arrival. */
 export interface ReadingWithAge extends NumericReading {
   /** Set only if the reading is too old for some rules. */
-  readonly age?: ReadingStaleness | undefined;
+  readonly age?: Pick<ReadingStaleness, 'isLate'> | undefined;
 }
 
 /** Returns undefined for a reading that is recent enough for every rule. The time of evaluation plays no part. */

@@ -1,7 +1,8 @@
 import type { CapStatus, EndReason, Evidence, Severity } from '../../alerts/alert.ts';
 import type { Position } from '../../geo/position.ts';
 import type { MotionReport } from '../../seismology/motion.ts';
-import type { ObservedValue } from './hysteresis.ts';
+import type { MetricReading } from '../formula/input-reading.ts';
+import type { ObservedValue, RetainedReading } from './hysteresis.ts';
 
 /** A reading with a numeric value that rules can evaluate. */
 export interface NumericReading {
@@ -15,6 +16,8 @@ export interface NumericReading {
   readonly unit?: string | undefined;
   /** Set only when `metric` is POSITION_METRIC. */
   readonly position?: Position | undefined;
+  /** Set only for a formula's result: the readings that it was computed from. */
+  readonly inputs?: readonly MetricReading[] | undefined;
 }
 
 /**
@@ -73,6 +76,10 @@ export interface LimitCheckResult {
   readonly burst?: MotionBurst | undefined;
   /** The peak has grown enough for an `updated` trigger. */
   readonly isStronger?: boolean | undefined;
+  /** What timers need in addition to the measure. */
+  readonly retained?: Pick<RetainedReading, 'inputs' | 'unknownFromUs'> | undefined;
+  /** The alert takes over from another, so neither it nor its levels wait for `duration_s`. */
+  readonly skipsDuration?: boolean | undefined;
 }
 
 /** The result of evaluating one reading. `state` is the input state itself if nothing changed. */

@@ -23,6 +23,12 @@ export interface ReorderBuffer {
   readonly reachedUs?: number | undefined;
 }
 
+/**
+ * Maximum time in the reorder buffer, in seconds. A rule with a larger `lateness_s` accepts old readings and has no
+ * other timers.
+ */
+export const MAX_REORDER_DELAY_S = 60;
+
 /** Buffer capacity per rule and device. It is bounded because the buffer is checkpointed. */
 const MAX_BUFFERED = 1000;
 

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { ADMITTED_PACK_FIELD } from '../../../contracts/redis/admitted-pack.ts';
 import { PROBE_DEVICE_ID } from '../../../contracts/redis/probe-device.ts';
 import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import type { DevicePastAlert } from '../../../core/detection/engine/evaluate-record.ts';
+import type { DevicePastAlert } from '../../../core/detection/engine/rule-evaluator.ts';
 import type { GaugeSamples } from '../../../platform/metrics/metric-factory.ts';
 import { databaseScopedChannel } from '../../../platform/redis/scoped-channel.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';

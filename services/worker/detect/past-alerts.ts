@@ -2,7 +2,7 @@ import type { PastAlertEntry } from '../../../contracts/redis/past-alert.ts';
 import type { DeviceRecord } from '../../../contracts/redis/registry.ts';
 import { alertIdOf } from '../../../core/alerts/alert.ts';
 import { asContinuation, type PausedAlert } from '../../../core/alerts/continuation.ts';
-import type { DevicePastAlert } from '../../../core/detection/engine/evaluate-record.ts';
+import type { DevicePastAlert } from '../../../core/detection/engine/rule-evaluator.ts';
 import { toAlertTransition } from './shard-detector.ts';
 
 /** The id depends only on the readings, so an excursion that is found twice yields the same alert. */

@@ -27,7 +27,7 @@ import { ARRIVAL_GRACE_US } from '../../../core/detection/evaluation/timers.ts';
 import type { RuleIndex, RuleTargetDevice } from '../../../core/detection/engine/rule-index.ts';
 import { DeviceRuleEngine } from '../../../core/detection/engine/device-rule-engine.ts';
 import type { TimerCausedTransition } from '../../../core/detection/engine/timer-caused-transition.ts';
-import type { TransitionWithReadingIndex } from '../../../core/detection/engine/evaluate-message.ts';
+import type { TransitionWithReadingIndex } from '../../../core/detection/engine/rule-evaluator.ts';
 import type { SenderClock } from '../../../core/detection/engine/sender-clock.ts';
 import type { SensorHealthState } from '../../../core/sensor-health/sensor-monitor.ts';
 import { SensorHealthMonitors } from '../../../core/sensor-health/sensor-monitors.ts';

@@ -2,17 +2,18 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { evaluateRule } from '../../../../../core/detection/evaluation/evaluate.ts';
-import { initialRuleState, type RuleState } from '../../../../../core/detection/kinds/rule-state.ts';
+import { initialRuleState, type ConditionRuleState } from '../../../../../core/detection/kinds/rule-state.ts';
 import type { NumericReading } from '../../../../../core/detection/state/reading-evaluation.ts';
 import { RuleIndex, type RuleTargetDevice } from '../../../../../core/detection/engine/rule-index.ts';
 import { DeviceRuleEngine } from '../../../../../core/detection/engine/device-rule-engine.ts';
-import { deviceRuleSchema, type DeviceRule } from '../../../../../core/detection/rules/rule.ts';
+import type { ConditionRule } from '../../../../../core/detection/kinds/condition-kinds.ts';
+import { deviceRuleSchema } from '../../../../../core/detection/rules/rule.ts';
 import { columnsOf, firstRangeLength } from '../../../../support/reading-columns.ts';
 
 const TARGET: RuleTargetDevice = { device: 'dev-1', zones: [], tags: [] };
 const SECOND_US = 1e6;
 
-function shakingRule(changes: Record<string, unknown>): DeviceRule {
+function shakingRule(changes: Record<string, unknown>): ConditionRule {
   return deviceRuleSchema.parse({
     kind: 'deviation',
     id: 'shaking',
@@ -29,7 +30,7 @@ function shakingRule(changes: Record<string, unknown>): DeviceRule {
     clear_limit: 2,
     spike_s: 0.1,
     ...changes,
-  });
+  }) as ConditionRule;
 }
 
 const rules = fc
@@ -76,7 +77,7 @@ test('samples that are evaluated in ranges give the same result as single readin
       const index = new RuleIndex([rule]);
       const states = new DeviceRuleEngine();
       const found: unknown[] = [];
-      let expectedState: RuleState = initialRuleState(rule, false);
+      let expectedState = initialRuleState(rule, false);
       const expected: unknown[] = [];
       for (let from = 0; from < readings.length; from += perPack) {
         const pack = readings.slice(from, from + perPack);
@@ -115,9 +116,9 @@ function measure(fromS: number, untilS: number, amplitude = 0.01, unit = 'm/s'):
 test('a range takes a whole message, at rest and during shaking, and ends only for a transition', () => {
   const rule = shakingRule({ spike_s: 0, clear_after_s: 60, emits: 'trigger' });
   const [states, rules] = [new DeviceRuleEngine(), new RuleIndex([rule])];
-  const send = (readings: readonly NumericReading[]): RuleState => {
+  const send = (readings: readonly NumericReading[]): ConditionRuleState => {
     states.evaluate(TARGET, rules, columnsOf(readings), 0);
-    return states.takeChanged().get('shaking|dev-1') ?? assert.fail('no state');
+    return (states.takeChanged().get('shaking|dev-1') ?? assert.fail('no state')) as ConditionRuleState;
   };
   const quiet = send(measure(0, 4));
   assert.equal(firstRangeLength(rule, quiet, measure(4, 9)), 100);

@@ -3,10 +3,11 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { fireTimersUntil } from '../../../../../core/detection/evaluation/evaluate-timer.ts';
 import { evaluateRule } from '../../../../../core/detection/evaluation/evaluate.ts';
-import { initialRuleState, type RuleState } from '../../../../../core/detection/kinds/rule-state.ts';
+import { initialRuleState } from '../../../../../core/detection/kinds/rule-state.ts';
 import type { NumericReading } from '../../../../../core/detection/state/reading-evaluation.ts';
 import { RuleIndex, type RuleTargetDevice } from '../../../../../core/detection/engine/rule-index.ts';
 import { DeviceRuleEngine } from '../../../../../core/detection/engine/device-rule-engine.ts';
+import type { ConditionRule } from '../../../../../core/detection/kinds/condition-kinds.ts';
 import { deviceRuleSchema } from '../../../../../core/detection/rules/rule.ts';
 import { columnsOf, firstRangeLength } from '../../../../support/reading-columns.ts';
 
@@ -27,18 +28,19 @@ const rules = fc
     },
     { requiredKeys: ['when', 'metrics'] },
   )
-  .map(({ metrics, ...changes }) =>
-    deviceRuleSchema.parse({
-      kind: 'threshold',
-      id: 'warm',
-      version: 1,
-      scope: { metrics },
-      severity: 'Minor',
-      headline: 'Warm',
-      limit: 9,
-      clear_limit: 5,
-      ...changes,
-    }),
+  .map(
+    ({ metrics, ...changes }) =>
+      deviceRuleSchema.parse({
+        kind: 'threshold',
+        id: 'warm',
+        version: 1,
+        scope: { metrics },
+        severity: 'Minor',
+        headline: 'Warm',
+        limit: 9,
+        clear_limit: 5,
+        ...changes,
+      }) as ConditionRule,
   );
 
 /** Mostly well within the limits, at times between them or beyond, late, or of a metric that the rule does not look at. */
@@ -66,7 +68,7 @@ test('values that are evaluated in ranges give the same result as single reading
       const index = new RuleIndex([rule]);
       const states = new DeviceRuleEngine();
       const found: unknown[] = [];
-      let state: RuleState = initialRuleState(rule, false);
+      let state = initialRuleState(rule, false);
       const expected: unknown[] = [];
       for (let from = 0; from < readings.length; from += perPack) {
         const pack = readings.slice(from, from + perPack).sort((a, b) => a.timeUs - b.timeUs);

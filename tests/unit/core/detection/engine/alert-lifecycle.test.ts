@@ -5,8 +5,8 @@ import { deviceRuleSchema, type DeviceRule } from '../../../../../core/detection
 import {
   effectiveClearDelayS,
   advanceAlertLifecycle,
-  type AlertLifecycleState,
 } from '../../../../../core/detection/evaluation/alert-lifecycle.ts';
+import type { AlertLifecycleState } from '../../../../../core/detection/state/alert-lifecycle-state.ts';
 import { replayHistory } from '../../../../support/rule-history.ts';
 
 type HoldingRule = Exclude<DeviceRule, { readonly kind: 'absence' }>;

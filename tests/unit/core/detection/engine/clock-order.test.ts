@@ -1,11 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ConditionState } from '../../../../../core/detection/kinds/condition-state.ts';
-import {
-  clampLastReadingTimes,
-  resetReadingOrder,
-  withoutRetainedReadings,
-} from '../../../../../core/detection/evaluation/clock-correction.ts';
+import type { ConditionState } from '../../../../../core/detection/kinds/condition-kinds.ts';
+import { clampLastReadingTimes, resetReadingOrder } from '../../../../../core/detection/evaluation/clock-correction.ts';
+import { withoutRetainedReadings } from '../../../../../core/detection/state/end-runs.ts';
 import { trackSenderClock, type SenderClock } from '../../../../../core/detection/engine/sender-clock.ts';
 
 const lasting = { timeUs: 100, countsUs: 1000, value: 7 };
@@ -41,16 +38,12 @@ test('readings after what an envelope has reached are news again, and what was o
     gathered: { timeUs: 100, values: {} },
     metrics,
   } as const;
-  const allowed = clampLastReadingTimes<ConditionState>(gathering, 90);
+  const allowed = clampLastReadingTimes(gathering, 90);
   assert.ok(allowed.kind === 'deviation' && allowed.gathered === undefined);
 });
 
 test('when a clock was set back nothing is old, and what holds began just then', () => {
-  const begun = resetReadingOrder<ConditionState & { readonly toldUs?: number | undefined }>(
-    { ...STATE, toldUs: 500 },
-    30,
-    2000,
-  );
+  const begun = resetReadingOrder({ ...STATE, toldUs: 500 }, 30, 2000);
   assert.deepEqual(begun.metrics, {
     x: { newestUs: 0, beyondSinceUs: 30, alarmed: true, lasting: { ...lasting, timeUs: 30, countsUs: 2000 } },
     y: { newestUs: 0, withinSinceUs: 30 },
@@ -63,15 +56,15 @@ test('when a clock was set back what was told is in the past, and nothing waits'
   const waiting = { waiting: [{ metric: 'x', timeUs: 100, value: 1 }], watermarkUs: 90, arrivedUs: 1, reachedUs: 95 };
   const begun = resetReadingOrder({ ...STATE, ...told, ...waiting }, 30, 2000);
   assert.deepEqual([begun.toldUs, begun.untoldUs, begun.raises], [20, 30, [10, 30]]);
-  assert.equal(begun.levels[0]?.metrics.x.beyondSinceUs, 30);
+  assert.equal(begun.levels?.[0]?.metrics['x']?.beyondSinceUs, 30);
   assert.deepEqual([begun.waiting, begun.watermarkUs, begun.arrivedUs, begun.reachedUs], Array(4).fill(undefined));
-  const nothing = resetReadingOrder<ConditionState & { readonly untoldUs?: number | undefined }>(STATE, 30, 2000);
+  const nothing = resetReadingOrder(STATE, 30, 2000);
   assert.deepEqual([nothing.untoldUs, 'levels' in nothing && nothing.levels], [undefined, undefined]);
 });
 
 test('when a clock was set back a rate has no earlier readings, and a sample is gathered anew', () => {
   const rate = { kind: 'rate', raised: false, metrics, samples: { x: [[1, 2]] }, newest: { x: [1, 2] } } as const;
-  const begun = resetReadingOrder<ConditionState>(rate, 30, 2000);
+  const begun = resetReadingOrder(rate, 30, 2000);
   assert.ok(begun.kind === 'rate');
   assert.deepEqual([begun.samples, begun.newest], [{}, undefined]);
   const gathering = {
@@ -81,7 +74,7 @@ test('when a clock was set back a rate has no earlier readings, and a sample is 
     inputs: {},
     gathered: { timeUs: 1, values: {} },
   } as const;
-  const anew = resetReadingOrder<ConditionState>(gathering, 30, 2000);
+  const anew = resetReadingOrder(gathering, 30, 2000);
   assert.ok(anew.kind === 'deviation' && anew.gathered === undefined);
 });
 

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { DetectionReplay } from '../../../../../core/detection/engine/detection-replay.ts';
 import { fireTimersUntil } from '../../../../../core/detection/evaluation/evaluate-timer.ts';
 import { evaluateRule } from '../../../../../core/detection/evaluation/evaluate.ts';
-import { initialRuleState, type RuleEvaluation } from '../../../../../core/detection/kinds/rule-state.ts';
+import { initialRuleState, type ConditionRuleEvaluation } from '../../../../../core/detection/kinds/rule-state.ts';
 import { deviceRuleSchema } from '../../../../../core/detection/rules/rule.ts';
 
 const rangeRule = (changes: object = {}) =>
@@ -28,7 +28,7 @@ function transitionsOf(values: readonly number[], changes: object = {}): string[
   assert.ok(rule.kind === 'threshold');
   let state = initialRuleState(rule, false);
   const found: string[] = [];
-  const apply = (evaluation: RuleEvaluation): void => {
+  const apply = (evaluation: ConditionRuleEvaluation): void => {
     state = evaluation.state;
     for (const { transition } of evaluation.transitions)
       found.push(`${transition.kind}@${transition.atUs / 1e6}:${transition.evidence.limit}`);

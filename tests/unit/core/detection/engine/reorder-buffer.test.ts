@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { evaluateTimer, nextTimerDueUs } from '../../../../../core/detection/evaluation/evaluate-timer.ts';
 import { evaluateRule } from '../../../../../core/detection/evaluation/evaluate.ts';
-import { initialRuleState, type RuleState } from '../../../../../core/detection/kinds/rule-state.ts';
+import { initialRuleState } from '../../../../../core/detection/kinds/rule-state.ts';
 import {
   bufferReading,
   flushReorderBuffer,
@@ -11,12 +11,13 @@ import {
   type ReorderBuffer,
 } from '../../../../../core/detection/state/reorder-buffer.ts';
 import type { NumericReading } from '../../../../../core/detection/state/reading-evaluation.ts';
-import { deviceRuleSchema, type DeviceRule } from '../../../../../core/detection/rules/rule.ts';
+import type { ConditionRule } from '../../../../../core/detection/kinds/condition-kinds.ts';
+import { deviceRuleSchema } from '../../../../../core/detection/rules/rule.ts';
 import { throughCheckpoint } from '../../../../support/rule-history.ts';
 
 const LATENESS_S = 10;
 
-function ruleOf(kind: string, changes: Record<string, unknown> = {}): DeviceRule {
+function ruleOf(kind: string, changes: Record<string, unknown> = {}): ConditionRule {
   return deviceRuleSchema.parse({
     kind,
     id: 'late',
@@ -31,7 +32,7 @@ function ruleOf(kind: string, changes: Record<string, unknown> = {}): DeviceRule
     lateness_s: LATENESS_S,
     levels: [{ severity: 'Severe', limit: 8, clear_limit: 6 }],
     ...changes,
-  });
+  }) as ConditionRule;
 }
 
 const RULES = [
@@ -41,8 +42,8 @@ const RULES = [
 ];
 
 /** What a rule says of readings in the order of their arrival, once all that waits has been let go. */
-function replay(rule: DeviceRule, readings: readonly NumericReading[], restart: boolean): unknown {
-  let state: RuleState = initialRuleState(rule, false);
+function replay(rule: ConditionRule, readings: readonly NumericReading[], restart: boolean): unknown {
+  let state = initialRuleState(rule, false);
   const told: unknown[] = [];
   const arrivedUs = 1_000_000_000;
   for (const reading of readings) {
@@ -105,7 +106,7 @@ test('whatever order readings come in, within the lateness, what is told is the 
 test('no more readings wait than can be kept: the oldest are let go', () => {
   const [rule] = RULES;
   assert.ok(rule !== undefined);
-  let state: RuleState = initialRuleState(rule, false);
+  let state = initialRuleState(rule, false);
   for (let index = 0; index < 5000; index += 1) {
     const reading = { device: 'dev-1', metric: 'x', timeUs: 1e9 + index, value: 0 };
     state = evaluateRule(rule, state, reading, { arrivedUs: 0, areaOf: () => undefined }).state;

@@ -8,7 +8,7 @@ import {
   type RuleWithTimers,
 } from '../../../../../core/detection/evaluation/timers.ts';
 import { deviceRuleSchema } from '../../../../../core/detection/rules/rule.ts';
-import type { AlertLifecycleState } from '../../../../../core/detection/evaluation/alert-lifecycle.ts';
+import type { AlertLifecycleState } from '../../../../../core/detection/state/alert-lifecycle-state.ts';
 
 /** By the clock of the log everything is an hour later. */
 const HOUR_US = 3600e6;

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { AbsenceState } from '../../../../../core/detection/kinds/absence-state.ts';
 import { absenceDueUs, evaluateAbsence, fireAbsenceTimer } from '../../../../../core/detection/kinds/absence.ts';
 import { deviceRuleSchema, type AbsenceRule } from '../../../../../core/detection/rules/rule.ts';
-import type { AlertLifecycleState } from '../../../../../core/detection/evaluation/alert-lifecycle.ts';
+import type { AlertLifecycleState } from '../../../../../core/detection/state/alert-lifecycle-state.ts';
 
 const START_US = 1_700_000_000e6;
 const us = (timeS: number): number => START_US + timeS * 1e6;

@@ -99,7 +99,47 @@ test('a backlog that arrives metric by metric is judged only once it is complete
   });
   const start = [edit(1), send(2, { supply: 50, return: 45 })];
   await assertAlerts([...start, backlog(600, 'supply', 80), backlog(605, 'return', 75)], []);
-  await assertAlerts([...start, backlog(600, 'supply', 80), backlog(605, 'return', 55)], ['raised@300']);
+  await assertAlerts([...start, backlog(600, 'supply', 80), backlog(605, 'return', 55)], ['raised@100']);
+});
+
+const series = (metric: string, fromS: number, values: readonly number[]) =>
+  values.map((value, index) => [metric, fromS + 10 * index, value] as const);
+
+test('batches of two inputs that arrive in two requests are combined by their times', async () => {
+  const start = [edit(1), send(2, { supply: 50, return: 49 })];
+  const supply = { at: 100, readings: series('supply', 80, [80, 110, 140]) };
+  await assertAlerts([...start, supply, { at: 100.3, readings: series('return', 80, [79, 109, 139]) }], []);
+  const lower = { at: 100.3, readings: series('return', 80, [79, 80, 139]) };
+  await assertAlerts([...start, supply, lower], ['raised@90', 'cleared@100']);
+});
+
+test('an excursion inside a backlog is a past alert, whether its inputs arrive together or apart', async () => {
+  const supply = series('supply', 100, [40, 90, 90, 90, 90, 40, 40]);
+  const returned = series('return', 100, Array<number>(7).fill(40));
+  const start = [edit(1, { duration_s: 20 }), send(2, { supply: 40, return: 40 })];
+  await assertAlerts([...start, { at: 400, readings: [...supply, ...returned] }], ['past@130-150']);
+  await assertAlerts([...start, { at: 400, readings: supply }, { at: 403, readings: returned }], ['past@130-150']);
+});
+
+test('a backlog behind newer readings, or one too long to wait for its other input, counts as skipped', () => {
+  const skippedOf = (...messages: readonly (readonly (readonly [string, number, number])[])[]) => {
+    const replay = new DetectionReplay([rule()], [unregisteredDevice('dev-1')]);
+    const skipped: string[] = [];
+    const skips = { skip: (_rule: string, reason: string, metric: string) => skipped.push(`${reason} ${metric}`) };
+    for (const message of messages) {
+      const readings = message.map(([metric, timeS, value]) => ({
+        device: 'dev-1',
+        metric,
+        timeUs: timeS * 1e6,
+        value,
+      }));
+      replay.receive({ device: 'dev-1', arrivedUs: 20_000e6, readings, skips });
+    }
+    return skipped;
+  };
+  const current = [...series('supply', 20_000, [40]), ...series('return', 20_000, [40])];
+  assert.deepEqual(skippedOf(current, series('supply', 100, [90, 90])), ['late supply', 'late supply']);
+  assert.deepEqual(skippedOf(series('supply', 100, Array<number>(1001).fill(90))), ['late supply']);
 });
 
 test('the rows of a fast backlog do not mix, although they are less than a second apart', async () => {
@@ -110,7 +150,7 @@ test('the rows of a fast backlog do not mix, although they are less than a secon
 
 test('a device whose readings are always late does not postpone its alert', async () => {
   const steps = [0, 1, 2, 3, 4, 5].map((second) => send(100 + second, { supply: 70, return: 40 }, second));
-  await assertAlerts([edit(1), ...steps], ['raised@4'], 0.1);
+  await assertAlerts([edit(1), ...steps], ['raised@0'], 0.1);
 });
 
 test('an edit that leaves none of the inputs cancels the alert, and one that adds a missing input keeps it', async () => {
