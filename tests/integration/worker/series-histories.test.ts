@@ -1,5 +1,6 @@
 import { test } from 'node:test';
 import fc from 'fast-check';
+import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import { ADMITTED_PACK_FIELD, serialiseAdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { serialiseRegistryChange } from '../../../contracts/redis/registry-change.ts';
@@ -14,12 +15,7 @@ import {
 } from '../../support/detecting.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { histories, WITH_FORMULAS } from '../../support/series/histories.ts';
-import {
-  DEVICE,
-  playAgainstOracle,
-  type ShardUnderTest,
-  type ToldTransition,
-} from '../../support/series/play-history.ts';
+import { DEVICE, playAgainstOracle, type ShardUnderTest } from '../../support/series/play-history.ts';
 import { openWorkerStores, SHARD_COUNT } from '../../support/worker-stores.ts';
 
 const RUNS = Number(process.env['TELLTALE_TEST_RUNS'] ?? 40);
@@ -27,18 +23,18 @@ const MAX_COMMANDS = 24;
 const SHARD = shardOf(DEVICE, SHARD_COUNT);
 const STILL_BEATING_MS = 4e12;
 
-async function readTold(redis: Redis): Promise<readonly ToldTransition[]> {
+async function readTold(redis: Redis): Promise<readonly Transition[]> {
   const [live, past] = await Promise.all([readTransitions(redis), redis.xrange(redisKeys.pastAlerts, '-', '+')]);
   return [
     ...live.map(({ transition }) => transition),
-    ...past.flatMap(([, [, json]]) => JSON.parse(json!) as ToldTransition[]),
+    ...past.flatMap(([, [, json]]) => JSON.parse(json!) as Transition[]),
   ];
 }
 
 /** The worker's own loop on a real Redis, whose clock the history sets. A killed worker is abandoned as it is. */
 function shardInRedis(redis: Redis, clock: ManualClock): ShardUnderTest {
   let worker: Detecting | undefined;
-  const told: ToldTransition[] = [];
+  const told: Transition[] = [];
   let projected = '';
   let version = 0;
   let token = 0;
@@ -60,7 +56,8 @@ function shardInRedis(redis: Redis, clock: ManualClock): ShardUnderTest {
     return redis.hset(redisKeys.ingestHeartbeat, { last, outages: ended.join('') });
   };
   return {
-    async project(rules, device) {
+    async project(rules, device, maintenance) {
+      if (maintenance !== undefined) await redis.hset(redisKeys.maintenance, DEVICE, JSON.stringify(maintenance));
       await Promise.all([projectDevice(redis, DEVICE, device), ...rules.map((rule) => projectRule(redis, rule))]);
       // As the projector does, say whether the device has changed too.
       const devices = JSON.stringify(device) === projected ? [] : [DEVICE];

@@ -1,24 +1,15 @@
 /** The rules of "formula" in docs/formulas.md, written without the engine's code. Workers do not appear in them. */
 import { FORMULAS, LATE_S, type HistoryEvent, type Registry, type RuleVersion, type Sample } from './histories.ts';
-import { calibrated, DAY_S, isBeyond, isCalm, knownUntilS, type Held, type Outage } from './oracle.ts';
-
-interface Watch {
-  rule: RuleVersion;
-  /** When the result was last compared. */
-  fromS: number;
-  runS?: number | undefined;
-  calmS?: number | undefined;
-  /** Set while the alert is active. */
-  beganS?: number | undefined;
-}
+import { DAY_S, knownUntilS, newWorld, offsetAt, type Held, type Outage } from './oracle.ts';
+import { Watch } from './watch.ts';
 
 export class FormulaOracle {
-  /** Every transition so far, as `<rule> <kind>@<second>`. */
-  readonly told: string[] = [];
+  readonly world = newWorld();
   readonly #watches = new Map<string, Watch>();
   readonly #held = new Map<string, Held>();
+  /** Each watch's last known result, with which a delayed alert is sent. */
+  readonly #lastKnown = new Map<Watch, { result: number; timeS: number; held: Map<string, Held> }>();
   readonly #outages: Outage[] = [];
-  #registry: Registry = { rules: {}, hasTag: true, calibrations: [] };
 
   /** Lets time pass up to, but not including, this second. */
   advanceTo(nowS: number): void {
@@ -44,70 +35,55 @@ export class FormulaOracle {
   }
 
   #decide(untilS: number): void {
-    for (const [id, watch] of this.#watches) {
-      const { rule, runS = Infinity, calmS = Infinity, beganS, fromS } = watch;
-      const atS = Math.max(fromS, beganS === undefined ? runS + rule.durationS : calmS + rule.clearAfterS);
-      if (atS > untilS || this.#resultAt(rule, atS) === undefined) continue;
-      watch.beganS = beganS === undefined ? atS : undefined;
-      this.told.push(beganS === undefined ? `${id} raised@${atS}` : `${id} cleared@${Math.max(beganS, atS)}`);
-    }
+    for (const watch of this.#watches.values())
+      watch.decide(untilS, (atS) => this.#resultAt(watch.rule, atS) !== undefined);
   }
 
-  #compare(watch: Watch, atS: number): void {
+  #compare(watch: Watch, atS: number, isEdit: boolean): void {
     const result = this.#resultAt(watch.rule, atS);
-    watch.fromS = atS;
-    watch.runS = result !== undefined && isBeyond(watch.rule, result) ? Math.min(watch.runS ?? atS, atS) : undefined;
-    watch.calmS = result !== undefined && isCalm(watch.rule, result) ? Math.min(watch.calmS ?? atS, atS) : undefined;
+    const last = this.#lastKnown.get(watch);
+    // An edit can make the last known result untrue.
+    if (result === undefined && last && this.#resultAt(watch.rule, last.timeS, last.held) !== last.result)
+      watch.forgetValue();
+    watch.compare(result, atS, isEdit);
+    if (result !== undefined)
+      this.#lastKnown.set(watch, { result, timeS: this.#newest()!.timeS, held: new Map(this.#held) });
   }
 
-  /** The readings of one time count together, however they arrive. An upload is decided at its end. */
+  /** The readings of one time count together, however and whenever they arrive. */
   #measure(samples: readonly Sample[], arrivedS: number): void {
-    const times = [...new Set(samples.map(({ timeS }) => timeS))];
-    let compared = new Map(this.#held);
-    let isUpload = false;
-    for (const timeS of times) {
-      const row = samples.filter((sample) => sample.timeS === timeS);
-      const isLate = arrivedS - timeS > LATE_S;
-      isUpload ||= isLate;
-      if (!isUpload) this.#decide(timeS - 1);
-      for (const sample of row)
-        this.#held.set(sample.metric, { timeS, arrivedS, value: calibrated(this.#registry, sample) });
-      const isLast = timeS === times.at(-1);
-      if (isUpload && row.length < 2 && !isLast) continue;
-      for (const watch of this.#watches.values()) {
-        if (this.#resultAt(watch.rule, timeS, compared) === undefined) endRuns(watch);
-        this.#compare(watch, timeS);
-      }
-      compared = new Map(this.#held);
-      if (isLate && !isLast) continue;
-      isUpload = false;
+    this.world.isUploading = samples.some(({ timeS }) => arrivedS - timeS > LATE_S);
+    for (const timeS of new Set(samples.map((sample) => sample.timeS))) {
+      this.#decide(timeS - 1);
+      for (const watch of this.#watches.values()) if (this.#resultAt(watch.rule, timeS) === undefined) watch.endRuns();
+      for (const { metric, raw } of samples.filter((sample) => sample.timeS === timeS))
+        this.#held.set(metric, { timeS, arrivedS, value: raw + offsetAt(this.world.registry, metric, timeS) });
+      for (const watch of this.#watches.values()) this.#compare(watch, timeS, false);
       this.#decide(timeS);
     }
+    this.world.isUploading = false;
   }
 
   #change(registry: Registry, atS: number): void {
-    if (registry.replacedS !== this.#registry.replacedS) {
+    if (registry.replacedS !== this.world.registry.replacedS) {
       this.#held.clear();
-      for (const watch of this.#watches.values()) endRuns(watch);
+      for (const watch of this.#watches.values()) watch.forgetValue();
     }
-    this.#registry = registry;
+    const isMaintained = registry.maintenance !== this.world.registry.maintenance;
+    this.world.registry = registry;
     for (const [id, rule] of Object.entries(registry.rules)) {
-      const known = this.#watches.get(id);
+      const watch = this.#watches.get(id) ?? new Watch(id, rule, this.world);
       if (rule.formula === undefined || !rule.enabled || (rule.needsTag && !registry.hasTag)) {
-        if (known?.beganS !== undefined) this.told.push(`${id} cancelled@${atS}`);
+        watch.cancel(atS, 'unwatched');
         this.#watches.delete(id);
         continue;
       }
-      const isIdle = known?.runS === undefined && known?.beganS === undefined;
-      if (known?.rule.version === rule.version && !isIdle) continue;
-      const watch = { ...known, rule, fromS: atS };
+      if (isMaintained) watch.pause(atS);
+      const { isIdle, rule: before } = watch;
+      if (before.version === rule.version && !isIdle) continue;
+      watch.rule = rule;
       this.#watches.set(id, watch);
-      if (!isIdle || atS - (this.#newest()?.timeS ?? atS) <= DAY_S) this.#compare(watch, atS);
+      if (!isIdle || atS - (this.#newest()?.timeS ?? atS) <= DAY_S) this.#compare(watch, atS, true);
     }
   }
-}
-
-function endRuns(watch: Watch): void {
-  watch.runS = undefined;
-  watch.calmS = undefined;
 }

@@ -43,6 +43,7 @@ export interface Sample {
 export interface RuleVersion extends Limits {
   readonly version: number;
   readonly enabled: boolean;
+  readonly mutedUntilS?: number | undefined;
 }
 
 /** The whole registry at one time. */
@@ -52,6 +53,7 @@ export interface Registry {
   readonly calibrations: readonly { readonly metric: string; readonly fromS: number; readonly offset: number }[];
   readonly replacedS?: number | undefined;
   readonly enrolledS?: number | undefined;
+  readonly maintenance?: { readonly fromS: number; readonly untilS: number } | undefined;
 }
 
 type Happening =
@@ -111,6 +113,8 @@ const WEIGHTS = {
   'replace rules': 2,
   'toggle tag': 1,
   calibrate: 1,
+  mute: 1,
+  maintain: 1,
   'replace hardware': 1,
   'toggle ingest': 2,
   'lose worker': 3,
@@ -136,10 +140,13 @@ export const WITH_FIXED_FORMULA: Weights = {
   'toggle rule': 0,
   'toggle tag': 0,
   'replace hardware': 0,
+  mute: 0,
+  maintain: 0,
   'toggle ingest': 0,
 };
 
 const isKilled = fc.constantFrom(false, false, true);
+const forS = fc.constantFrom(10, 40, 300);
 const rawValue = fc.constantFrom(NORMAL, 7, 8, 9, 14, LOW);
 const ARGUMENTS: Record<CommandKind, fc.Arbitrary<Partial<Command>>> = {
   // More than one reading makes a steady sensor.
@@ -149,6 +156,8 @@ const ARGUMENTS: Record<CommandKind, fc.Arbitrary<Partial<Command>>> = {
   'replace rules': fc.record({ ruleId, limits, isKilled }),
   'toggle tag': fc.record({ isKilled }),
   calibrate: fc.record({ metric, offset: fc.constantFrom(-2, 2), isKilled }),
+  mute: fc.record({ ruleId, forS, isKilled }),
+  maintain: fc.record({ forS }),
   'replace hardware': fc.record({ isKilled }),
   'toggle ingest': fc.record({ retryS: fc.constantFrom(2, 20, 60), isBatched: fc.boolean() }),
   'lose worker': fc.record({ isGraceful: fc.boolean(), isReplaced: fc.boolean() }),
@@ -175,6 +184,7 @@ interface Command {
   readonly isKilled: boolean;
   readonly offset: number;
   readonly retryS: number;
+  readonly forS: number;
   readonly isBatched: boolean;
   readonly isGraceful: boolean;
   readonly isReplaced: boolean;
@@ -195,15 +205,16 @@ class HistoryBuilder {
   #registry: Registry = { rules: {}, hasTag: true, calibrations: [] };
   #isWorkerUp = true;
   #downSinceS: number | undefined;
+  #upSinceS = -Infinity;
   #queue: Sample[] = [];
   readonly #isLow = new Map<string, boolean | 'unknown'>();
 
   run(waitS: number, next: Command): void {
     // An outage is shorter than a day.
     this.#atS += this.#downSinceS === undefined ? waitS : Math.min(waitS, 200);
-    const { rules, hasTag, calibrations } = this.#registry;
-    const saved = (id: string, rule: Limits, enabled: boolean) => ({
-      [id]: { ...rule, enabled, version: (rules[id]?.version ?? 0) + 1 },
+    const { rules, hasTag, calibrations, maintenance } = this.#registry;
+    const saved = (id: string, rule: Limits, enabled: boolean, mutedUntilS = rules[id]?.mutedUntilS) => ({
+      [id]: { ...rule, enabled, mutedUntilS, version: (rules[id]?.version ?? 0) + 1 },
     });
     const known = rules[next.ruleId];
     switch (next.kind) {
@@ -222,6 +233,17 @@ class HistoryBuilder {
         const replaced = { ...Object.fromEntries(disabled), ...saved(next.ruleId, next.limits, true) };
         return this.#change({ rules: replaced }, next.isKilled);
       }
+      case 'mute': {
+        if (known === undefined || this.#mayHaveBacklog()) return undefined;
+        const untilS = Math.max(known.mutedUntilS ?? 0, this.#atS + next.forS);
+        return this.#change(
+          { rules: { ...rules, ...saved(next.ruleId, known, known.enabled, untilS) } },
+          next.isKilled,
+        );
+      }
+      case 'maintain':
+        if (this.#atS <= (maintenance?.untilS ?? -Infinity) || this.#mayHaveBacklog()) return undefined;
+        return this.#change({ maintenance: { fromS: this.#atS, untilS: this.#atS + next.forS } }, false);
       case 'toggle tag':
         return this.#change({ hasTag: !hasTag }, next.isKilled);
       case 'calibrate': {
@@ -252,6 +274,11 @@ class HistoryBuilder {
     this.#atS += SETTLE_S;
     this.#add({ kind: 'wait' });
     return this.events;
+  }
+
+  /** A mute or maintenance that begins then also delays the alerts of earlier times, which the oracle leaves out. */
+  #mayHaveBacklog(): boolean {
+    return this.#downSinceS !== undefined || this.#atS <= this.#upSinceS + AFTER_LATE_UPLOAD_S;
   }
 
   #add(event: Happening): void {
@@ -317,6 +344,7 @@ class HistoryBuilder {
       return;
     }
     this.#downSinceS = undefined;
+    this.#upSinceS = this.#atS;
     this.#add({ kind: 'ingest up' });
     if (this.#queue.length === 0) return;
     this.#atS += retryS;

@@ -1,27 +1,21 @@
 import assert from 'node:assert/strict';
 import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
-import type { DeviceRecordJson } from '../../../contracts/redis/registry.ts';
-import type { Evidence } from '../../../core/alerts/alert.ts';
+import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
+import type { DeviceRecordJson, MaintenanceRecord } from '../../../contracts/redis/registry.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
 import { FormulaOracle } from './formula-oracle.ts';
 import { LOWER_LIMIT, type HistoryEvent, type Registry, type RuleVersion, type Sample } from './histories.ts';
 import { Oracle } from './oracle.ts';
+import type { Expected } from './watch.ts';
 
 export const DEVICE = 'dev-1';
 const START_S = 1_700_000_000;
 const BASE_RULE = thresholdRule({ status: 'Actual', unit: 'Cel' });
 
-export interface ToldTransition {
-  readonly rule: string;
-  readonly kind: string;
-  readonly at_us: number;
-  readonly evidence: Partial<Evidence>;
-}
-
 /** A shard, its log and its worker, on a clock that the history sets. Times are Unix microseconds. */
 export interface ShardUnderTest {
-  project(rules: readonly Rule[], device: DeviceRecordJson): Promise<void> | void;
+  project(rules: readonly Rule[], device: DeviceRecordJson, maintenance?: MaintenanceRecord): Promise<void> | void;
   /** @param outages an ongoing one ends at Infinity */
   setOutages(outages: readonly (readonly [number, number])[]): void;
   append(pack: AdmittedPack): Promise<void> | void;
@@ -31,7 +25,7 @@ export interface ShardUnderTest {
   /** The worker is gone, with all that it has not checkpointed. */
   kill(): Promise<void> | void;
   /** Live transitions in the order of their publication, and those of past alerts. */
-  readonly told: readonly ToldTransition[];
+  readonly told: readonly Transition[];
 }
 
 /** The caller awaits each step if its shard needs that: promises would double the time of a run in memory. */
@@ -65,6 +59,7 @@ function thresholdOf(id: string, rule: RuleVersion): Rule {
     clear_limit: rule.clearLimit,
     duration_s: rule.durationS,
     clear_after_s: rule.clearAfterS,
+    mutes: rule.mutedUntilS === undefined ? [] : [{ until: new Date(msOf(rule.mutedUntilS)).toISOString() }],
     ...(rule.when === 'range' && { or_below: { limit: LOWER_LIMIT, clear_limit: LOWER_LIMIT } }),
   } as Rule;
 }
@@ -110,13 +105,45 @@ function packOf(samples: readonly Sample[], atS: number, nonce: number): Admitte
   } as unknown as AdmittedPack;
 }
 
-function describe({ rule, kind, at_us: atUs, evidence }: ToldTransition): string {
+function nameOf({ rule, kind, at_us: atUs, evidence }: Transition): string {
   const what = evidence.replaced_by === undefined ? kind : `replaced by ${evidence.replaced_by}`;
   return `${rule} ${what}@${atUs / 1e6 - START_S}`;
 }
 
+function detailsOf(transition: Transition, told: readonly Transition[]): Record<keyof Expected['details'], unknown> {
+  const { since_us: sinceUs = NaN, side, peak } = transition.evidence;
+  const predecessor = told.find(({ alert_id: id }) => id === transition.follows);
+  return {
+    sinceS: sinceUs / 1e6 - START_S,
+    side,
+    peak: peak?.value,
+    follows: predecessor === undefined ? null : nameOf(predecessor),
+    reason: transition.end_reason,
+  };
+}
+
+/** Transitions of one name are in the same order on both sides, because one rule has caused them. */
+function assertTold(told: readonly Transition[], expected: readonly Expected[], atS: number): void {
+  const byName = (a: { name: string }, b: { name: string }) => a.name.localeCompare(b.name);
+  const actual = told.map((transition) => ({ name: nameOf(transition), transition })).sort(byName);
+  const countOf = (list: readonly { name: string }[], name: string) => list.filter((each) => each.name === name).length;
+  const isLost = ({ name, mayBeLost }: Expected) => mayBeLost && countOf(actual, name) < countOf(expected, name);
+  const sorted = expected.filter((each) => !isLost(each)).sort(byName);
+  const [names, expectedNames] = [actual, sorted].map((list) => list.map(({ name }) => name).join());
+  if (names !== expectedNames) assert.fail(`by ${atS} s: ${names} instead of ${expectedNames}`);
+  for (const [index, { name, details }] of sorted.entries()) {
+    const found = detailsOf(actual[index]!.transition, told);
+    for (const [field, value] of Object.entries(details)) {
+      const given = found[field as keyof typeof found];
+      // The engine rounds a formula's result.
+      const isSame = given === value || Math.abs(Number(given) - Number(value ?? NaN)) < 1e-9;
+      if (!isSame) assert.fail(`${name} has the ${field} ${String(given)} instead of ${value}`);
+    }
+  }
+}
+
 /** A siren sounds while any alert is active, so the alert that takes over has to come first. */
-function assertNoGapInHandovers(told: readonly ToldTransition[]): void {
+function assertNoGapInHandovers(told: readonly Transition[]): void {
   const active = new Set<string>();
   for (const { rule, kind, evidence } of told) {
     if (evidence.replaced_by !== undefined) assert.ok(active.has(evidence.replaced_by), `${rule} ended too early`);
@@ -134,6 +161,7 @@ export function* playAgainstOracle(events: readonly HistoryEvent[], shard: Shard
   const outages: [number, number][] = [];
   let isWorkerUp = true;
   let nonce = 0;
+  let compared = 0;
   yield shard.project([], deviceOf({ rules: {}, hasTag: true, calibrations: [] }));
   for (const event of events) {
     const nowUs = usOf(event.atS);
@@ -141,10 +169,10 @@ export function* playAgainstOracle(events: readonly HistoryEvent[], shard: Shard
     for (const oracle of oracles) oracle.advanceTo(event.atS);
     if (isWorkerUp) {
       yield shard.work(nowUs);
-      const told = shard.told.map(describe).sort();
-      const expected = oracles.flatMap((oracle) => oracle.told).sort();
-      if (told.join() !== expected.join())
-        assert.fail(`by ${event.atS} s: ${told.join()} instead of ${expected.join()}`);
+      const expected = oracles.flatMap(({ world }) => world.told);
+      // Most events change neither side.
+      if (shard.told.length > compared || expected.length > compared) assertTold(shard.told, expected, event.atS);
+      compared = expected.length;
     }
     for (const oracle of oracles) oracle.apply(event);
     if (event.kind === 'messages')
@@ -164,7 +192,9 @@ export function* playAgainstOracle(events: readonly HistoryEvent[], shard: Shard
 function* change(shard: ShardUnderTest, event: HistoryEvent & { kind: 'change' }, nowUs: number): Steps {
   const rules = Object.entries(event.registry.rules).map(([id, rule]) => ruleOf(id, rule));
   if (event.isKilled) yield shard.checkpoint();
-  yield shard.project(rules, deviceOf(event.registry));
+  const { maintenance } = event.registry;
+  const period = maintenance && { from_ms: msOf(maintenance.fromS), until_ms: msOf(maintenance.untilS) };
+  yield shard.project(rules, deviceOf(event.registry), period);
   yield shard.work(nowUs);
   if (event.isKilled) {
     yield shard.kill();

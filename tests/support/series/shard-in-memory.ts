@@ -1,22 +1,25 @@
+import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { parseDetectionCheckpoint } from '../../../contracts/redis/detect-checkpoint.ts';
-import type { DeviceRecord, DeviceRecordJson } from '../../../contracts/redis/registry.ts';
+import type { DeviceRecord, DeviceRecordJson, MaintenanceRecord } from '../../../contracts/redis/registry.ts';
 import { unregisteredDevice } from '../../../control/alerting/backtest/dry-run-rules.ts';
-import { decideTransition, eventTimeUsOf, type AlertState } from '../../../core/alerts/alert-state.ts';
+import { eventTimeUsOf, type AlertState } from '../../../core/alerts/alert-state.ts';
+import { decideDetectedTransition } from '../../../core/alerts/decide-detected.ts';
 import type { ReplayDevice } from '../../../core/detection/engine/detection-replay.ts';
-import type { RuleTransition } from '../../../core/detection/state/reading-evaluation.ts';
 import { RuleIndex } from '../../../core/detection/engine/rule-index.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import type { SensorHealthState } from '../../../core/sensor-health/sensor-monitor.ts';
 import { IngestDowntime, type IngestOutage } from '../../../core/telemetry/downtime.ts';
+import { toPastAlertEntry, toRecoveryEntry } from '../../../services/worker/detect/past-alerts.ts';
 import { ShardDetector, targetOf, type DetectionOutput } from '../../../services/worker/detect/shard-detector.ts';
-import { DEVICE, type ShardUnderTest, type ToldTransition } from './play-history.ts';
+import { DEVICE, type ShardUnderTest } from './play-history.ts';
 
 /** The worker's detector, with arrays and maps in place of Redis. */
 export class ShardInMemory implements ShardUnderTest {
   readonly log: AdmittedPack[] = [];
   readonly #alerts = new Map<string, AlertState>();
-  readonly told: ToldTransition[] = [];
+  readonly told: Transition[] = [];
+  readonly #latest = new Map<string, Transition>();
   readonly #pastAlerts = new Set<string>();
   readonly #saved: Record<string, string> = {};
   readonly #sensors = new Map<string, SensorHealthState>();
@@ -37,8 +40,9 @@ export class ShardInMemory implements ShardUnderTest {
     return { ...unregisteredDevice(DEVICE), ...targetOf(this.#device), status: 'Actual' };
   }
 
-  project(rules: readonly Rule[], device: DeviceRecordJson): void {
-    this.#rules = new RuleIndex(rules);
+  project(rules: readonly Rule[], device: DeviceRecordJson, maintenance?: MaintenanceRecord): void {
+    const window = maintenance && { fromUs: maintenance.from_ms * 1000, untilUs: maintenance.until_ms * 1000 };
+    this.#rules = new RuleIndex(rules, undefined, new Map(window && [[DEVICE, window]]));
     this.#device = { ...device, keys: new Map(), metrics: new Map() } as DeviceRecord;
     this.#needsSweep = true;
   }
@@ -60,7 +64,7 @@ export class ShardInMemory implements ShardUnderTest {
     detector.catchUp(this.#rules);
     if (this.#needsSweep) this.#publish(detector.reconcile([{ id: DEVICE, record: this.#device }], this.#rules, nowUs));
     this.#needsSweep = false;
-    for (const { rule, raised, cleared } of detector.states.takePastAlerts()) this.#notePast(rule.id, raised, cleared);
+    this.#notePastAlerts(detector);
   }
 
   checkpoint(): void {
@@ -86,6 +90,7 @@ export class ShardInMemory implements ShardUnderTest {
       const id = `${pack.received_us / 1000}-${next + 1}`;
       this.#advance(detector, pack.received_us);
       this.#publish(detector.evaluate(id, pack, this.#device, this.#rules));
+      this.#notePastAlerts(detector);
       detector.advance(id);
     }
   }
@@ -96,19 +101,30 @@ export class ShardInMemory implements ShardUnderTest {
   }
 
   #publish({ transitions }: DetectionOutput): void {
-    for (const { cause, transition } of transitions) {
-      const key = `${transition.rule}|${DEVICE}`;
-      const next = decideTransition(transition, this.#alerts.get(key), transition.kind, cause);
-      if (next === undefined) continue;
+    for (const request of transitions) {
+      const { rule, evidence } = request.transition;
+      const key = `${rule}|${DEVICE}`;
+      const replaced = evidence.replaces === undefined ? undefined : this.#latest.get(`${evidence.replaces}|${DEVICE}`);
+      const known = { state: this.#alerts.get(key), last: this.#latest.get(key), replaced };
+      const decided = decideDetectedTransition(request, known, this.nowUs);
+      if (decided === undefined) continue;
+      const { next, transition } = decided;
+      const identity = { alert_id: next.alertId, version: next.version, decided_us: this.nowUs };
+      const published = { ...transition, ...identity, at_us: eventTimeUsOf(next, transition.at_us) };
       this.#alerts.set(key, next.state);
-      this.told.push({ ...transition, at_us: eventTimeUsOf(next, transition.at_us) });
+      this.#latest.set(key, published);
+      this.told.push(published);
     }
   }
 
-  #notePast(rule: string, ...transitions: [RuleTransition, RuleTransition]): void {
-    const id = `${rule}@${transitions[0].atUs}`;
-    if (this.#pastAlerts.has(id)) return;
-    this.#pastAlerts.add(id);
-    this.told.push(...transitions.map(({ kind, atUs }) => ({ rule, kind, at_us: atUs, evidence: {} })));
+  #notePastAlerts({ states }: ShardDetector): void {
+    for (const found of states.takePastAlerts()) {
+      const entry = toPastAlertEntry(found, this.#device, this.nowUs);
+      const paused = this.#alerts.get(`${found.rule.id}|${DEVICE}`)?.paused;
+      const isRecovery = found.cleared.pausedUs !== undefined;
+      if (this.#pastAlerts.has(entry[0].alert_id) || (isRecovery && paused === undefined)) continue;
+      this.#pastAlerts.add(entry[0].alert_id);
+      this.told.push(...(isRecovery ? toRecoveryEntry(entry, paused!) : entry));
+    }
   }
 }

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { RuleDryRunner } from '../../../../../control/alerting/backtest/dry-run-rules.ts';
 import { toNumericReadings } from '../../../../../contracts/redis/pack-readings.ts';
+import type { Evidence } from '../../../../../core/alerts/alert.ts';
 import {
   histories,
   WITH_FIXED_FORMULA,
@@ -25,27 +26,32 @@ function play(events: readonly HistoryEvent[]): ShardInMemory {
 }
 
 test('alerts follow the readings, whatever happens to rules, devices and processes', () => {
-  const kinds = new Set<string>();
+  const reasons = new Set<string>();
   fc.assert(
     fc.property(histories(MAX_COMMANDS), (events) => {
-      for (const { kind, evidence } of play(events).told)
-        kinds.add(evidence.replaced_by === undefined ? kind : 'replaced');
+      for (const { end_reason: reason } of play(events).told) if (reason) reasons.add(reason);
     }),
     { numRuns: RUNS },
   );
-  assert.deepEqual([...kinds].sort(), ['cancelled', 'cleared', 'raised', 'replaced']);
+  const expected = ['calibrated', 'limits_changed', 'maintenance', 'recovered', 'replaced', 'unwatched'];
+  assert.deepEqual([...reasons].sort(), expected);
 });
 
 test('so do the alerts of formulas, whose inputs arrive together or apart, in either order, or stop', () => {
-  const kinds = new Set<string>();
+  const reasons = new Set<string>();
   fc.assert(
     fc.property(histories(MAX_COMMANDS, WITH_FORMULAS), (events) => {
-      for (const { kind, evidence } of play(events).told) if (evidence.formula) kinds.add(kind);
+      for (const { end_reason: reason, evidence } of play(events).told)
+        if (reason && evidence.since_us !== undefined) reasons.add(evidence.formula ? `formula ${reason}` : reason);
     }),
     { numRuns: FORMULA_RUNS },
   );
-  assert.deepEqual([...kinds].sort(), ['cleared', 'raised']);
+  for (const reason of ['formula recovered', 'formula limits_changed', 'maintenance'])
+    assert.ok(reasons.has(reason), reason);
 });
+
+/** The alert log repeats these fields of a raise. */
+const withoutStart = ({ since_us: _sinceUs, side: _side, ...evidence }: Evidence) => evidence;
 
 test('a backtest of a formula finds the alerts of live detection, with the same evidence', () => {
   let compared = 0;
@@ -58,7 +64,11 @@ test('a backtest of a formula finds the alerts of live detection, with the same 
       backtest.skipTo(shard.nowUs);
       assert.deepEqual(
         backtest.transitions.map(({ kind, at, evidence }) => [kind, Date.parse(at) * 1000, evidence]),
-        shard.told.map(({ kind, at_us: atUs, evidence }) => [kind, atUs, evidence]),
+        shard.told.map(({ kind, at_us: atUs, evidence }) => [
+          kind,
+          atUs,
+          kind === 'raised' ? evidence : withoutStart(evidence),
+        ]),
       );
       compared += shard.told.length;
     }),
