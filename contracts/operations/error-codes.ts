@@ -12,6 +12,8 @@ export const OPERATION_ERROR_STATUS = {
   /** The request selects more than a stated limit. */
   'payload-too-large': 413,
   'rule-exists': 409,
+  /** A process of an older release still runs, and would misread the change. */
+  'upgrade-unfinished': 409,
   /** A rule refers to the zone. */
   'zone-in-use': 409,
   /** The resource changed since the caller read it. */

@@ -67,6 +67,7 @@ const MEANINGS: Readonly<Record<OperationErrorCode, string>> = {
   blocked: 'this address, account or token is blocked for a while: see [Security](security.md#api-clients)',
   'too-late': 'the job can no longer be stopped',
   'account-exists': 'the username or email address is taken',
+  'upgrade-unfinished': 'a service of an older release still runs: finish the [upgrade](upgrading.md) first',
   'last-admin': 'at least one admin has to remain',
   'reauthentication-needed': 'sign in again, then repeat the change within 15 minutes',
   'identity-in-use': 'the single sign-on identity is linked to another account',

@@ -6,6 +6,7 @@ import { changeRegistry, type RegistryWriteResult } from '../../change-registry.
 import { findRuleWarnings } from '../../system/health/save-warnings.ts';
 import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
+import { checkUpgradeFinished } from '../../upgrade-unfinished.ts';
 import { checkRuleScope } from './check-scope.ts';
 import { lintRules } from './lint-rules.ts';
 import { insertRuleVersions, type ExpectedRuleVersions } from './write-rules.ts';
@@ -15,6 +16,11 @@ export interface AppliedRules {
   /** References that match nothing yet, and reasons why a rule cannot fire or would notify nobody. */
   readonly warnings: readonly { readonly rule: string; readonly warning: string }[];
 }
+
+/** Remove in 0.8.0, with its check: only release 0.6.0 and earlier cannot read such a rule. */
+const MOD_CALL = /\bmod\s*\(/;
+
+const usesMod = (rule: Rule): boolean => rule.kind === 'formula' && MOD_CALL.test(rule.formula);
 
 /**
  * Atomically stores each rule as its next version, skipping unchanged rules.
@@ -29,6 +35,8 @@ export async function applyRules(
 ): Promise<Outcome<RegistryWriteResult<AppliedRules>>> {
   const forbidden = checkRole('operator', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
+  const unfinished = rules.some(usesMod) ? await checkUpgradeFinished(stores.redis, 'mod() in a formula') : undefined;
+  if (unfinished !== undefined) return { ok: false, error: unfinished };
   const found = [...(await lintRules(rules, stores, actor.zones))];
   const misfits = found.flatMap(([id, each]) => each.errors.map((misfit) => ({ pointer: `/${id}`, detail: misfit })));
   if (misfits.length > 0) {

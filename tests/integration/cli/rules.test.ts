@@ -332,6 +332,20 @@ test('a formula with mod() blocks a rollback until it is rewritten', async () =>
   assert.deepEqual(await blockersAfter('mod + (a % 360 + 360) % 360'), []);
 });
 
+test('a formula with mod() is refused while a process of an older release runs', async () => {
+  const older = JSON.stringify({ service: 'worker', machine: 'old', version: '0.6.0' });
+  await stores.redis.zadd(redisKeys.processes, Date.now() + 60_000, older);
+  const { code, stderr } = await apply({
+    ...DRY_PUMP,
+    id: 'veer',
+    formula: 'mod(a, 7)',
+    inputs: { a: { metric: 'wind' } },
+  });
+  await stores.redis.zrem(redisKeys.processes, older);
+  assert.notEqual(code, 0);
+  assert.match(stderr, /mod\(\) in a formula needs release .* still run an older one: worker\./);
+});
+
 test('gateways learn that a formula watches its inputs', async () => {
   assert.equal((await apply(DRY_PUMP)).code, 0);
   await eventually(async () => {
