@@ -12,7 +12,8 @@ const BOOLEAN_LIMIT = 0.5;
 /** Evidence has a boolean as 0 or 1, so without the stored readings only the form of the rule identifies one. */
 export function isBooleanExcursion({ measure, unit, threshold, value, peak }: Excursion): boolean {
   if (measure !== 'value') return measure === 'boolean';
-  return peak === null && unit === null && threshold === BOOLEAN_LIMIT && (value === 0 || value === 1);
+  const isOnOrOff = (value === 0 || value === 1) && (peak === null || peak.value === value);
+  return isOnOrOff && unit === null && threshold === BOOLEAN_LIMIT;
 }
 
 /** `Cold room reports door: open.` */

@@ -1,4 +1,5 @@
 /** How far a message can rely on the start of a single-device alert. */
+import type { Evidence } from '../../../core/alerts/alert.ts';
 import { kindHas } from '../../../core/detection/rules/rule-kinds.ts';
 import type { NotificationReason } from '../../../core/notifications/delivery.ts';
 import type { TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
@@ -11,6 +12,10 @@ const BACKLOG_AGE_MS = 10_000;
 export const isAboutHeldValue = (ruleKind: string): boolean =>
   kindHas(ruleKind, 'hasLimit') && kindHas(ruleKind, 'holdsMeasure');
 
+/** New limits count from their edit, although the value that they found is older. Only stored readings say how old. */
+export const startsAtEdit = ({ since_us: sinceUs = -Infinity, readings }: Evidence): boolean =>
+  (readings.at(-1)?.time_us ?? Infinity) < sinceUs;
+
 /** Whether readings from just before the start are missing or unread, or may still arrive. */
 export function mayHaveStartedEarlier(
   { ruleKind, beganMs, raisedMs, raiseEvidence }: TrackedAlert,
@@ -18,10 +23,7 @@ export function mayHaveStartedEarlier(
   reason: NotificationReason,
 ): boolean {
   if (excursion?.isStartAfterGap === true) return true;
-  // New limits count from their edit, although the value that they found is older.
-  const { since_us: sinceUs = -Infinity, readings = [] } = raiseEvidence ?? {};
-  if (excursion === undefined && ruleKind === 'threshold' && (readings.at(-1)?.time_us ?? Infinity) < sinceUs)
-    return true;
+  if (excursion === undefined && ruleKind === 'threshold' && raiseEvidence && startsAtEdit(raiseEvidence)) return true;
   const mayPrecedeBacklog = isAboutHeldValue(ruleKind) && raisedMs - beganMs > BACKLOG_AGE_MS;
   return reason === 'raised' && mayPrecedeBacklog && excursion?.isStartObserved !== true;
 }

@@ -14,6 +14,7 @@ import { awaitWithTimeout } from '../../../platform/lifecycle/await-with-timeout
 import { listSeries, readLatestReadings } from '../../../platform/postgres/readings/read-series.ts';
 import type { Queryable } from '../../../platform/postgres/readings/series-query.ts';
 import { withOffsets } from '../../../control/fleet/calibrations/list-calibrations.ts';
+import { startsAtEdit } from './alert-start.ts';
 import { loadCurrentResult, type CurrentResult } from './current-result.ts';
 
 /** The longest that a message waits for readings. Without them it says only what the alert itself contains. */
@@ -206,7 +207,8 @@ function mayBeBoolean({ measure, value, threshold, raise }: ExcursionOutline): b
 
 /** An alert that was raised without delay usually starts at its own reading, so its first message need not wait for that. */
 function needsReadings(alert: ExcursionRequest, outline: ExcursionOutline): boolean {
-  const mayStartEarlier = outline.isRaiseDelayed || outline.startedMs < alert.began_ms || isAged(alert);
+  const mayStartEarlier =
+    outline.isRaiseDelayed || outline.startedMs < alert.began_ms || startsAtEdit(outline.raise) || isAged(alert);
   const mayHaveEndedByEdit = alert.state !== 'active' && alert.isRuleChanged;
   if (isAboutEnd(alert) || mayHaveEndedByEdit) return true;
   return (outline.measure === 'value' && mayStartEarlier) || mayBeBoolean(outline);

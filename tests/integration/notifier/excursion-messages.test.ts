@@ -45,6 +45,7 @@ before(async () => {
       'late-1',
       'lag-1',
       'tight-1',
+      'crate-1',
       'edited',
       'muted',
       'boiler-1',
@@ -137,6 +138,28 @@ test('limits that are tightened during an alert decide when its excursion ends',
 });
 
 const live = () => ({ rule, lookup: new ExcursionLookup(stores.database) });
+
+test('the first message after a limit was lowered below the value has the start that the page has', async () => {
+  const crate = { ...WARM, id: 'crate', scope: { metrics: ['crate'] } };
+  const nowMs = Date.now();
+  const reading = (metric: string, agoS: number, value: number) =>
+    numberReading(metric, (nowMs - agoS * 1000) * 1000, value, 'Cel');
+  await new Registry(stores.database).applyRules([thresholdRule(crate)]);
+  await region.project();
+  await region.send({
+    device: 'crate-1',
+    readings: [reading('crate', 9, 5), reading('crate', 6, 7), reading('crate', 3, 7)],
+  });
+  const lowered = thresholdRule({ ...crate, version: 2, limit: 6, clear_limit: 5 });
+  await new Registry(stores.database).applyRules([lowered]);
+  await region.project();
+  await region.send({ device: 'crate-1', readings: [reading('room', 0, 20)] });
+  const { tracked } = await alertOf('crate-1');
+  const crossed = `${new Date(nowMs - 6000).toISOString().slice(11, 19)} UTC`;
+  const setting = { rule: lowered, lookup: new ExcursionLookup(stores.database) };
+  await eventually(async () => assert.ok((await compose(tracked, setting)).content.began.startsWith(crossed)));
+  assert.match((await compose(tracked, { rule: lowered })).content.began, /or earlier/);
+});
 
 test('a start is exact although detection was late, unless readings are missing before it', async () => {
   await send('steady-1', [27, 5], [22, 5], [17, 5], [12, 14]);

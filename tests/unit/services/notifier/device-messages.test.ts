@@ -164,7 +164,10 @@ test('a boolean is yes or no, not a number above a threshold', async () => {
 test('booleans have the words of the console, also without the database', async () => {
   const setting = { rule: { ...rule, when: 'above', limit: 0.5, clear_limit: 0.5 } };
   const state = (metric: string, value: number) =>
-    reading(value, 0.5, { readings: [{ device: 'meter', metric, time_us: 0, value }] });
+    reading(value, 0.5, {
+      readings: [{ device: 'meter', metric, time_us: 0, value }],
+      peak: { metric, value: 1, time_us: 0 },
+    });
   const open = { ...state('door', 1), agoS: 300 };
   await assertSays(track(open), setting, /Mains meter has been open for 5 min\./, /lleva 5 min abierta\./);
   await assertSays(track(state('back_door', 1)), setting, /meter \(back_door\) is open\./, /está abierta\./);
