@@ -1,3 +1,4 @@
+import { periodOf } from '../../../contracts/alerts/alert-period.ts';
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import { severitySchema } from '../../../core/alerts/alert.ts';
 import { now } from '../../api/clock.ts';
@@ -91,8 +92,10 @@ function AlertTableRow({ alert }: { readonly alert: Alert }) {
 function summariseIncident(alert: Alert, t: Texts, locale: string): string {
   const { state, unmonitored, end_reason: reason, incident_alerts: count = 1 } = alert;
   if (state === 'cancelled' && unmonitored !== true) return describeEnd(alert, t);
+  // The summary itself tells of a recovery and of a rule change.
+  const isInSummary = reason === 'recovered' || periodOf(alert)?.ended_by_rule_change === true;
   const sentences = [
-    reason !== undefined && reason !== 'recovered' && `${describeEnd(alert, t)}.`,
+    reason !== undefined && !isInSummary && `${describeEnd(alert, t)}.`,
     summariseAlertEvidence(withIncidentPeriod(alert), t, locale, now.value),
     count > 1 && t.incident.alerts(count),
   ];
