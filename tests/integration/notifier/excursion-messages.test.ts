@@ -153,7 +153,11 @@ test('the first message after a limit was lowered below the value has the start 
   const lowered = thresholdRule({ ...crate, version: 2, limit: 6, clear_limit: 5 });
   await new Registry(stores.database).applyRules([lowered]);
   await region.project();
-  await region.send({ device: 'crate-1', readings: [reading('room', 0, 20)] });
+  // A timer raises the alert, and any message makes detection look at its timers.
+  await eventually(async () => {
+    await region.send({ device: 'crate-1', readings: [numberReading('room', Date.now() * 1000, 20, 'Cel')] });
+    assert.ok((await readTransitions(stores.redis)).some(({ transition }) => transition.subject === 'crate-1'));
+  });
   const { tracked } = await alertOf('crate-1');
   const crossed = `${new Date(nowMs - 6000).toISOString().slice(11, 19)} UTC`;
   const setting = { rule: lowered, lookup: new ExcursionLookup(stores.database) };
