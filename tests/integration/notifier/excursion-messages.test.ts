@@ -156,12 +156,17 @@ test('the first message after a limit was lowered below the value has the start 
   // A timer raises the alert, and any message makes detection look at its timers.
   await eventually(async () => {
     await region.send({ device: 'crate-1', readings: [numberReading('room', Date.now() * 1000, 20, 'Cel')] });
-    assert.ok((await readTransitions(stores.redis)).some(({ transition }) => transition.subject === 'crate-1'));
+    assert.ok(
+      (await readTransitions(stores.redis)).some(({ transition }) => transition.subject === 'crate-1'),
+      'no alert',
+    );
   });
   const { tracked } = await alertOf('crate-1');
   const crossed = `${new Date(nowMs - 6000).toISOString().slice(11, 19)} UTC`;
   const setting = { rule: lowered, lookup: new ExcursionLookup(stores.database) };
-  await eventually(async () => assert.ok((await compose(tracked, setting)).content.began.startsWith(crossed)));
+  await eventually(async () =>
+    assert.match((await compose(tracked, setting)).content.began, new RegExp(`^${crossed}`)),
+  );
   assert.match((await compose(tracked, { rule: lowered })).content.began, /or earlier/);
 });
 
