@@ -16,6 +16,10 @@ export function alertStartMs(alert: RaisedAlert): number {
   return sinceUs === undefined ? estimateStartMs(alert) : sinceUs / 1000;
 }
 
+/** New limits count from their edit, although the value that they found is older. Only stored readings say how old. */
+export const startsAtEdit = ({ since_us: sinceUs = -Infinity, readings }: Evidence): boolean =>
+  (readings.at(-1)?.time_us ?? Infinity) < sinceUs;
+
 /** Releases before 0.7.0 record only a formula's start. After an edit or a mute, this estimate is too late. */
 function estimateStartMs({ ruleKind, beganMs, raise, durationS }: RaisedAlert): number {
   // A handover does not wait for the new rule's hold time.

@@ -1,5 +1,5 @@
 /** How far a message can rely on the start of a single-device alert. */
-import type { Evidence } from '../../../core/alerts/alert.ts';
+import { startsAtEdit } from '../../../core/alerts/alert-start.ts';
 import { kindHas } from '../../../core/detection/rules/rule-kinds.ts';
 import type { NotificationReason } from '../../../core/notifications/delivery.ts';
 import type { TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
@@ -11,10 +11,6 @@ const BACKLOG_AGE_MS = 10_000;
 /** Whether the alert is about a value that crossed a limit and stayed beyond it, so that it has a start and a recovery. */
 export const isAboutHeldValue = (ruleKind: string): boolean =>
   kindHas(ruleKind, 'hasLimit') && kindHas(ruleKind, 'holdsMeasure');
-
-/** New limits count from their edit, although the value that they found is older. Only stored readings say how old. */
-export const startsAtEdit = ({ since_us: sinceUs = -Infinity, readings }: Evidence): boolean =>
-  (readings.at(-1)?.time_us ?? Infinity) < sinceUs;
 
 /** Whether readings from just before the start are missing or unread, or may still arrive. */
 export function mayHaveStartedEarlier(

@@ -8,13 +8,13 @@ import type { MeasuredExcursion } from '../../../control/alerting/alerts/stored-
 import { ALERT_RULE_SQL } from '../../../control/alerting/rules/rule-extensions.ts';
 import { isMeasurable, measureExcursion } from '../../../control/alerting/excursions/measure-excursion.ts';
 import { findPrecedingReading } from '../../../control/alerting/excursions/preceding-reading.ts';
+import { startsAtEdit } from '../../../core/alerts/alert-start.ts';
 import type { FormulaRule } from '../../../core/detection/rules/rule.ts';
 import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
 import { awaitWithTimeout } from '../../../platform/lifecycle/await-with-timeout.ts';
 import { listSeries, readLatestReadings } from '../../../platform/postgres/readings/read-series.ts';
 import type { Queryable } from '../../../platform/postgres/readings/series-query.ts';
 import { withOffsets } from '../../../control/fleet/calibrations/list-calibrations.ts';
-import { startsAtEdit } from './alert-start.ts';
 import { loadCurrentResult, type CurrentResult } from './current-result.ts';
 
 /** The longest that a message waits for readings. Without them it says only what the alert itself contains. */
