@@ -17,6 +17,7 @@ const transitionSchema = z.object({
   atUs: z.int(),
   severity: severitySchema,
   evidence: evidenceSchema,
+  pausedUs: z.number().optional(),
   position: z.object({ lat: z.number(), lon: z.number() }).optional(),
 });
 const excursion = z.object({ sinceUs: z.number(), peak: transitionSchema, current: transitionSchema }).optional();

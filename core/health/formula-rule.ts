@@ -6,10 +6,9 @@ import {
   type InputStatus,
 } from '../detection/formula/outcome.ts';
 import { programOf, type FormulaInput } from '../detection/formula/program.ts';
-import { newestOf, readingOf } from '../detection/kinds/formula.ts';
+import { heldInputsOf, newestOf, readingOf } from '../detection/kinds/formula.ts';
 import { needsEveryInput } from '../detection/rules/formula-inputs.ts';
 import type { DeviceRule, FormulaRule } from '../detection/rules/rule.ts';
-import { heldInputsOf } from '../detection/kinds/held-result.ts';
 import { deviceTimeUsOf, type HeldValue } from '../detection/series/series-store.ts';
 import type { DeviceStates, FormulaFault } from './device-states.ts';
 import { truncateDeviceList, type Finding, type FleetDevice, type UnknownInputs } from './finding.ts';

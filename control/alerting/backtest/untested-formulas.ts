@@ -2,9 +2,8 @@ import type { UntestedFormula } from '../../../contracts/api/jobs.ts';
 import { isDeviceInRuleScope, type RuleTargetDevice } from '../../../core/detection/engine/rule-index.ts';
 import { formulaOutcomeAt } from '../../../core/detection/formula/outcome.ts';
 import { programOf } from '../../../core/detection/formula/program.ts';
-import { newestOf, readingOf } from '../../../core/detection/kinds/formula.ts';
+import { heldInputsOf, newestOf, readingOf } from '../../../core/detection/kinds/formula.ts';
 import type { FormulaRule, Rule } from '../../../core/detection/rules/rule.ts';
-import { heldInputsOf } from '../../../core/detection/kinds/held-result.ts';
 import type { HeldValue } from '../../../core/detection/series/series-store.ts';
 
 /** Finds the formulas that never get all their inputs and a result in a backtest, where no alerts would prove nothing. */

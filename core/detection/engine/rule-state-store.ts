@@ -165,7 +165,8 @@ export class RuleStateStore {
 /** Only a state with a run or an alert of a held value needs them, to tell whether its rule has changed. */
 function limitsToSave(state: RuleState, limits: WatchedLimits | undefined): WatchedLimits | undefined {
   if (limits === undefined || !hasTrait(state, 'holdsMeasure')) return undefined;
-  if (!Object.values(state.metrics).some(({ lasting }) => lasting !== undefined)) return undefined;
+  const hasValue = Object.values(state.metrics).some(({ lasting }) => lasting !== undefined);
+  if (!hasValue && !(state.raised && Object.keys(state.metrics).length > 0)) return undefined;
   const { version, when, limit, or_below: lower, zone } = limits;
   return { version, when, limit, or_below: lower, zone };
 }

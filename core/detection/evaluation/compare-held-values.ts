@@ -162,7 +162,10 @@ function compareValue(
   const inherited = isNewRun ? runs.find((run) => run.metric === metric && run.side === side) : undefined;
   const isTooOld = isNewRun && nowUs - measuredUsOf(held) > MAX_STARTING_AGE_US;
   const mustWait = !isSame && inherited === undefined && (isBehind || isTooOld || (isCalm && !mayClear));
-  if (mustWait) return { ...comparison, state: withMetric(state, metric, idle) };
+  const isNewCalm = state.raised && isCalm && known?.withinSinceUs === undefined;
+  const byEdit = isNewCalm && (isEdited || known?.isWithinByEdit === true) && ({ isWithinByEdit: true } as const);
+  // The edit may no longer be known as one when the wait has ended.
+  if (mustWait) return { ...comparison, state: withMetric(state, metric, { ...idle, ...byEdit }) };
 
   const lasting = {
     timeUs,
@@ -173,11 +176,10 @@ function compareValue(
     unknownFromUs,
     fromUs: measure.timeUs,
   };
-  const isWithinByEdit = state.raised && isEdited && isCalm && known?.withinSinceUs === undefined;
   const compared = {
     ...next,
     lasting,
-    ...(isWithinByEdit && { isWithinByEdit }),
+    ...byEdit,
     ...(inherited && continueRun(rule, inherited, next, held.unit)),
   };
   return {

@@ -6,8 +6,7 @@
 import type { MetricReading } from '../formula/input-reading.ts';
 import type { FormulaProgram } from '../formula/program.ts';
 import type { HeldValue } from '../series/series-store.ts';
-import { newestOf, readingOf, type PendingResult, type WaitingInput } from './formula.ts';
-import { heldInputsOf } from './held-result.ts';
+import { heldInputsOf, newestOf, readingOf, type PendingResult, type WaitingInput } from './formula.ts';
 
 export const ROW_SPAN_US = 1_000_000;
 
@@ -29,12 +28,11 @@ export class FormulaRows {
     this.#inputCount = program.metrics.length;
     this.#newest = newest;
     this.#waiting = waiting;
-    this.inputs =
-      waiting.length === 0
-        ? [...newest]
-        : newest.flatMap((each) =>
-            readingOf(waiting, each.metric) ? (readingOf(pending?.inputs ?? [], each.metric) ?? []) : each,
-          );
+    this.inputs = [];
+    for (const each of newest) {
+      const input = readingOf(waiting, each.metric) ? readingOf(pending?.inputs ?? [], each.metric) : each;
+      if (input !== undefined) this.inputs.push(input);
+    }
     this.timeUs = newestOf(this.inputs)?.timeUs ?? -Infinity;
     // A result that is pending without readings, as release 0.6.0 leaves it, is that of the held values.
     const last = pending !== undefined && waiting.length === 0 ? newestOf(newest) : undefined;
@@ -51,7 +49,7 @@ export class FormulaRows {
   }
 
   get waiting(): readonly WaitingInput[] {
-    return this.#waiting.slice(this.#next);
+    return this.#next === 0 ? this.#waiting : this.#waiting.slice(this.#next);
   }
 
   /** Whether no reading can arrive any more that belongs to the next row. */

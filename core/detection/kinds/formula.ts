@@ -77,7 +77,7 @@ function evaluateResult(
   const { device, timeUs, value } = result;
   if (Number.isNaN(value)) return { state: withUnknownResult(before) };
   const program = programOf(rule);
-  const inputs = program.metrics.flatMap((metric) => readingOf(result.inputs ?? [], metric) ?? []);
+  const inputs = heldInputsOf(program, result.inputs ?? []);
   const { raised, metrics, breach } = advanceHysteresis(rule, before, result, RESULT_MEASURES);
   const measured = {
     measure: result,
@@ -127,6 +127,16 @@ export function newestOf<Reading extends InputReading>(readings: readonly Readin
 export function readingOf<Reading extends MetricReading>(readings: readonly Reading[], metric: string) {
   for (const reading of readings) if (reading.metric === metric) return reading;
   return undefined;
+}
+
+/** The readings of a formula's inputs, in the order of its metrics. */
+export function heldInputsOf<Reading extends MetricReading>({ metrics }: FormulaProgram, held: readonly Reading[]) {
+  const inputs: Reading[] = [];
+  for (const metric of metrics) {
+    const input = readingOf(held, metric);
+    if (input !== undefined) inputs.push(input);
+  }
+  return inputs;
 }
 
 const values: number[] = [];

@@ -1,21 +1,12 @@
 /** A formula's result as a held value. It is derived from the series store, and kept only in the rule's state. */
 import type { ConditionRuleState } from './rule-state.ts';
 import type { FormulaProgram } from '../formula/program.ts';
-import { newestOf, readingOf, RESULT_METRIC, resultAt, retainedInputsOf, retainedResultOf } from './formula.ts';
+import { newestOf, RESULT_METRIC, resultAt, retainedInputsOf, retainedResultOf } from './formula.ts';
 import type { RetainedReading } from '../state/hysteresis.ts';
 import type { HeldValue } from '../series/series-store.ts';
 
 /** A held value, with what a formula's result has in addition. */
 export type HeldResult = HeldValue & Pick<RetainedReading, 'inputs' | 'unknownFromUs'>;
-
-export function heldInputsOf({ metrics }: FormulaProgram, held: readonly HeldValue[]): HeldValue[] {
-  const inputs: HeldValue[] = [];
-  for (const metric of metrics) {
-    const input = readingOf(held, metric);
-    if (input !== undefined) inputs.push(input);
-  }
-  return inputs;
-}
 
 /** Has the times of the newest input. Undefined if the result was unknown then. */
 export function heldResultOf(

@@ -44,7 +44,8 @@ export function beginExcursion(raised: RuleTransition): LateExcursion {
 export function updateExcursion(excursion: LateExcursion, updated: RuleTransition): LateExcursion {
   const { since_us: sinceUs, side } = excursion.current.evidence;
   const evidence = { ...updated.evidence, since_us: sinceUs, side };
-  const current = { ...updated, kind: 'raised', atUs: excursion.peak.atUs, evidence } as const;
+  const { atUs, pausedUs } = excursion.peak;
+  const current = { ...updated, kind: 'raised', atUs, pausedUs, evidence } as const;
   return {
     ...excursion,
     current,

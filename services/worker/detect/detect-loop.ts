@@ -17,7 +17,7 @@ import { OwnedShards, type DetectDependencies, type OwnedShard } from './owned-s
 import type { DetectionCursor } from './lag-reporter.ts';
 import { readShardRedisTime } from './log-time.ts';
 import { TimeSlicer } from '../time-slicer.ts';
-import { toPastAlertEntry, toRecoveryEntry } from './past-alerts.ts';
+import { afterMaintenance, followsMaintenance, toPastAlertEntry } from './past-alerts.ts';
 import { parsePackEntries, type PackLogEntry } from './parse-pack-entries.ts';
 import type { DetectionRegistryCache } from './registry-cache.ts';
 import type { RuleCostTracker } from './rule-cost-tracker.ts';
@@ -219,10 +219,10 @@ export class DetectionLoop {
       const device = await this.#registry.device(alert.device);
       if (device === undefined) return [];
       const entry = toPastAlertEntry(alert, device, Date.now() * 1000);
-      if (alert.cleared.pausedUs === undefined) return [entry];
-      // Nobody waits for the all-clear of an alert that an operator cancelled before the maintenance.
+      if (!followsMaintenance(alert)) return [entry];
       const paused = await this.#outputs.alerts.readPaused(`${alert.rule.id}|${alert.device}`);
-      return paused === undefined ? [] : [toRecoveryEntry(entry, paused)];
+      const linked = afterMaintenance(alert, entry, paused);
+      return linked === undefined ? [] : [linked];
     });
     await this.#pastAlerts.append((await Promise.all(entries)).flat());
   }

@@ -10,7 +10,7 @@ import { RuleIndex } from '../../../core/detection/engine/rule-index.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import type { SensorHealthState } from '../../../core/sensor-health/sensor-monitor.ts';
 import { IngestDowntime, type IngestOutage } from '../../../core/telemetry/downtime.ts';
-import { toPastAlertEntry, toRecoveryEntry } from '../../../services/worker/detect/past-alerts.ts';
+import { afterMaintenance, followsMaintenance, toPastAlertEntry } from '../../../services/worker/detect/past-alerts.ts';
 import { ShardDetector, targetOf, type DetectionOutput } from '../../../services/worker/detect/shard-detector.ts';
 import { DEVICE, type ShardUnderTest } from './play-history.ts';
 
@@ -121,10 +121,10 @@ export class ShardInMemory implements ShardUnderTest {
     for (const found of states.takePastAlerts()) {
       const entry = toPastAlertEntry(found, this.#device, this.nowUs);
       const paused = this.#alerts.get(`${found.rule.id}|${DEVICE}`)?.paused;
-      const isRecovery = found.cleared.pausedUs !== undefined;
-      if (this.#pastAlerts.has(entry[0].alert_id) || (isRecovery && paused === undefined)) continue;
+      const linked = followsMaintenance(found) ? afterMaintenance(found, entry, paused) : entry;
+      if (this.#pastAlerts.has(entry[0].alert_id) || linked === undefined) continue;
       this.#pastAlerts.add(entry[0].alert_id);
-      this.told.push(...(isRecovery ? toRecoveryEntry(entry, paused!) : entry));
+      this.told.push(...linked);
     }
   }
 }
