@@ -17,7 +17,14 @@ test('the client’s README fetches a pushed alert and its device’s values', a
   const found = await read(rows[0] ?? {}, api.url, token);
   assert.equal(found?.alert.headline, 'Too warm');
   assert.deepEqual(found.values, [
-    { device: 'fridge-1', metric: 'temperature', value: 4, unit: 'Cel', time: '2025-10-27T22:50:00.000000Z' },
+    {
+      device: 'fridge-1',
+      metric: 'temperature',
+      value: 4,
+      unit: 'Cel',
+      time: '2025-10-27T22:50:00.000000Z',
+      stale: true,
+    },
   ]);
   assert.equal(await read(rows[0] ?? {}, api.url, await api.signInAs({ handle: 'luis', zones: [] })), null);
   // Imitates a user over the role's rate limit: fetching the alert succeeds, but fetching its values gets 429.
