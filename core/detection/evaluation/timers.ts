@@ -116,7 +116,12 @@ function repeatTimer(
   untilUs: number,
 ): RuleTimer | undefined {
   const everyUs = rule.repeat_every_s === undefined ? undefined : Math.ceil(rule.repeat_every_s * 1e6);
-  let updateUs = held === true && untoldUs !== undefined ? Math.max(untoldUs, last.fromUs ?? -Infinity) : untoldUs;
+  if (untoldUs === undefined && everyUs === undefined) return undefined;
+  const metric = Object.keys(metrics).find((name) => ownProperty(metrics, name)?.lasting === last);
+  // What an edit has made of the value is dated no earlier than the edit. A run that goes on through it keeps its time.
+  const runUs = ownProperty(metrics, metric ?? '')?.beyondSinceUs ?? Infinity;
+  const notBeforeUs = Math.min(runUs, last.fromUs ?? -Infinity);
+  let updateUs = held === true && untoldUs !== undefined ? Math.max(untoldUs, notBeforeUs) : untoldUs;
   if (updateUs === undefined && everyUs !== undefined) {
     updateUs = latestDueRepeatUs(rule, device, (toldUs ?? last.timeUs) + everyUs, { everyUs, untilUs });
   }
@@ -124,7 +129,7 @@ function repeatTimer(
   if (atUs === undefined) return undefined;
   const dueUs = dueUsOf(last, atUs);
   if (held !== true) return { atUs, dueUs };
-  return { atUs, dueUs, metric: Object.keys(metrics).find((name) => ownProperty(metrics, name)?.lasting === last) };
+  return { atUs, dueUs, metric };
 }
 
 function durationTimer(
