@@ -147,7 +147,8 @@ function handoverEventsOf(alert: Alert, incident: readonly Alert[], t: Texts, lo
   const limitOf = ({ excursion, formula }: Partial<Alert> = {}): string | undefined =>
     excursion ? describeThreshold(excursion, t, locale) : formula && describeFormulaLimit(formula, t, locale);
   const handover = (from: Alert | undefined, to: Alert, text: string, linkedId: string): TimelineEvent => {
-    const [before, after] = [limitOf(from), limitOf(to)];
+    const before = limitOf(from);
+    const after = limitOf(to);
     const more = before && after && before !== after ? t.incident.limits(before, after) : undefined;
     return { atMs: Date.parse(to.raised_at), text, more, href: `/alerts/${linkedId}`, isKey: false };
   };

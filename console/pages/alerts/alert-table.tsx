@@ -92,7 +92,7 @@ function AlertTableRow({ alert }: { readonly alert: Alert }) {
 function summariseIncident(alert: Alert, t: Texts, locale: string): string {
   const { state, unmonitored, end_reason: reason, incident_alerts: count = 1 } = alert;
   if (state === 'cancelled' && unmonitored !== true) return describeEnd(alert, t);
-  // The summary itself tells of a recovery and of a rule change.
+  // A recovery needs no label, and the evidence summary already mentions a rule change.
   const isInSummary = reason === 'recovered' || periodOf(alert)?.ended_by_rule_change === true;
   const sentences = [
     reason !== undefined && !isInSummary && `${describeEnd(alert, t)}.`,

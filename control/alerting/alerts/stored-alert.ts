@@ -68,7 +68,7 @@ export interface StoredAlert extends Pick<Alert, 'id' | 'version' | 'state' | 's
   readonly end_reason?: EndReason | null | undefined;
   /** The incident's previous alert. */
   readonly follows?: string | null | undefined;
-  /** The transition that ended the alert, without the long parts of its evidence. */
+  /** The transition that ended the alert, without `readings`, `shaking` and `warning_history`. */
   readonly ending?: {
     readonly actor: string;
     readonly note: string | null;

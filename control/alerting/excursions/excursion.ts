@@ -135,7 +135,7 @@ export function outlineExcursion(alert: ExcursionSource): ExcursionOutline | und
   };
 }
 
-/** Releases before 0.7.0 record no side. The value decides if the rule is a later version with other limits. */
+/** Infers the side, which releases before 0.7.0 do not record. If the rule no longer has this limit, the value shows it. */
 function wasLowerLimit(rule: z.infer<typeof ruleSchema>, limit: number | undefined, value: number | undefined) {
   const isUpperLimit = [rule, ...rule.levels].some((level) => level.limit === limit);
   return rule.or_below?.limit === limit || (!isUpperLimit && (value ?? NaN) < (limit ?? NaN));

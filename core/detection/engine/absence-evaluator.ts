@@ -66,7 +66,7 @@ export const ABSENCE_EVALUATOR: RuleEvaluator<AbsenceRule, AbsenceRuleState> = {
   },
 };
 
-/** Without an alert or probes, only this reading of a message leaves a trace in the state. */
+/** Index of the first reading with the newest time. Unless an alert is active or `per_metric` is set, no other matters. */
 function firstOfNewest({ length, timesUs }: ReadingColumns): number {
   let index = length - 1;
   while (index > 0 && timesUs[index - 1] === timesUs[index]) index -= 1;

@@ -20,7 +20,7 @@ export function describeCourse(
   const time = (ms: number): string => formatTimestamp(ms, context, context.nowMs);
   const sentences = [
     latest && texts.latestAt(format(latest.value), time(latest.atMs)),
-    // The recorded peak is only that of the last transition.
+    // Without stored readings, the peak dates from the last transition and may have been exceeded since.
     peak && storedPeak !== undefined ? texts.extremeSoFar(format(peak.value), condition === 'below') : undefined,
     texts.atTime(time(atMs), evidenceText),
   ];
