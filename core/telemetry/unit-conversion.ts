@@ -40,6 +40,10 @@ const SAME_QUANTITY: ReadonlyMap<string, UnitConversion> = new Map<string, UnitC
   ['deg', { unit: 'rad', multiply: Math.PI, divide: 180 }],
 ]);
 
+const RELATIVE_HUMIDITY = '%RH';
+/** A relative humidity converts only to these. Other ratios, such as ppm of water, measure something else. */
+const PERCENT_UNITS: ReadonlySet<string> = new Set([RELATIVE_HUMIDITY, '%', '/100']);
+
 /** Every unit that a rule can use. */
 const KNOWN_UNITS: readonly string[] = [...SENML_UNITS, ...DISPLAY_UNITS.keys()];
 
@@ -98,9 +102,15 @@ export function storedUnitOf(name: string): Pick<PrimaryUnit, 'unit' | 'toPrimar
   return unit === undefined || converter === undefined ? primaryUnitOf(name) : { unit, toPrimary: converter.convert };
 }
 
-/** Units that `unit` can be converted to, starting with itself. */
+/** The units to offer for a value in `unit`, starting with itself. Not every percentage is a humidity. */
 export function compatibleUnits(unit: string): readonly string[] {
-  return [unit, ...KNOWN_UNITS.filter((other) => other !== unit && converterBetween(unit, other) !== undefined)];
+  const others = KNOWN_UNITS.filter((other) => other !== unit && other !== RELATIVE_HUMIDITY);
+  return [unit, ...others.filter((other) => converterBetween(unit, other) !== undefined)];
+}
+
+/** Whether a value is the same number in both units, as in `%` and `%RH`. */
+export function isSameScale(first: string | null, second: string | null): boolean {
+  return first === second || (PERCENT_UNITS.has(first ?? '') && PERCENT_UNITS.has(second ?? ''));
 }
 
 const converters = new Map<string, UnitConverter | undefined>();
@@ -114,6 +124,7 @@ export function converterBetween(from: string, to: string): UnitConverter | unde
 }
 
 function makeConverter(from: string, to: string): UnitConverter | undefined {
+  if (from === RELATIVE_HUMIDITY || to === RELATIVE_HUMIDITY) return isSameScale(from, to) ? IDENTITY : undefined;
   const [toReference, fromReference] = [stepsOf(from), stepsOf(to)];
   if (toReference.at(-1)?.unit !== fromReference.at(-1)?.unit) return undefined;
   const isShifted = [...toReference, ...fromReference].some(({ add = 0 }) => add !== 0);

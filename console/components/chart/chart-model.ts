@@ -1,6 +1,6 @@
 /** The lanes, lines and scales of a time chart. No DOM, so that unit tests can import it. */
 import type { ReadingsResponse } from '../../../contracts/api/devices.ts';
-import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
+import { converterBetween, isSameScale } from '../../../core/telemetry/unit-conversion.ts';
 import { displayUnitOf } from '../../format/display-units.ts';
 import { decimalsForStep } from '../../format/measures.ts';
 import { splitByOffset } from '../../../core/records/calibration.ts';
@@ -58,8 +58,24 @@ function convertBetween(from: string | null, to: string | null): ((value: number
   return from === null || to === null ? (value) => value : converterBetween(from, to)?.convert;
 }
 
+/** Groups the series that can share an axis. Devices may use one metric name for different quantities. */
+export function groupByAxis(sources: readonly LaneSource[]): [LaneSource, ...LaneSource[]][] {
+  const groups: [LaneSource, ...LaneSource[]][] = [];
+  for (const source of sources) {
+    const group = groups.find(([first]) => canShareAxis(first, source));
+    if (group === undefined) groups.push([source]);
+    else group.push(source);
+  }
+  return groups;
+}
+
+function canShareAxis({ series: first }: LaneSource, { series: second }: LaneSource): boolean {
+  const booleans = [first, second].filter((series) => series.boolean !== undefined);
+  return booleans.length === 0 ? isSameScale(first.unit, second.unit) : booleans.length === 2;
+}
+
 /**
- * Builds a lane from series with the same unit.
+ * Builds a lane from series that can share an axis.
  * @param unit the unit to show; defaults to the familiar one for the values
  */
 export function toChartLane(

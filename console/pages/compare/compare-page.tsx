@@ -10,10 +10,10 @@ import { AsyncContent, EmptyState } from '../../components/async-content.tsx';
 import { ChartAlertLinks, useChartRange } from '../../components/chart/chart-controls.tsx';
 import {
   extentOf,
+  groupByAxis,
   hasChartData,
   toChartLane,
   type ChartLane,
-  type LaneSource,
   type TimeRange,
 } from '../../components/chart/chart-model.ts';
 import { lineColour } from '../../components/chart/lane-plot.tsx';
@@ -143,17 +143,14 @@ function ComparisonChart({ comparison, onZoom }: ComparisonChartProps) {
   );
   const spans = useMemo(() => alerts.map(spanOfAlert), [alerts]);
   const lanes = useMemo(() => {
-    // Devices may use one metric name for different quantities, which cannot share an axis.
-    const byUnit = new Map<string, [LaneSource, ...LaneSource[]]>();
-    for (const [colour, { device, readings }] of compared.entries()) {
+    const sources = compared.flatMap(({ device, readings }, colour) => {
       const [series] = readings.series;
-      if (series === undefined) continue;
-      const key = series.boolean === undefined ? `unit ${series.unit}` : 'boolean';
-      const source = { label: device.name ?? device.id, colour, readings, series };
-      byUnit.set(key, [...(byUnit.get(key) ?? []), source] as [LaneSource, ...LaneSource[]]);
-    }
+      return series === undefined ? [] : { label: device.name ?? device.id, colour, readings, series };
+    });
     const limits = thresholds?.filter((each) => each.metric === metric);
-    return [...byUnit.values()].map((sources) => toChartLane(sources, limits)).filter(hasChartData);
+    return groupByAxis(sources)
+      .map((group) => toChartLane(group, limits))
+      .filter(hasChartData);
   }, [comparison, thresholds, userLocale.value]);
   return (
     <div class="chart-frame">

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
   findPointAt,
+  groupByAxis,
   segmentsOf,
   toChartLane,
   valueScaleOf,
@@ -45,4 +46,13 @@ test('a line breaks at a gap, where the pointer finds nothing', () => {
   );
   const found = [14_000, 60_000, 111_000, 300_000].map((ms) => findPointAt(segments, ms, 2000)?.atMs);
   assert.deepEqual(found, [10_000, undefined, 110_000, undefined]);
+});
+
+test('humidities in % and %RH share an axis, and other quantities do not', () => {
+  const sources = ['%', 'Cel', '%RH', null].map((unit) => {
+    const series = { metric: 'humidity', unit, at_ms: [0], min: [55], max: [55], mean: [55] };
+    return { label: String(unit), readings, series };
+  });
+  const groups = groupByAxis(sources).map((group) => group.map(({ label }) => label));
+  assert.deepEqual(groups, [['%', '%RH'], ['Cel'], ['null']]);
 });

@@ -21,6 +21,9 @@ const cases: readonly (readonly [value: number, from: string, to: string, expect
   [0, 'degF', 'K', 255.372222222],
   [2.5, 'm3', 'l', 2500],
   [0.25, '/', '%', 25],
+  [92.1, '%RH', '%', 92.1],
+  [92.1, '%', '%RH', 92.1],
+  [92.1, '%RH', '/100', 92.1],
   [1, 'bar', 'hPa', 1000],
   [180, 'deg', 'rad', 3.14159265358979],
 ];
@@ -39,6 +42,8 @@ test('a change of temperature is scaled and not shifted', () => {
 test('units of different quantities have nothing between them', () => {
   assert.equal(converterBetween('Cel', 'C'), undefined);
   assert.equal(converterBetween('Pa', 'Cel'), undefined);
+  assert.equal(converterBetween('%RH', 'ppm'), undefined);
+  assert.equal(converterBetween('/', '%RH'), undefined);
   assert.equal(converterBetween('Pa', 'no unit'), undefined);
 });
 
@@ -77,6 +82,8 @@ test('a suggestion never changes the quantity or the prefix', () => {
 
 test('the units that fit a metric begin with its own', () => {
   assert.deepEqual(compatibleUnits('Cel'), ['Cel', 'K', 'degF']);
+  assert.deepEqual(compatibleUnits('%RH'), ['%RH', '%', '/100']);
+  assert.ok(!compatibleUnits('%').includes('%RH'));
 });
 
 test('a unit is understood in rules and in packs however people write it', () => {
