@@ -1,5 +1,6 @@
 import { ROLES, type Role } from '../core/roles.ts';
 import { errorOutcome, type OperationError } from './outcome.ts';
+import { deviceInZoneSql } from './fleet/zones/device-in-zone.ts';
 
 export type { Role };
 
@@ -40,9 +41,9 @@ export function checkAllZonesAccess({ name, zones }: Pick<Actor, 'name' | 'zones
 /**
  * SQL condition: the device is in one of the actor's zones.
  * @param parameter placeholder of the actor's zones, such as `$1`
- * @param device alias of the `devices` table
+ * @param device alias of the `devices` table, or of any row with a `position` and a `site`
  */
 export function deviceVisibleSql(parameter: string, device = 'd'): string {
   return `(${parameter}::text[] IS NULL OR EXISTS (
-    SELECT 1 FROM zones own WHERE own.id = ANY(${parameter}::text[]) AND ST_Covers(own.area, ${device}.position::geometry)))`;
+    SELECT 1 FROM zones own WHERE own.id = ANY(${parameter}::text[]) AND ${deviceInZoneSql('own', device)}))`;
 }

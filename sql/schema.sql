@@ -1939,8 +1939,10 @@ CREATE TABLE public.zones (
     area public.geometry(MultiPolygon,4326) NOT NULL,
     registry_version bigint NOT NULL,
     version integer DEFAULT 1 NOT NULL,
+    is_site boolean DEFAULT false NOT NULL,
     CONSTRAINT zones_area_check CHECK (public.st_isvalid(area)),
-    CONSTRAINT zones_id_check CHECK ((id ~ '^[a-z0-9][a-z0-9-]{0,63}$'::text))
+    CONSTRAINT zones_id_check CHECK ((id ~ '^[a-z0-9][a-z0-9-]{0,63}$'::text)),
+    CONSTRAINT zones_site_has_no_area CHECK (((NOT is_site) OR public.st_isempty(area)))
 );
 
 --
@@ -2881,6 +2883,12 @@ CREATE INDEX devices_position ON public.devices USING gist ("position");
 CREATE INDEX devices_registry_version ON public.devices USING btree (registry_version);
 
 --
+-- Name: devices_site; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX devices_site ON public.devices USING btree (site) WHERE (site IS NOT NULL);
+
+--
 -- Name: drills_starts; Type: INDEX; Schema: public; Owner: -
 --
 
@@ -2987,6 +2995,12 @@ CREATE INDEX track_record_at ON public.track_record USING btree (at);
 --
 
 CREATE INDEX zones_area ON public.zones USING gist (area);
+
+--
+-- Name: zones_site_name; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE UNIQUE INDEX zones_site_name ON public.zones USING btree (name) WHERE is_site;
 
 --
 -- Name: devices add_station_code; Type: TRIGGER; Schema: public; Owner: -

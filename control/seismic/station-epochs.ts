@@ -31,8 +31,9 @@ export async function loadStationPeriods(
        LATERAL (SELECT until FROM former_positions WHERE device_id = d.id
                 UNION SELECT until FROM former_statuses WHERE device_id = d.id
                 UNION SELECT d.retired_at) e,
-       LATERAL (SELECT until, position, altitude_m FROM former_positions f WHERE f.device_id = d.id AND f.until >= e.until
-                UNION ALL SELECT NULL, d.position, d.altitude_m ORDER BY until LIMIT 1) p
+       LATERAL (SELECT until, position, altitude_m, NULL AS site FROM former_positions f
+                WHERE f.device_id = d.id AND f.until >= e.until
+                UNION ALL SELECT NULL, d.position, d.altitude_m, d.site ORDER BY until LIMIT 1) p
      WHERE d.id = ANY($2) AND (e.until > d.retired_at) IS NOT true ORDER BY e.until`,
     [actor.zones, devices],
   );

@@ -119,7 +119,9 @@ export const IS_ACKNOWLEDGED_SQL = `(a.acknowledged_by IS NOT NULL
  * Positions that may be those of a device outside the actor's zones: a quorum alert without an estimated epicentre is at
  * its first triggered station, and a single-device alert follows its device.
  */
-const IS_COARSE = `((a.rule_kind <> 'geofence' AND first.evidence->'origin' IS NULL AND NOT ${deviceVisibleSql('$1', 'a')}) IS TRUE)`;
+const IS_COARSE = `(($1::text[] IS NOT NULL AND a.rule_kind <> 'geofence' AND first.evidence->'origin' IS NULL AND NOT EXISTS (
+  SELECT FROM (SELECT a.position, (SELECT site FROM devices WHERE id = a.subject) AS site) located
+  WHERE ${deviceVisibleSql('$1', 'located')})) IS TRUE)`;
 
 const coordinate = (axis: 'ST_X' | 'ST_Y'): string =>
   `CASE WHEN ${IS_COARSE} THEN round(${axis}(a.position::geometry)::numeric, 1)::float8 ELSE ${axis}(a.position::geometry) END`;

@@ -16,6 +16,7 @@ import {
 } from './period-history.ts';
 import type { ProbeOffset } from '../../../core/records/calibration.ts';
 import { DEVICE_OFFSETS_SQL } from '../../fleet/calibrations/list-calibrations.ts';
+import { deviceZonesSql } from '../../fleet/zones/device-in-zone.ts';
 
 /** The window is halved after returning more than `MANY_ROWS` and doubled after fewer than `FEW_ROWS`. */
 const MANY_ROWS = 50_000;
@@ -47,7 +48,7 @@ export async function loadBacktestFleet({ database }: DatabaseStore, { zones: ow
   }>(
     `SELECT id, site, owner, status, tags, class = 'mobile' AS "isMobile", ${DEVICE_OFFSETS_SQL} AS calibrations,
              ST_Y(position::geometry) AS lat, ST_X(position::geometry) AS lon,
-             ARRAY(SELECT z.id FROM zones z WHERE ST_Covers(z.area, d.position::geometry) ORDER BY z.id) AS zones
+             ${deviceZonesSql()} AS zones
       FROM devices d WHERE ${deviceVisibleSql('$1')}`,
     [own],
   );

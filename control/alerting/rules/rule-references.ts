@@ -5,6 +5,7 @@ import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { deviceVisibleSql } from '../../actor.ts';
 import type { ZoneScope } from '../../zone-scope.ts';
 import { ruleVisibleSql } from './stored-rule.ts';
+import { deviceInZoneSql } from '../../fleet/zones/device-in-zone.ts';
 
 /** Loads the devices, zones, tags, metrics and rules that a rule can refer to within the actor's zones. */
 export async function loadRegistryNames(
@@ -46,7 +47,7 @@ export async function readMetricsInScope(
      FROM metrics m JOIN devices d ON d.id = m.device_id
      WHERE m.name = ANY($1) AND ($2::text[] IS NULL OR d.id = ANY($2)) AND ($3::text[] IS NULL OR d.tags && $3)
        AND ${deviceVisibleSql('$5')} AND ($4::text[] IS NULL
-            OR EXISTS (SELECT 1 FROM zones z WHERE z.id = ANY($4) AND ST_Covers(z.area, d.position::geometry)))
+            OR EXISTS (SELECT 1 FROM zones z WHERE z.id = ANY($4) AND ${deviceInZoneSql()}))
      GROUP BY m.name, m.unit ORDER BY m.name, m.unit`,
     [metrics, devices ?? null, tags ?? null, zones ?? null, actorZones],
   );

@@ -16,6 +16,7 @@ import { readLatestReadings, type NamedSeries } from '../../../platform/postgres
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { withOffsets } from '../../fleet/calibrations/list-calibrations.ts';
 import { loadActiveRules } from './active-rules.ts';
+import { deviceZonesSql } from '../../fleet/zones/device-in-zone.ts';
 
 /** Devices whose latest readings are compared with a draft's limits. This runs after every edit. */
 const MAX_CHECKED = 1000;
@@ -33,7 +34,7 @@ export async function loadTargetsWithSeries(
   id?: string,
 ): Promise<readonly TargetWithSeries[]> {
   const { rows } = await database.query<TargetWithSeries>(
-    `SELECT d.id AS device, d.name, d.tags, ARRAY(SELECT z.id FROM zones z WHERE ST_Covers(z.area, d.position::geometry)) AS zones,
+    `SELECT d.id AS device, d.name, d.tags, ${deviceZonesSql()} AS zones,
        (SELECT coalesce(json_agg(json_build_object('device', d.id, 'metricId', m.metric_id, 'name', m.name, 'unit', m.unit,
           'isNumber', m.is_number IS NOT false) ORDER BY m.metric_id), '[]') FROM metrics m WHERE m.device_id = d.id) AS series
      FROM devices d WHERE d.retired_at IS NULL AND ${deviceVisibleSql('$1')} AND ($2::text IS NULL OR d.id = $2) ORDER BY d.id`,

@@ -8,6 +8,7 @@ import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import type { DeviceDetailStores } from './load-device-details.ts';
 import { deviceNotFound } from './stored-device.ts';
+import { deviceZonesSql } from '../zones/device-in-zone.ts';
 
 interface ClockRow {
   readonly offset_ms: number | null;
@@ -26,7 +27,7 @@ export async function loadDeviceClockStatus(
 ): Promise<Outcome<DeviceClockStatus>> {
   const { rows } = await database.query<ClockRow>(
     `SELECT c.offset_ms, c.samples_ms, c.updated_at, d.tags,
-       ARRAY(SELECT z.id FROM zones z WHERE ST_Covers(z.area, d.position::geometry)) AS zones,
+       ${deviceZonesSql()} AS zones,
        ARRAY(SELECT name FROM metrics m WHERE m.device_id = d.id) AS metrics
      FROM devices d LEFT JOIN device_clocks c ON c.device_id = d.id WHERE d.id = $1 AND ${deviceVisibleSql('$2')}`,
     [id, actor.zones],

@@ -9,6 +9,7 @@ import { formatTimestamptz } from '../../../platform/postgres/readings/series-qu
 import { CURRENT_MAINTENANCE_SQL, isoTimeSql as iso } from './maintenance-periods.ts';
 import { deviceNotFound } from './stored-device.ts';
 import { withOffsets } from '../calibrations/list-calibrations.ts';
+import { deviceInZoneSql } from '../zones/device-in-zone.ts';
 
 /** A device as the CLI prints it, so the field names are public. Times are ISO 8601. */
 export interface DeviceListEntry {
@@ -80,7 +81,7 @@ export interface DeviceFilter {
 const DEVICE = `
   d.id AS device, d.version, d.name, d.class, d.disabled, ${iso('d.retired_at')} AS retired_at, d.status, d.site, d.owner, d.altitude_m AS alt_m, d.tags,
   ST_Y(d.position::geometry) AS lat, ST_X(d.position::geometry) AS lon,
-  ARRAY(SELECT z.id FROM zones z WHERE ST_Covers(z.area, d.position::geometry) AND ($1::text[] IS NULL OR z.id = ANY($1))
+  ARRAY(SELECT z.id FROM zones z WHERE ${deviceInZoneSql()} AND ($1::text[] IS NULL OR z.id = ANY($1))
         ORDER BY z.id) AS zones,
   ${iso('c.updated_at')} AS heard_at, c.offset_ms AS clock_offset_ms`;
 
@@ -94,7 +95,7 @@ export async function listDevices(
   const { rows: devices } = await database.query<DeviceListEntry>(
     `SELECT ${DEVICE} FROM devices d LEFT JOIN device_clocks c ON c.device_id = d.id
      WHERE ${deviceVisibleSql('$1')}
-       AND ($2::text IS NULL OR EXISTS (SELECT 1 FROM zones z WHERE z.id = $2 AND ST_Covers(z.area, d.position::geometry)))
+       AND ($2::text IS NULL OR EXISTS (SELECT 1 FROM zones z WHERE z.id = $2 AND ${deviceInZoneSql()}))
        AND ($3::text IS NULL OR $3 = ANY(d.tags)) AND ($4::boolean IS NULL OR d.disabled = $4)
        AND ($5::text IS NULL OR d.id > $5) AND (d.retired_at IS NOT NULL) = $6
        AND ($7::text IS NULL OR strpos(lower(d.id), lower($7)) > 0 OR strpos(lower(d.name), lower($7)) > 0)

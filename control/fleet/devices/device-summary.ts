@@ -9,6 +9,7 @@ import { CURRENT_MAINTENANCE_SQL } from './maintenance-periods.ts';
 import type { FleetPresence } from './presence.ts';
 import { readReportedStatuses } from './reported-status.ts';
 import { toApiSensorProblems, readSensorProblemsForDevices } from './sensor-health.ts';
+import { deviceInZoneSql } from '../zones/device-in-zone.ts';
 
 export interface DeviceSummaryRow {
   readonly id: string;
@@ -57,7 +58,7 @@ export interface DeviceListRow extends DeviceSummaryRow {
 /** The column that a device list row adds to a summary. $1 is the actor's zones; other zones are omitted. */
 export const DEVICE_ZONES_COLUMN = `
   (SELECT coalesce(jsonb_agg(jsonb_build_object('id', z.id, 'name', z.name) ORDER BY z.name, z.id), '[]') FROM zones z
-   WHERE ST_Covers(z.area, d.position::geometry) AND ($1::text[] IS NULL OR z.id = ANY($1))) AS zones`;
+   WHERE ${deviceInZoneSql()} AND ($1::text[] IS NULL OR z.id = ANY($1))) AS zones`;
 
 /**
  * Converts rows to API list items, adding sensor problems and the latest rejection if it is newer than the last

@@ -18,6 +18,7 @@ import {
   DEVICE_ZONES_COLUMN,
   type DeviceListRow,
 } from './device-summary.ts';
+import { deviceZonesSql } from '../zones/device-in-zone.ts';
 
 export interface DeviceDetailStores extends DeviceStores {
   readonly rules: ActiveRuleCache;
@@ -62,7 +63,7 @@ export async function loadDeviceDetails(
   const { rows } = await database.query<DetailRow>(
     `SELECT ${DEVICE_SUMMARY_COLUMNS}, ${DEVICE_CLOCK_COLUMNS}, ${DEVICE_ZONES_COLUMN},
        d.created_at, d.replaced_at, ${RATES} AS per_s,
-       ARRAY(SELECT z.id FROM zones z WHERE ST_Covers(z.area, d.position::geometry)) AS all_zones,
+       ${deviceZonesSql()} AS all_zones,
        (SELECT sum(heard)::float8 / nullif(sum(samples), 0) FROM device_hours
         WHERE device_id = d.id AND time > $5) AS availability
      FROM devices d LEFT JOIN device_clocks c ON c.device_id = d.id WHERE d.id = $2`,

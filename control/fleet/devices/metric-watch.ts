@@ -3,11 +3,12 @@ import type { RuleTargetDevice } from '../../../core/detection/engine/rule-index
 import { allowedBand, selectBandRules, watchesValues } from '../../../core/detection/rules/allowed-band.ts';
 import type { NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
 import type { ActiveRuleCache } from '../../alerting/rules/active-rules.ts';
+import { deviceZonesSql } from '../zones/device-in-zone.ts';
 
 /** Loads the tags, zones and metrics that rules are matched against, in one statement. */
 export async function loadRuleTargets(database: Pool, ids: readonly string[]): Promise<readonly RuleTargetDevice[]> {
   const { rows } = await database.query<RuleTargetDevice & { units: Record<string, string | null> | null }>(
-    `SELECT d.id AS device, d.tags, ARRAY(SELECT z.id FROM zones z WHERE ST_Covers(z.area, d.position::geometry)) AS zones,
+    `SELECT d.id AS device, d.tags, ${deviceZonesSql()} AS zones,
        (SELECT json_object_agg(m.name, m.unit) FROM metrics m WHERE m.device_id = d.id) AS units
      FROM devices d WHERE d.id = ANY($1)`,
     [ids],

@@ -3,6 +3,7 @@ import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { readSentUnits } from '../../alerting/rules/lint-rules.ts';
 import type { Stores } from '../../stores.ts';
+import { deviceInZoneSql } from '../zones/device-in-zone.ts';
 
 const MAX_NAMES = 1000;
 
@@ -19,7 +20,7 @@ export async function summariseDeviceScope(
          AND ($2::text[] IS NULL OR d.id = ANY($2)) AND ($3::text[] IS NULL OR d.tags && $3)
          AND ($4::text[] IS NULL OR EXISTS (
            SELECT 1 FROM zones z WHERE z.id = ANY($4) AND ($1::text[] IS NULL OR z.id = ANY($1))
-             AND ST_Covers(z.area, d.position::geometry)))),
+             AND ${deviceInZoneSql()}))),
      sent AS MATERIALIZED (SELECT m.* FROM metrics m JOIN selected s ON s.id = m.device_id)
      SELECT (SELECT count(*)::int FROM selected) AS devices,
        (SELECT count(DISTINCT device_id)::int FROM sent WHERE $5::text[] IS NULL OR name = ANY($5)) AS sending,

@@ -2,7 +2,7 @@ import { createHash, randomBytes } from 'node:crypto';
 import type { NewEnrolmentToken } from '../../../contracts/operations/enrolment.ts';
 import { createEnrolmentToken } from '../../../core/identity/enrolment-token.ts';
 import { successResult } from '../../../core/result.ts';
-import type { Actor } from '../../actor.ts';
+import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { deviceAuditSubject } from '../../security/audit/audit-entry.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
 import { errorOutcome, type Outcome } from '../../outcome.ts';
@@ -41,9 +41,8 @@ export async function issueEnrolmentToken(
       `WITH made AS (
          INSERT INTO enrolment_tokens (hash, device_id, class, site, owner, position, expires_at, registry_version)
          VALUES ($1, $2, $3, $4, $5, ST_SetSRID(ST_MakePoint($6, $7), 4326)::geography, now() + $8 * interval '1 second', $9)
-         RETURNING expires_at, position)
-       SELECT expires_at, $10::text[] IS NULL OR EXISTS (
-         SELECT 1 FROM zones z WHERE z.id = ANY($10) AND ST_Covers(z.area, position::geometry)) AS is_seen FROM made`,
+         RETURNING expires_at, position, site)
+       SELECT expires_at, ${deviceVisibleSql('$10', 'made')} AS is_seen FROM made`,
       [
         ...[createHash('sha256').update(token).digest(), device, deviceClass, site, owner, lon ?? null, lat ?? null],
         ...[ttlS, registryVersion, actor.zones],

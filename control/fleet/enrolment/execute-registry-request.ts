@@ -21,6 +21,7 @@ import {
   insertDeviceKeys,
 } from '../credentials/write-keys.ts';
 import type { DatabaseStore } from '../../stores.ts';
+import { deviceInZoneSql } from '../zones/device-in-zone.ts';
 
 /** Audit identity of a device that ingest has authenticated. It acts only on itself. */
 const actorOf = (device: string): Actor => {
@@ -90,7 +91,7 @@ async function enrol(client: PoolClient, request: QueuedEnrolment): Promise<Chan
        AND EXISTS (SELECT FROM enrolment_tokens t WHERE hash = $2 AND device_id = d.id
          AND NOT EXISTS (SELECT FROM device_keys k WHERE k.device_id = d.id AND k.created_at > t.created_at)
          AND (t.created_at >= d.created_at OR NOT EXISTS (
-         SELECT FROM zones z WHERE ST_Covers(z.area, t.position::geometry) AND ST_Covers(z.area, d.position::geometry) IS NOT TRUE))
+         SELECT FROM zones z WHERE ${deviceInZoneSql('z', 't')} AND ${deviceInZoneSql()} IS NOT TRUE))
        ) AS is_awaited FROM devices d WHERE id = $1`,
     [request.device, token],
   );

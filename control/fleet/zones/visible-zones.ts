@@ -5,9 +5,10 @@ import type { Actor } from '../../actor.ts';
 import { idCursorSchema, pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
 import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
+import { deviceInZoneSql } from './device-in-zone.ts';
 
 const ZONE = `z.id, z.name, (SELECT count(*)::int FROM devices d
-  WHERE d.retired_at IS NULL AND ST_Covers(z.area, d.position::geometry)) AS devices`;
+  WHERE d.retired_at IS NULL AND ${deviceInZoneSql()}) AS devices`;
 
 export const zoneNotFound = (id: string): Outcome<never> => errorOutcome('not-found', `there is no zone ${id}`);
 
@@ -58,7 +59,7 @@ export async function listZones({ database }: DatabaseStore, { zones }: Actor): 
   const { rows } = await database.query<ZoneListEntry>(
     `SELECT z.id AS zone, z.version, z.name, round((ST_Area(z.area::geography) / 1e6)::numeric, 3)::float8 AS area_km2,
             ST_NPoints(z.area) AS positions,
-            (SELECT count(*)::int FROM devices d WHERE ST_Covers(z.area, d.position::geometry)) AS devices,
+            (SELECT count(*)::int FROM devices d WHERE ${deviceInZoneSql()}) AS devices,
             ARRAY[ST_XMin(z.area), ST_YMin(z.area), ST_XMax(z.area), ST_YMax(z.area)] AS bbox
      FROM zones z WHERE $1::text[] IS NULL OR z.id = ANY($1) ORDER BY z.id`,
     [zones],

@@ -1,5 +1,6 @@
 import type { Pool } from 'pg';
 import { TtlCache } from '../../ttl-cache.ts';
+import { deviceZonesSql } from './device-in-zone.ts';
 
 const CACHE_TTL_MS = 30_000;
 
@@ -15,7 +16,7 @@ export class ZoneMembershipCache {
   async read(): Promise<ReadonlyMap<string, readonly string[]>> {
     return await this.#cache.get('', async () => {
       const { rows } = await this.#database.query<{ id: string; zones: readonly string[] }>(
-        `SELECT d.id, ARRAY(SELECT z.id FROM zones z WHERE ST_Covers(z.area, d.position::geometry)) AS zones
+        `SELECT d.id, ${deviceZonesSql()} AS zones
          FROM devices d WHERE d.retired_at IS NULL`,
       );
       return new Map(rows.map(({ id, zones }) => [id, zones]));

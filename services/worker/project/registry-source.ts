@@ -13,6 +13,7 @@ import type { RuleExtensionsRecord } from '../../../contracts/redis/rule-extensi
 import { SELECT_NAMED_PLACES_SQL } from '../../../control/alerting/places/list-places.ts';
 import { DEVICE_OFFSETS_SQL } from '../../../control/fleet/calibrations/list-calibrations.ts';
 import { queryPrepared } from '../../../platform/postgres/prepared-query.ts';
+import { deviceZonesSql } from '../../../control/fleet/zones/device-in-zone.ts';
 
 /** Registry data loaded from the database, in the record formats of contracts/redis/registry.ts. */
 export interface RegistryRows {
@@ -149,7 +150,7 @@ const DEVICES = `
     'position', CASE WHEN d.position IS NULL THEN NULL ELSE json_build_object(
       'lat', ST_Y(d.position::geometry), 'lon', ST_X(d.position::geometry), 'alt_m', d.altitude_m) END,
     'status', d.status, 'tags', to_json(d.tags),
-    'zones', coalesce((SELECT json_agg(z.id ORDER BY z.id) FROM zones z WHERE ST_Covers(z.area, d.position::geometry)), '[]'),
+    'zones', to_json(${deviceZonesSql()}),
     'keys', coalesce((SELECT json_object_agg(k.key_id, json_build_object(
       'public_key', ${base64url('k.public_key')}, 'thumbprint', k.thumbprint, ${VALIDITY}))
       FROM device_keys k WHERE k.device_id = d.id), '{}'),

@@ -1,6 +1,7 @@
 import type { Pool } from 'pg';
 import { QUARTER_HOUR_S, type IngestCounts, type RejectionCount } from '../../../contracts/redis/ingest-counts.ts';
 import { HOUR_S } from '../../../core/time/units.ts';
+import { deviceZonesSql } from '../../../control/fleet/zones/device-in-zone.ts';
 
 /** A device's state at the time of an uptime sample. */
 export interface DeviceUptimeSample {
@@ -62,7 +63,7 @@ export class StatisticsStore {
     await this.#database.query(
       `WITH standing AS MATERIALIZED (
          SELECT d.id, coalesce(s.is_heard, false) AS is_heard, coalesce(s.packs, 0) AS packs,
-                ARRAY(SELECT z.id FROM zones z WHERE ST_Covers(z.area, d.position::geometry) ORDER BY z.id COLLATE "C") AS zones
+                ${deviceZonesSql()} AS zones
          FROM devices d LEFT JOIN unnest($1::text[], $2::boolean[], $3::bigint[]) AS s (id, is_heard, packs) ON s.id = d.id
          WHERE NOT d.disabled),
        hours AS (

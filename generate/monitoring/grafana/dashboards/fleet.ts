@@ -8,6 +8,7 @@ import {
   timeSeriesPanel,
 } from '../panels.ts';
 import { anySelected } from '../sql.ts';
+import { deviceInZoneSql } from '../../../../control/fleet/zones/device-in-zone.ts';
 
 /**
  * Devices in the selected zones; `none` selects those outside all zones. The join is driven from zones through the
@@ -17,7 +18,7 @@ const SELECTED_DEVICES = `(
   SELECT devices.* FROM devices
     LEFT JOIN (
       SELECT inside.id, bool_or(z.id = ${anySelected('zone')}) AS is_chosen
-        FROM zones z JOIN devices inside ON ST_Covers(z.area, inside.position::geometry)
+        FROM zones z JOIN devices inside ON ${deviceInZoneSql('z', 'inside')}
        WHERE z.id = ${anySelected('zone')} OR 'none' = ${anySelected('zone')}
        GROUP BY inside.id
     ) AS placed ON placed.id = devices.id

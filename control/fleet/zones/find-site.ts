@@ -1,0 +1,24 @@
+import type { PoolClient } from 'pg';
+import type { NamedRef } from '../../../contracts/api/common.ts';
+import { successResult } from '../../../core/result.ts';
+import type { Actor } from '../../actor.ts';
+import { fieldErrorOutcome, type Outcome } from '../../outcome.ts';
+
+/**
+ * Finds one of the actor's sites by its id.
+ * @param field the input field that named it, for the error
+ */
+export async function findSite(
+  client: Pick<PoolClient, 'query'>,
+  { zones }: Pick<Actor, 'zones'>,
+  id: string,
+  field = 'site',
+): Promise<Outcome<NamedRef>> {
+  const { rows } = await client.query<NamedRef>(
+    'SELECT id, name FROM zones WHERE is_site AND id = $1 AND ($2::text[] IS NULL OR id = ANY($2))',
+    [id, zones],
+  );
+  const [site] = rows;
+  if (site !== undefined) return successResult(site);
+  return fieldErrorOutcome(field, `must be the id of a site, and there is no site ${id}: see "telltale sites list"`);
+}
