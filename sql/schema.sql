@@ -1663,6 +1663,7 @@ CREATE TABLE public.report_schedules (
     failure text,
     last_sent_at timestamp with time zone,
     resumes_at timestamp with time zone,
+    sites text[] DEFAULT '{}'::text[] NOT NULL,
     CONSTRAINT report_schedules_period_check CHECK ((period = ANY (ARRAY['weekly'::text, 'monthly'::text])))
 );
 

@@ -35,7 +35,7 @@ export const alertsQuerySchema = pageQuerySchema.extend({
   device: z.string().optional(),
   from: timestampSchema.optional(),
   to: timestampSchema.optional(),
-  /** Case-insensitive search in the headline, cause, rule id, device and nearest place. */
+  /** Case-insensitive search in the headline, cause, rule id, device, site and nearest place. */
   text: z.string().trim().max(100).optional(),
   /** Only the alerts of the incident with this id. */
   incident: z.uuid().optional(),
@@ -152,6 +152,8 @@ export const alertSchema = z.object({
   rule: z.object({ id: z.string(), kind: z.string(), version: z.int() }),
   /** The device that the alert is about; null for a quorum alert. */
   device: namedRefSchema.nullable(),
+  /** The name of that device's current site. Absent if it is in none. */
+  site: z.string().optional(),
   position: geoJsonPointSchema.nullable(),
   /** Nearest town or named place, fixed across all versions of an earthquake; null far out at sea. */
   near: z.object({ name: z.string(), distance_m: z.number() }).nullable(),

@@ -27,10 +27,13 @@ const boundSchema = z.union([dateSchema, timestampSchema], {
     input === undefined ? 'is missing' : 'must be a date such as 2026-11-22, or a time such as 2026-11-22T10:00:00Z',
 });
 const metricsSchema = repeatableQueryParam(z.string().max(64), MAX_METRICS).optional();
+const zoneSchema = z.string().min(1).max(64).optional();
 
 export const readingsExportSchema = z.strictObject({
   /** Defaults to all devices, including retired ones. */
   device: repeatableQueryParam(deviceIdSchema, MAX_EXPORT_DEVICES).optional(),
+  /** Only the devices that are now in the site or zone with this id. */
+  zone: zoneSchema,
   /** Defaults to all metrics. */
   metric: metricsSchema,
   /** A time, or the first day in `time_zone`. */
@@ -64,7 +67,10 @@ export const alertDownloadLinkSchema = downloadLinkSchema.extend({
 export const downloadQuerySchema = z.object({ ticket: z.string().max(100) });
 
 export const reportQuerySchema = z.strictObject({
-  device: repeatableQueryParam(deviceIdSchema, MAX_REPORT_DEVICES),
+  /** Required without `zone`. */
+  device: repeatableQueryParam(deviceIdSchema, MAX_REPORT_DEVICES).optional(),
+  /** Only the devices that are now in the site or zone with this id, except those retired before the period. */
+  zone: zoneSchema,
   /** Defaults to all numeric metrics. A device that has none of them is listed without metrics. */
   metric: metricsSchema,
   /** First and last day in `time_zone`, both inclusive. */

@@ -11,9 +11,11 @@ const languageSchema = z.enum(['en', 'es']);
 const nameSchema = z.string().regex(/^\P{Cc}{1,128}$/u, 'must be one line of at most 128 characters');
 
 export const newReportScheduleSchema = z.strictObject({
-  /** The report covers these devices and those with one of the tags. Without either, it covers all devices. */
+  /** The report covers these devices, those with one of the tags and those of the sites. Without any, it covers all devices. */
   devices: z.array(deviceIdSchema).max(MAX_REPORT_DEVICES).default([]),
   tags: z.array(nameSchema).max(20).default([]),
+  /** Site ids. An edit that omits this keeps the schedule's sites. */
+  sites: z.array(nameSchema).max(MAX_REPORT_DEVICES).optional(),
   period: z.enum(REPORT_PERIODS),
   /** Both default to the installation's. */
   time_zone: weeklyScheduleSchema.shape.time_zone.optional(),
@@ -31,6 +33,7 @@ export const reportScheduleSchema = z.object({
   id: z.string(),
   devices: z.array(z.string()),
   tags: z.array(z.string()),
+  sites: z.array(z.string()),
   period: z.enum(REPORT_PERIODS),
   time_zone: z.string(),
   language: languageSchema,

@@ -34,6 +34,8 @@ const deviceSchema = z.object({
   class: z.string(),
   disabled: z.boolean(),
   site: z.string().nullable(),
+  /** Omitted unless a site has the name in `site`. */
+  site_id: z.string().optional(),
   owner: z.string().nullable(),
   position: z.object({ lat: z.number(), lon: z.number(), alt_m: z.number().nullable() }).nullable(),
   zones: z.array(z.string()),

@@ -29,6 +29,7 @@ export function addReadingCommands(program: Command): void {
     examples: [
       'export fridge-1 fridge-2 --from 2026-11-01 --to 2026-11-30 --time-zone Europe/Madrid > november.csv',
       'export --metric temperature --from 7d > week.csv',
+      'export --zone north-building --from 30d > north.csv',
       'export roof --format miniseed --from 1h --output roof.mseed',
       'export --format stationxml --output stations.xml',
       'export --format quakeml --from 30d --output earthquakes.xml',
@@ -39,6 +40,7 @@ export function addReadingCommands(program: Command): void {
     .option('--output <file>', 'write this file instead of printing')
     .option('--from <time>', 'first day, a time with its offset, or how long ago, such as 12h or 7d')
     .option('--to <time>', 'last day, or the time before which the export ends (default: now)')
+    .option('--zone <id>', 'only the devices that are now in this site or zone')
     .option('--metric <metric...>', 'only these metrics (CSV)')
     .option('--time-zone <name>', 'time zone of the days and of the column local_time', 'UTC')
     .option('--separator <name>', 'comma, or semicolon with decimal commas (CSV)', 'comma')

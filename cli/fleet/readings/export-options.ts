@@ -8,6 +8,7 @@ export interface ExportOptions extends OutputOptions {
   readonly format: string;
   readonly alert?: string;
   readonly output?: string;
+  readonly zone?: string;
   readonly metric?: readonly string[];
   readonly from?: string;
   readonly to?: string;
@@ -17,6 +18,7 @@ export interface ExportOptions extends OutputOptions {
 
 const FLAGS = {
   devices: 'a device',
+  zone: '--zone',
   alert: '--alert',
   from: '--from',
   to: '--to',
@@ -30,7 +32,7 @@ const INAPPLICABLE: Readonly<Record<'csv' | SeismicFormat, readonly ExportInput[
   csv: ['alert'],
   miniseed: ['metric', 'separator'],
   stationxml: ['metric', 'separator'],
-  quakeml: ['devices', 'metric', 'separator'],
+  quakeml: ['devices', 'zone', 'metric', 'separator'],
 };
 
 /** Returns the format, after checking that every given option applies to it. */
@@ -45,7 +47,7 @@ export function checkExportOptions(options: ExportOptions, isGiven: (input: Expo
   if (unused !== undefined)
     throw new UsageFailure(`${FLAGS[unused]} does not apply to --format ${format}: omit it, or choose another format`);
   if (options.alert !== undefined) {
-    const other = (['devices', 'from', 'to', 'timeZone'] as const).find(isGiven);
+    const other = (['devices', 'zone', 'from', 'to', 'timeZone'] as const).find(isGiven);
     if (other !== undefined)
       throw new UsageFailure(`--alert selects the stations and the period: omit ${FLAGS[other]}`);
   } else if (options.from === undefined && (format === 'csv' || format === 'miniseed')) {
@@ -56,9 +58,10 @@ export function checkExportOptions(options: ExportOptions, isGiven: (input: Expo
 
 /** Without `--from`, the period starts at the earliest date that the schema accepts. */
 export function parseExportQuery(devices: readonly string[], options: ExportOptions) {
-  const { metric, from = '1972-01-02', to, timeZone, separator } = options;
+  const { zone, metric, from = '1972-01-02', to, timeZone, separator } = options;
   const query = parseInput(readingsExportSchema, {
     device: devices.length === 0 ? undefined : devices,
+    zone,
     metric,
     time_zone: timeZone,
     separator,

@@ -7,6 +7,7 @@ import {
   startReadingsExport,
 } from '../../../control/fleet/records/export-readings.ts';
 import type { RecordStores } from '../../../control/fleet/records/retention-limits.ts';
+import { narrowToZone } from '../../../control/fleet/records/select-series.ts';
 import {
   listTestStations,
   planAlertExport,
@@ -54,8 +55,9 @@ async function startSeismic(opened: RecordStores, format: SeismicFormat, query: 
   const stores = { ...opened, network: await findNetwork(opened) };
   const actor = localOperator();
   const { fromMs, toMs } = unwrapOutcome(resolveExportPeriod(query));
+  const devices = unwrapOutcome(await narrowToZone(stores.database, actor, query));
   // `--to` is exclusive, and times have microseconds.
-  const period = { format, devices: query.device, startMs: fromMs, endMs: toMs - 0.001 };
+  const period = { format, devices, startMs: fromMs, endMs: toMs - 0.001 };
   const plan = unwrapOutcome(
     alert === undefined
       ? await planPeriodExport(stores, actor, period)

@@ -18,6 +18,12 @@ export const ROLLBACK_BLOCKERS: readonly RollbackBlocker[] = [
           WHERE definition->>'formula' ~ '\\mmod\\s*\\(' ORDER BY id`,
     remedy: 'write mod(x, y) in its formula as (x % y + y) % y, or delete the rule',
   },
+  {
+    migration: '0084_report_schedule_sites',
+    sql: `SELECT 'the report schedule for ' || array_to_string(sites, ', ') AS object FROM report_schedules
+          WHERE sites <> '{}' ORDER BY created_at`,
+    remedy: 'choose devices or tags instead of its sites, or delete it, under Devices > Records',
+  },
 ];
 
 /** Data that a rollback drops with a warning. */

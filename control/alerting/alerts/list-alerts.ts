@@ -50,7 +50,8 @@ const has = (column: string): string => `strpos(lower(${column}), $11) > 0`;
 
 const MATCHES_SEARCH = `${MATCHES_FIELDS}
   AND ($11::text IS NULL OR ${has('a.headline')} OR ${has('a.rule_id')} OR (${has('a.cause')} AND ${alertVisibleSql('$1')})
-    OR EXISTS (SELECT FROM devices d WHERE d.id = a.subject AND ${deviceVisibleSql('$1')} AND (${has('d.id')} OR ${has('d.name')}))
+    OR EXISTS (SELECT FROM devices d WHERE d.id = a.subject AND ${deviceVisibleSql('$1')}
+      AND (${has('d.id')} OR ${has('d.name')} OR ${has('d.site')}))
     OR (ST_Y(a.position::geometry), ST_X(a.position::geometry)) IN (SELECT * FROM unnest($12::float8[], $13::float8[])))
   AND ($14::uuid IS NULL OR (${inIncidentSql('$14')} AND ${alertVisibleSql('$1')}))`;
 

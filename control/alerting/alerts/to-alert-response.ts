@@ -60,6 +60,7 @@ export function toApiAlert(
     ...toApiIncidentFields(stored, excursion ?? formula),
     rule: { id: stored.rule_id, kind: stored.rule_kind, version: evidence.rule_version },
     device: device === undefined ? null : { id: device.id, name: device.name },
+    ...(typeof device?.site === 'string' && { site: device.site }),
     position,
     near: position && toApiNearbyPlace(evidence, { lat: position.coordinates[1], lon: position.coordinates[0] }, named),
     zones: [...zones],

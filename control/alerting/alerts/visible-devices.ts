@@ -2,8 +2,11 @@ import type { Pool } from 'pg';
 import type { NamedRef } from '../../../contracts/api/common.ts';
 import { queryPrepared } from '../../../platform/postgres/prepared-query.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
+import { deviceSiteIdSql } from '../../fleet/zones/device-in-zone.ts';
 
 interface VisibleDevice extends NamedRef {
+  /** The name of its site; null for a label that no site has. */
+  readonly site: string | null;
   /** Unit of each metric; null for a unitless metric. */
   readonly units: Readonly<Record<string, string | null>>;
   /** The metrics that are not numbers. */
@@ -20,7 +23,7 @@ export async function loadVisibleDevices(
 ): Promise<VisibleDevices> {
   const { rows } = await queryPrepared<VisibleDevice>(
     database,
-    `SELECT d.id, coalesce(d.name, d.id) AS name,
+    `SELECT d.id, coalesce(d.name, d.id) AS name, CASE WHEN ${deviceSiteIdSql()} IS NOT NULL THEN d.site END AS site,
        (SELECT coalesce(json_object_agg(m.name, m.unit), '{}') FROM metrics m WHERE m.device_id = d.id) AS units,
        ARRAY(SELECT m.name FROM metrics m WHERE m.device_id = d.id AND m.is_number IS false) AS switches
      FROM devices d WHERE d.id = ANY($2) AND ${deviceVisibleSql('$1')}`,

@@ -2,6 +2,7 @@ import type { Calibration } from '../../../contracts/api/calibrations.ts';
 import type { Maintenance } from '../../../contracts/api/maintenance.ts';
 import {
   MAX_REPORT_DAYS,
+  MAX_REPORT_DEVICES,
   type Report,
   type ReportDevice,
   type ReportMetric,
@@ -29,7 +30,7 @@ import { listMutes } from './list-mutes.ts';
 import { loadPremises } from './premises.ts';
 import { limitAfter, loadRetentionLimits } from './retention-limits.ts';
 import { digestFigures, listReviews } from './reviews.ts';
-import { checkSelection, pageSelectedDevices } from './select-series.ts';
+import { checkSelection, narrowToZone, pageSelectedDevices } from './select-series.ts';
 
 /** Bounds the duration of a request and the size of its response. */
 const MAX_SERIES_DAYS = 40_000;
@@ -51,20 +52,21 @@ export async function buildReport(
   const days = listLocalDays(from, to, timeZone, nowMs);
   const [first, last] = [days[0], days.at(-1)];
   if (first === undefined || last === undefined) return fieldErrorOutcome('from', 'is in the future');
-  const checked = await checkSelection(database, actor, { device: query.device });
-  if (!checked.ok) return checked;
+  const selected = await selectReportDevices(stores, actor, query, first.fromMs);
+  if (!selected.ok) return selected;
+  const ids = selected.value;
   const { rows: numeric } = await database.query<NamedSeries>(
     `SELECT device_id AS device, metric_id AS "metricId", name, unit FROM metrics
      WHERE device_id = ANY($1) AND ($2::text[] IS NULL OR name = ANY($2)) AND is_number IS NOT false ORDER BY metric_id`,
-    [query.device, query.metric ?? null],
+    [ids, query.metric ?? null],
   );
   await waitUntilAlertsPersisted(stores);
-  const retention = await loadRetentionLimits(stores, query.device);
+  const retention = await loadRetentionLimits(stores, ids);
   const period = { days, fromMs: first.fromMs, toMs: Math.min(last.toMs, nowMs), retention };
   const range = { from: new Date(period.fromMs).toISOString(), to: new Date(period.toMs).toISOString() };
   const rules = new ActiveRuleCache(database);
-  const limitsOf = await loadLimitHistory(database, query.device, period);
-  const targets = await loadRuleTargets(database, query.device);
+  const limitsOf = await loadLimitHistory(database, ids, period);
+  const targets = await loadRuleTargets(database, ids);
   const series: WatchedSeries[] = [];
   for (const target of targets) {
     const own: WatchedSeries[] = [];
@@ -78,9 +80,9 @@ export async function buildReport(
     const size = `${series.length} metrics over ${days.length} days, more than ${MAX_SERIES_DAYS} daily rows`;
     return fieldErrorOutcome('device', `selects ${size}: choose fewer devices, metrics or days`);
   }
-  const allCalibrations = await listCalibrations(database, query.device);
+  const allCalibrations = await listCalibrations(database, ids);
   const devices: ReportDevice[] = [];
-  for await (const page of pageSelectedDevices(database, actor, query.device)) {
+  for await (const page of pageSelectedDevices(database, actor, ids)) {
     for (const device of page) {
       const { id, name, site } = device;
       const firstMs = await findServiceStartMs(database, device, period.fromMs);
@@ -128,6 +130,24 @@ export async function buildReport(
     },
     devices,
   });
+}
+
+async function selectReportDevices(
+  { database }: Stores,
+  actor: Actor,
+  query: ReportQuery,
+  fromMs: number,
+): Promise<Outcome<string[]>> {
+  const narrowed = await narrowToZone(database, actor, query, fromMs);
+  if (!narrowed.ok) return narrowed;
+  const device = narrowed.value;
+  if (device === undefined) return fieldErrorOutcome('device', 'is missing: give devices, or a zone');
+  if (device.length > MAX_REPORT_DEVICES) {
+    const size = `${device.length} devices, more than the ${MAX_REPORT_DEVICES} of a report`;
+    return fieldErrorOutcome('zone', `has ${size}: choose some of its devices`);
+  }
+  const checked = await checkSelection(database, actor, { device });
+  return checked.ok ? successResult(device) : checked;
 }
 
 interface WatchedSeries extends NamedSeries, Pick<ReportMetric, 'watched' | 'band' | 'limits'> {}

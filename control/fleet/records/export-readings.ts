@@ -12,7 +12,7 @@ import { runThrottled } from '../../alerting/backtest/database-budget.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { fieldErrorOutcome, type Outcome } from '../../outcome.ts';
 import { limitAfter, loadRetentionLimits, type RecordStores } from './retention-limits.ts';
-import { budgetOf, checkSelection, pageSelectedDevices } from './select-series.ts';
+import { budgetOf, checkSelection, narrowToZone, pageSelectedDevices } from './select-series.ts';
 import type { Calibration } from '../../../contracts/api/calibrations.ts';
 import { listCalibrations } from '../calibrations/list-calibrations.ts';
 
@@ -28,6 +28,7 @@ const WINDOW_MS = 14 * 86_400_000;
 export const INCOMPLETE_EXPORT_LINE = 'INCOMPLETE: the export failed before its end. Do not rely on this file.\r\n';
 
 export interface ReadingsExport {
+  /** With a `zone`, `device` lists its devices. */
   readonly query: ReadingsExportQuery;
   readonly fromMs: number;
   readonly toMs: number;
@@ -50,11 +51,14 @@ export function resolveExportPeriod(query: ReadingsExportQuery): Outcome<Pick<Re
 export async function planReadingsExport(
   stores: RecordStores,
   actor: Actor,
-  query: ReadingsExportQuery,
+  asked: ReadingsExportQuery,
 ): Promise<Outcome<ReadingsExport>> {
-  const period = resolveExportPeriod(query);
+  const period = resolveExportPeriod(asked);
   if (!period.ok) return period;
   const { fromMs, toMs } = period.value;
+  const devices = await narrowToZone(stores.database, actor, asked);
+  if (!devices.ok) return devices;
+  const query = { ...asked, device: devices.value };
   const checked = await checkSelection(stores.database, actor, query);
   if (!checked.ok) return checked;
   await probeArchive(stores.database, { fromMs, toMs, device: query.device, metric: query.metric });
@@ -73,8 +77,8 @@ export async function startReadingsExport(
   plan: ReadingsExport,
   signal?: AbortSignal,
 ): Promise<Outcome<AsyncGenerator<string>>> {
-  const { device: devices = null, metric: metrics = null, from, to = null, time_zone: timeZone } = plan.query;
-  const after = { devices, metrics, from, to, time_zone: timeZone };
+  const { device: devices = null, metric: metrics = null, from, to = null, time_zone: timeZone, zone } = plan.query;
+  const after = { devices, metrics, from, to, time_zone: timeZone, ...(zone !== undefined && { zone }) };
   const event = { action: 'reading.export', subject: 'reading:*', before: null, after } as const;
   return await changeWithAudit(database, actor, 'viewer', () =>
     Promise.resolve(successResult({ result: generateCsv(database, actor, plan, signal), audit: [event] })),

@@ -2,8 +2,9 @@ import type { Pool } from 'pg';
 import { successResult } from '../../../core/result.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { EMBEDDED_DATABASE_BUDGET, POSTGRES_SERVER_BUDGET } from '../../alerting/backtest/database-budget.ts';
-import { errorOutcome, type Outcome } from '../../outcome.ts';
+import { errorOutcome, fieldErrorOutcome, type Outcome } from '../../outcome.ts';
 import { deviceNotFound } from '../devices/stored-device.ts';
+import { deviceInZoneSql } from '../zones/device-in-zone.ts';
 
 export interface RecordSelection {
   readonly device?: readonly string[] | undefined;
@@ -47,6 +48,35 @@ export async function checkSelection(
   return unknown === undefined
     ? successResult(null)
     : errorOutcome('metric-unknown', `none of the devices has the metric ${unknown}`);
+}
+
+/**
+ * Lists the selected devices that are now in a site or zone. Without a zone, returns the selection as it is.
+ * @param inServiceAtMs leaves out the devices that were retired by then
+ */
+export async function narrowToZone(
+  database: Pick<Pool, 'query'>,
+  actor: Actor,
+  { device, zone }: { readonly device?: string[] | undefined; readonly zone?: string | undefined },
+  inServiceAtMs?: number,
+): Promise<Outcome<string[] | undefined>> {
+  if (zone === undefined) return successResult(device);
+  const checked = await checkSelection(database, actor, { device });
+  if (!checked.ok) return checked;
+  const { rows } = await database.query<{ devices: string[] }>(
+    `SELECT ARRAY(SELECT d.id FROM devices d WHERE ${SELECTED} AND ${deviceInZoneSql('z')}
+       AND (d.retired_at <= $4::timestamptz) IS NOT true ORDER BY d.id) AS devices
+     FROM zones z WHERE z.id = $3 AND ($1::text[] IS NULL OR z.id = ANY($1))`,
+    [actor.zones, device ?? null, zone, inServiceAtMs === undefined ? null : new Date(inServiceAtMs)],
+  );
+  const devices = rows[0]?.devices;
+  if (devices === undefined) {
+    const lists = '"telltale sites list" or "telltale zones list"';
+    return fieldErrorOutcome('zone', `must be the id of a site or zone, and there is none named ${zone}: see ${lists}`);
+  }
+  if (devices.length > 0) return successResult(devices);
+  const lacking = device === undefined ? 'no devices' : 'none of the chosen devices';
+  return fieldErrorOutcome('zone', `has ${lacking}: choose another site or zone`);
 }
 
 /** Yields the selected devices in pages, ordered by id. Includes retired devices, whose history is still a record. */

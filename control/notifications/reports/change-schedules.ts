@@ -10,6 +10,7 @@ import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { errorOutcome, fieldErrorOutcome, type Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
+import { checkUpgradeFinished } from '../../upgrade-unfinished.ts';
 import { coversZonesSql } from '../../zone-scope.ts';
 import { channelVisibleSql } from '../channels/channel-scope.ts';
 import type { ChannelStores } from '../channels/stored-channel.ts';
@@ -24,6 +25,7 @@ const subjectOf = (id: string): string => `report-schedule:${id}`;
 function auditedFields({
   devices,
   tags,
+  sites,
   period,
   time_zone,
   language,
@@ -31,7 +33,7 @@ function auditedFields({
   recipients,
   created_by,
 }: ReportSchedule) {
-  return { devices, tags, period, time_zone, language, channel, emails: recipients, created_by };
+  return { devices, tags, sites, period, time_zone, language, channel, emails: recipients, created_by };
 }
 
 /** A new schedule starts with the current period. An edited one keeps its zones, and resumes where it ended. */
@@ -46,12 +48,16 @@ export async function saveReportSchedule(
   const { devices, tags, period, channel, language = installation.language } = input;
   const timeZone = input.time_zone ?? installation.time_zone;
   const id = editedId ?? randomUUID();
+  const hasSites = input.sites !== undefined && input.sites.length > 0;
+  const unfinished = hasSites ? await checkUpgradeFinished(stores.redis, 'a schedule with sites') : undefined;
   return await changeWithAudit(stores.database, actor, 'admin', async (client) => {
+    if (unfinished !== undefined) return { ok: false, error: unfinished };
     await client.query('SELECT FROM report_schedules WHERE id = $1 FOR UPDATE', [id]);
     const [before] = await loadSchedules({ database: client, keyRing }, actor.zones, id);
     if (before === undefined && editedId !== undefined) return notFound(id);
     const { zones } = before ?? actor;
-    const selected = await selectDevices({ database: client }, { ...actor, zones }, input, Date.now());
+    const sites = [...new Set(input.sites ?? before?.sites)];
+    const selected = await selectDevices({ database: client }, { ...actor, zones }, { ...input, sites }, Date.now());
     if (!selected.ok) return selected;
     const resumesAt = before && (before.resumes_at ?? new Date(periodStartMs(before.next_from, before.time_zone)));
     const day = localDateOf(Number(resumesAt ?? Date.now()), timeZone);
@@ -63,11 +69,11 @@ export async function saveReportSchedule(
     const recipients = [...new Set(input.recipients)];
     const sealed = keyRing.seal(JSON.stringify(recipients), recipientsSealContext(id));
     const columns =
-      'channel_id, devices, tags, period, time_zone, language, recipients_sealed, created_by, next_from, due_at, resumes_at';
+      'channel_id, devices, tags, period, time_zone, language, recipients_sealed, created_by, next_from, due_at, resumes_at, sites';
     // Whoever manages a channel can read what it carries, so it must serve all of the schedule's zones.
     const { rowCount } = await client.query(
       `INSERT INTO report_schedules (zones, id, ${columns})
-       SELECT $1::text[], $3, c.id, $4, $5, $6, $7, $8, $9, $10, $11, greatest($12, now()), $13 FROM channels c
+       SELECT $1::text[], $3, c.id, $4, $5, $6, $7, $8, $9, $10, $11, greatest($12, now()), $13, $14 FROM channels c
        WHERE c.id = $2 AND c.kind = 'email' AND ${channelVisibleSql('$1')} AND ${coversZonesSql('c.zones', '$1::text[]')}
        ON CONFLICT (id) DO UPDATE SET (${columns}) = (${columns.replace(/\w+/g, 'excluded.$&')}), failure = NULL`,
       [
@@ -84,6 +90,7 @@ export async function saveReportSchedule(
         next.from,
         next.dueAt,
         resumesAt,
+        sites,
       ],
     );
     if (rowCount === 0)

@@ -31,7 +31,7 @@ export async function loadSchedules(
   id?: string,
 ): Promise<StoredSchedule[]> {
   const { rows } = await database.query<StoredSchedule & { due_at: Date; sent_at: Date | null }>(
-    `SELECT id, devices, tags, period, time_zone, language, channel_id AS channel, recipients_sealed AS sealed, created_by,
+    `SELECT id, devices, tags, sites, period, time_zone, language, channel_id AS channel, recipients_sealed AS sealed, created_by,
        zones, next_from::text, due_at, last_sent_at AS sent_at, ${SCHEDULE_FAILURE_SQL} AS failure,
        -- Release 0.4.0 advances a schedule without clearing resumes_at.
        CASE WHEN resumes_at > next_from - 2 THEN resumes_at END AS resumes_at,

@@ -7,6 +7,8 @@ import { successResult } from '../../../core/result.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { buildReport } from '../../fleet/records/build-report.ts';
 import { checkSelection } from '../../fleet/records/select-series.ts';
+import { deviceSiteIdSql } from '../../fleet/zones/device-in-zone.ts';
+import { findSite } from '../../fleet/zones/find-site.ts';
 import { errorOutcome, fieldErrorOutcome, type Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
 import { findAuthor, type StoredSchedule } from './stored-schedule.ts';
@@ -21,25 +23,33 @@ export interface ReportSummary extends Pick<ScheduledPeriod, 'from' | 'to'> {
   readonly hasExpiredData: boolean;
 }
 
-/** Lists the devices of a schedule. One that is named but not visible is an error, as the record would be incomplete. */
+/** Lists the devices of a schedule. A device or site that is named but not visible is an error, as the record would be incomplete. */
 export async function selectDevices(
   { database }: { readonly database: Pick<Pool, 'query'> },
   actor: Actor,
-  { devices, tags }: Pick<StoredSchedule, 'devices' | 'tags'>,
+  { devices, tags, sites }: Pick<StoredSchedule, 'devices' | 'tags' | 'sites'>,
   fromMs: number,
 ): Promise<Outcome<string[]>> {
   const checked = await checkSelection(database, actor, { device: devices });
   if (!checked.ok) return checked;
+  for (const id of sites) {
+    const site = await findSite(database, actor, id, 'sites');
+    if (!site.ok) return site;
+  }
   // A report on all devices leaves out the demo's, unless there are no others.
   const { rows } = await database.query<{ id: string }>(
     `SELECT id FROM devices d WHERE ${deviceVisibleSql('$1')} AND (retired_at IS NULL OR retired_at > $4)
-       AND (id = ANY($2::text[]) OR tags && $3::text[] OR cardinality($2) + cardinality($3) = 0
+       AND (id = ANY($2::text[]) OR tags && $3::text[] OR ${deviceSiteIdSql()} = ANY($5::text[])
+         OR cardinality($2) + cardinality($3) + cardinality($5) = 0
          AND (id NOT IN (TABLE demo_devices) OR NOT EXISTS (SELECT FROM devices WHERE id NOT IN (TABLE demo_devices))))
      ORDER BY id LIMIT ${MAX_REPORT_DEVICES + 1}`,
-    [actor.zones, devices, tags, new Date(fromMs)],
+    [actor.zones, devices, tags, new Date(fromMs), sites],
   );
   if (rows.length > 0 && rows.length <= MAX_REPORT_DEVICES) return successResult(rows.map(({ id }) => id));
-  return fieldErrorOutcome('devices', `and tags must select 1 to ${MAX_REPORT_DEVICES} devices that are in service`);
+  const needed = `must select 1 to ${MAX_REPORT_DEVICES} devices that are in service`;
+  return sites.length > 0
+    ? fieldErrorOutcome('sites', `with the devices and tags ${needed}`)
+    : fieldErrorOutcome('devices', `and tags ${needed}`);
 }
 
 /** Builds a schedule's report with its author's permissions, one device at a time. */

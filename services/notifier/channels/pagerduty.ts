@@ -4,6 +4,7 @@ import type { NotificationReason } from '../../../core/notifications/delivery.ts
 import { sendFailure, type Sent } from '../../../platform/sending/sent.ts';
 import { describeHttpError, classifyHttpReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
 import type { AlertMessageContent } from '../messages/alert-content.ts';
+import { siteOf } from '../messages/recipient-alert.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
 import { isFullAlert } from '../messages/recipient-alert.ts';
 import { escapeAndTruncate, toMessageText } from './message-text.ts';
@@ -57,7 +58,7 @@ function eventsOf(
   source: string,
 ): readonly Event[] {
   const { id, state, version, status, severity } = alert;
-  const details = { text: escapeAndTruncate(text, 10_000), state, version, status, severity };
+  const details = { text: escapeAndTruncate(text, 10_000), state, version, status, severity, site: siteOf(alert) };
   const payload = {
     summary: escapeAndTruncate(title, 1024),
     source,

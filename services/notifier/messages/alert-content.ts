@@ -65,7 +65,7 @@ export function buildAlertContent(
 ): AlertMessageContent {
   const { language } = context;
   const evidenceText = describeEvidence(alert, facts, context);
-  const draft = draftAlertContent(alert, facts, context, { ...nameAlert(alert, language), evidenceText });
+  const draft = draftAlertContent(alert, facts, context, { ...nameAlert(alert, context), evidenceText });
   const timeline = facts.end && formatEndedAlertTimeline(alert, facts.end, draft.began, facts, language);
   const start = timeline ?? describeStart(draft, context);
   const content = { ...draft, timeline, text: renderAlertBody(draft, start) };

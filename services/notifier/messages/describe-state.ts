@@ -2,11 +2,11 @@ import { periodOf } from '../../../contracts/alerts/alert-period.ts';
 import type { EndReason } from '../../../core/alerts/alert.ts';
 import type { NotificationReason } from '../../../core/notifications/delivery.ts';
 import { formatMaxDuration } from '../../../core/time/format-duration.ts';
-import type { AlertEndDetails, NotificationDetails } from './notification-details.ts';
+import type { AlertContentContext, AlertEndDetails, NotificationDetails } from './notification-details.ts';
 import { ALERT_TEXTS } from './alert-texts.ts';
 import { formatDuration, joinNonEmpty, stripControlCharacters } from './format.ts';
 import { exerciseDisclaimer, exerciseOrTestLabel } from './notice.ts';
-import { excursionOf, isFullAlert, type RecipientAlert } from './recipient-alert.ts';
+import { excursionOf, isFullAlert, siteOf, type RecipientAlert } from './recipient-alert.ts';
 import { NOTIFICATION_TEXTS, type Language } from './texts.ts';
 
 /** The end reason, or a circumstance of a recovery that the recipient must know first. */
@@ -23,7 +23,7 @@ export const hasRecovered = (end: AlertEndDetails): boolean => end.reason === 'r
 
 /** What a message calls an alert. */
 export interface AlertNaming {
-  /** Such as `Too warm: Freezer 2`. */
+  /** Such as `Too warm: Freezer 2, North building`. */
   readonly name: string;
   /** Such as `Exercise`; undefined for a real alert. */
   readonly exerciseLabel: string | undefined;
@@ -31,10 +31,15 @@ export interface AlertNaming {
   readonly exerciseNote: string | undefined;
 }
 
-export function nameAlert(alert: RecipientAlert, language: Language): AlertNaming {
-  const device = isFullAlert(alert) ? alert.device : null;
+export function nameAlert(
+  alert: RecipientAlert,
+  { language, isMachine }: Pick<AlertContentContext, 'language' | 'isMachine'>,
+): AlertNaming {
+  const device = isFullAlert(alert) ? alert.device?.name : undefined;
+  // A program may match the title, so it gets the site as a field.
+  const site = isMachine === true || siteOf(alert) === device ? undefined : siteOf(alert);
   return {
-    name: joinNonEmpty([ALERT_TEXTS[language].headline(alert.headline), device?.name], ': '),
+    name: joinNonEmpty([ALERT_TEXTS[language].headline(alert.headline), joinNonEmpty([device, site], ', ')], ': '),
     exerciseLabel: alert.status === 'Actual' ? undefined : exerciseOrTestLabel(alert.status, language),
     exerciseNote: exerciseDisclaimer(alert.status, language),
   };

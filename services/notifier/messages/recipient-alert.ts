@@ -6,5 +6,7 @@ export type RecipientAlert = Alert | PublicAlert;
 
 export const isFullAlert = (alert: RecipientAlert): alert is Alert => 'device' in alert;
 
+export const siteOf = (alert: RecipientAlert): string | undefined => (isFullAlert(alert) ? alert.site : undefined);
+
 export const excursionOf = (alert: RecipientAlert): Excursion | undefined =>
   isFullAlert(alert) ? alert.excursion : undefined;

@@ -90,7 +90,8 @@ export function toAlertView(
   const seen: VisibleDevices = new Map(
     visible.map((device) => {
       const { id, name = id, metrics } = device;
-      return [id, { id, name, units: Object.fromEntries(metrics), switches: switchesOf(device) }];
+      const site = device.site_id === undefined ? null : device.site;
+      return [id, { id, name, site, units: Object.fromEntries(metrics), switches: switchesOf(device) }];
     }),
   );
   const state = kind === 'cleared' || kind === 'cancelled' ? kind : 'active';

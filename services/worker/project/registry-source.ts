@@ -13,7 +13,7 @@ import type { RuleExtensionsRecord } from '../../../contracts/redis/rule-extensi
 import { SELECT_NAMED_PLACES_SQL } from '../../../control/alerting/places/list-places.ts';
 import { DEVICE_OFFSETS_SQL } from '../../../control/fleet/calibrations/list-calibrations.ts';
 import { queryPrepared } from '../../../platform/postgres/prepared-query.ts';
-import { deviceZonesSql } from '../../../control/fleet/zones/device-in-zone.ts';
+import { deviceSiteIdSql, deviceZonesSql } from '../../../control/fleet/zones/device-in-zone.ts';
 
 /** Registry data loaded from the database, in the record formats of contracts/redis/registry.ts. */
 export interface RegistryRows {
@@ -138,6 +138,7 @@ const base64url = (bytes: string): string => `translate(encode(${bytes}, 'base64
 /** Optional device fields, omitted when null. */
 const OPTIONAL_FIELDS = `jsonb_strip_nulls(jsonb_build_object(
   'name', d.name,
+  'site_id', ${deviceSiteIdSql()},
   'hardware_since_ms', (SELECT ${MS('min(k.created_at)')} FROM device_keys k WHERE k.device_id = d.id AND k.created_at > d.replaced_at),
   'replaced_ms', ${MS('d.replaced_at')},
   'maintenance_until_ms', (SELECT ${MS('max(p.ends_at)')} FROM device_maintenance p WHERE p.device_id = d.id),

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { get, type IncomingMessage } from 'node:http';
 import { after, before, test } from 'node:test';
+import type { Alert } from '../../../contracts/api/alerts.ts';
 import { downloadLinkSchema, reportSchema } from '../../../contracts/api/records.ts';
 import { parseCsv } from '../../../core/text/parse-csv.ts';
 import { publishRetentionSettings } from '../../../platform/redis/retention-report.ts';
@@ -9,6 +10,7 @@ import { ReadingsStore } from '../../../services/worker/persist/readings-store.t
 import { chunkPack, evenTimes, rowPack } from '../../../testbed/readings/waveforms.ts';
 import { runTelltale } from '../../support/command-line.ts';
 import { eventually } from '../../support/eventually.ts';
+import { insertSite } from '../../support/insert-site.ts';
 import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
 import { Registry } from '../../../testbed/registry/registry.ts';
 import { openApiOnScene, type RunningApi } from '../../support/running-api.ts';
@@ -78,6 +80,38 @@ test('an export has the local days asked for, with the offset that tells a repea
     { DATABASE_URL: api.stores.databaseUrl, REDIS_URL: api.stores.server.url },
   );
   assert.deepEqual([code, stdout], [0, text]);
+});
+
+test('a site selects the devices of a report and an export, keeps their digests, and finds their alerts', async () => {
+  const days = 'from=2025-10-26&to=2025-10-26';
+  const before = await report(`device=fridge-1&${days}`);
+  await insertSite(api.stores.database, 'kitchen', 'Kitchen');
+  await insertSite(api.stores.database, 'attic', 'Attic');
+  assert.deepEqual((await report(`zone=kitchen&${days}`)).devices, before.devices);
+
+  const { text } = await fetchBytes('/v1/readings/export?device=fridge-1&from=2025-10-26');
+  assert.equal((await fetchBytes('/v1/readings/export?zone=kitchen&from=2025-10-26')).text, text);
+  const settings = { DATABASE_URL: api.stores.databaseUrl, REDIS_URL: api.stores.server.url };
+  assert.equal((await runTelltale(['export', '--zone', 'kitchen', '--from', '2025-10-26'], settings)).stdout, text);
+
+  const outsider = await api.signInAs({ handle: 'outsider', zones: ['attic'] });
+  for (const [query, bearer, problem] of [
+    ['report?zone=cellar', token, /^zone must be the id of a site or zone.*telltale sites list/],
+    ['export?zone=cellar', token, /^zone must be the id of a site or zone/],
+    ['export?zone=kitchen', outsider, /^zone must be the id of a site or zone/],
+    ['export?zone=attic', token, /^zone has no devices/],
+    ['report?zone=kitchen&device=fridge-2', token, /^zone has none of the chosen devices/],
+    ['report?metric=temperature', token, /^device is missing/],
+  ] as const) {
+    const { body } = await api.ask('GET', `/v1/readings/${query}&${days}`, { token: bearer });
+    assert.match(String(body['detail']), problem, query);
+  }
+
+  const sitesFound = async (bearer: string) => {
+    const { body } = await api.ask('GET', '/v1/alerts?text=KITCH', { token: bearer });
+    return (body['items'] as Alert[]).map(({ site }) => site);
+  };
+  assert.deepEqual([await sitesFound(token), await sitesFound(outsider)], [['Kitchen'], []]);
 });
 
 test('text cannot run as a formula, and semicolons come with decimal commas', async () => {

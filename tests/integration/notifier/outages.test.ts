@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { Alert } from '../../../contracts/api/alerts.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { listDeliveries, resendDelivery } from '../../../control/notifications/deliveries/deliveries.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
@@ -8,9 +9,12 @@ import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { NotifierStore } from '../../../services/notifier/store/notifier-store.ts';
 import { quorumOf, storeQuorums } from '../../../testbed/alerts/quorums.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
+import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import { standBefore } from '../../support/cut-off-server.ts';
 import { eventually } from '../../support/eventually.ts';
 import { HookReceiver, jsonOf, type ReceivedPost } from '../../support/hook-receiver.ts';
+import { insertSite } from '../../support/insert-site.ts';
 import { MailServer } from '../../../testbed/stack/mail-server.ts';
 import { partOf } from '../../support/mail-parts.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';
@@ -88,6 +92,41 @@ test('a notifier starts and sends while PostgreSQL hangs, with nothing readable 
   await eventually(async () =>
     assert.equal((await database.query('SELECT FROM delivery_attempts')).rowCount, items.length),
   );
+  await second.close();
+});
+
+test('people read the site in the title while PostgreSQL hangs, programs get a field, and a label is no site', async () => {
+  await using siren = await openSiren();
+  await using server = await new MailServer().start();
+  const { platform, receiver } = siren;
+  const { database, databaseUrl } = platform.stores;
+  await new Registry(database).registerDevices([
+    deviceRegistration('dev-1', { name: 'Basement', site: 'South building' }),
+    deviceRegistration('dev-2', { name: 'Roof', site: 'NZ.WEL' }),
+  ]);
+  await insertSite(database, 'south', 'South building');
+  await platform.projectRegistry();
+  await platform.addMailChannel(server.port, { to: ['desk@example.org'] });
+  await platform.addRoute({ id: 'desk', channels: ['mail'] });
+  const first = await platform.startNotifier();
+  await platform.tell('raised', { subject: 'dev-2' });
+  await untilHistory(platform, ['raised delivered', 'raised delivered']);
+  await first.close();
+
+  const behind = await standBefore(databaseUrl);
+  await using network = behind.server;
+  network.cutOff = true;
+  const second = await platform.startNotifier({ DATABASE_URL: behind.url });
+  await platform.tell('raised');
+  await siren.untilEvents(['raised', 'raised']);
+  const titles = () => server.mails.map((mail) => /Strong motion.*/.exec(partOf(mail, 'text/plain'))?.[0]);
+  await eventually(() =>
+    assert.deepEqual(titles(), ['Strong motion: Roof', 'Strong motion: Basement, South building']),
+  );
+  const [labelled, sited] = receiver.posts.map((post) => jsonOf(post)['data'] as { title: string; alert: Alert });
+  assert.match(sited?.title ?? '', /Strong motion: Basement$/);
+  assert.deepEqual([labelled?.alert.site, sited?.alert.site], [undefined, 'South building']);
+  network.cutOff = false;
   await second.close();
 });
 

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { mock, test } from 'node:test';
 import type { SMTPServerOptions } from 'smtp-server';
+import { planRollback } from '../../../cli/system/migrations/plan-rollback.ts';
 import type { ReportSchedule } from '../../../contracts/api/report-schedules.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { loadChannels } from '../../../control/notifications/channels/stored-channel.ts';
 import { queueDueReports } from '../../../control/notifications/reports/change-schedules.ts';
 import { HealthMonitor } from '../../../control/system/health/monitor.ts';
@@ -12,6 +14,7 @@ import { createChannelSenders } from '../../../services/notifier/channels/open-s
 import { loadNotifierConfig } from '../../../services/notifier/config.ts';
 import { ReportMailer } from '../../../services/notifier/reports/report-mailer.ts';
 import { eventually } from '../../support/eventually.ts';
+import { insertSite } from '../../support/insert-site.ts';
 import { MailServer, smtpReply } from '../../../testbed/stack/mail-server.ts';
 import { headerOf, partOf } from '../../support/mail-parts.ts';
 import { openApiOnScene } from '../../support/running-api.ts';
@@ -256,6 +259,30 @@ test('an edit by an admin of all zones does not widen the zones of a schedule', 
   await using site = await openSchedule();
   await site.database.query(`UPDATE report_schedules SET zones = '{elsewhere}'`);
   await assert.rejects(site.edit({ devices: ['fridge-1'] }), /fridge-1/);
+});
+
+test('a schedule with a site reports only on it, needs a finished upgrade, and blocks a rollback', async () => {
+  await using site = await openSchedule();
+  const { database, stores } = site;
+  await insertSite(database, 'kitchen', 'Kitchen');
+  await assert.rejects(site.edit({ sites: ['cellar'] }), /sites must be the id of a site/);
+  const older = JSON.stringify({ service: 'jobs', machine: 'old', version: '0.6.0' });
+  await stores.redis.zadd(redisKeys.processes, Date.now() + 60_000, older);
+  await assert.rejects(site.edit({ sites: ['kitchen'] }), /upgrade-unfinished/);
+  await stores.redis.zrem(redisKeys.processes, older);
+
+  await site.edit({ sites: ['kitchen'] });
+  // A program of an earlier release does not know the field.
+  await site.edit({ recipients: ['ana@example.org'] });
+  await site.ask('POST', `${site.path}/emails`);
+  await site.send();
+  assert.match(partOf(site.server.mails[0] ?? assert.fail('no email'), 'text/plain'), /devices=fridge-1&/);
+
+  const blockers = async () =>
+    (await planRollback(database)).blockers.map(({ object }) => object).filter((each) => each.includes('schedule'));
+  assert.deepEqual(await blockers(), ['the report schedule for kitchen']);
+  await site.edit({ sites: [] });
+  assert.deepEqual(await blockers(), []);
 });
 
 test('a report that was built before an edit is built again', async () => {

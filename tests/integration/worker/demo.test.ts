@@ -200,7 +200,7 @@ test('an upgrade adds the fridge and the tank with rules for them alone, and lea
     ['demo-tank-low v1', ['demo-52-tank']],
   ];
   assert.deepEqual(await scopes(), upgraded);
-  const reported = valueOf(await selectDevices(stores, ADMIN, { devices: [], tags: [] }, 0));
+  const reported = valueOf(await selectDevices(stores, ADMIN, { devices: [], tags: [], sites: [] }, 0));
   assert.deepEqual(reported, ['fridge', 'tank']);
 
   valueOf(await deleteRule(stores, ADMIN, 'demo-tank-low'));

@@ -1,3 +1,4 @@
+import { siteOf } from '../../messages/recipient-alert.ts';
 import { escapeAndTruncate, toShortMessageText } from '../message-text.ts';
 import { MACHINE_CHANNEL_TRAITS } from '../type-definition.ts';
 import type { WebhookPreset } from './preset.ts';
@@ -23,6 +24,7 @@ export const homeAssistantPreset: WebhookPreset = {
       state,
       version,
       reason,
+      site: siteOf(alert),
       ...content.machineFields,
     });
   },

@@ -62,7 +62,7 @@ export function nameQuorum(alert: RecipientAlert, { purpose, language }: QuorumC
     const exerciseNote = `${publicDrill}. ${noEarthquake}. ${NOTIFICATION_TEXTS[language].notRealAlert}`;
     return { name: noEarthquake, exerciseLabel: publicDrill, exerciseNote };
   }
-  const naming = nameAlert(alert, language);
+  const naming = nameAlert(alert, { language });
   const { near, wave, shaking } = alert;
   if (near === null || (wave === null && shaking === undefined)) return naming;
   return { ...naming, name: ALERT_TEXTS[language].near(naming.name, localiseTownName(near.name, language)) };
