@@ -1,8 +1,9 @@
 import { POSITION_METRIC } from '../detection/state/reading-evaluation.ts';
-import { isDeviceInRuleScope, RuleIndex } from '../detection/engine/rule-index.ts';
+import { isDeviceInRuleScope, RuleIndex, type ScopedRule } from '../detection/engine/rule-index.ts';
+import { isExemption, withExceptions, type Resolved } from '../detection/rules/exceptions.ts';
 import { hasEveryInput, needsEveryInput } from '../detection/rules/formula-inputs.ts';
 import { convertToRuleUnit, ruleUnitOf } from '../detection/rules/rule-unit.ts';
-import type { DeviceRule, FormulaRule, Rule } from '../detection/rules/rule.ts';
+import type { FormulaRule, Rule } from '../detection/rules/rule.ts';
 import { readsGeophones, VELOCITY_UNIT, VERTICAL_VELOCITY } from '../detection/signal/geophone.ts';
 import { ACCELERATION_UNIT } from '../detection/signal/ground-motion.ts';
 import { coordinateKindOf } from '../telemetry/position-record.ts';
@@ -36,24 +37,26 @@ const noDevices = (): Collected => ({
 });
 const NO_DEVICES: RuleDevicesByEligibility = noDevices();
 
-/** Rules with the same key see the same readings. Each formula has its own. */
-const inputKeyOf = (rule: DeviceRule): string =>
-  JSON.stringify([rule.scope, ruleUnitOf(rule), rule.status, readsGeophones(rule), rule.kind === 'formula' && rule.id]);
+/** Rules with the same key see the same readings. Each formula has its own, as has each rule with exceptions. */
+function inputKeyOf(rule: ScopedRule): string {
+  const isUnique = rule.kind === 'formula' || rule.exceptions !== undefined;
+  return JSON.stringify([rule.scope, ruleUnitOf(rule), rule.status, readsGeophones(rule), isUnique && rule.id]);
+}
 
 /** Which devices each enabled rule evaluates, by the worker's own index and unit conversion. Valid for one registry version. */
 export class RuleDeviceCoverage {
   readonly devices: readonly FleetDevice[];
   /** All rules by id, including disabled ones. */
-  readonly rules: ReadonlyMap<string, Rule>;
+  readonly rules: ReadonlyMap<string, Resolved>;
   readonly #byRule = new Map<string, RuleDevicesByEligibility>();
 
   constructor(rules: readonly Rule[], devices: readonly FleetDevice[], disabled: readonly FleetDevice[] = []) {
     this.devices = devices;
-    this.rules = new Map(rules.map((rule) => [rule.id, rule]));
+    this.rules = new Map(withExceptions(rules).map((rule) => [rule.id, rule]));
     const byKey = new Map<string, Collected>();
-    const distinct = new Map<DeviceRule, Collected>();
-    for (const rule of rules) {
-      if (rule.kind === 'quorum' || !rule.enabled) continue;
+    const distinct = new Map<ScopedRule, Collected>();
+    for (const rule of this.rules.values()) {
+      if (rule.kind === 'quorum' || !rule.enabled || isExemption(rule)) continue;
       const found = memoise(byKey, inputKeyOf(rule), () => memoise(distinct, rule, noDevices));
       this.#byRule.set(rule.id, found);
     }
@@ -88,7 +91,7 @@ export class RuleDeviceCoverage {
   }
 
   /** Registered devices in a rule's scope that have not sent anything yet. */
-  pendingDevicesOf(rule: DeviceRule): readonly FleetDevice[] {
+  pendingDevicesOf(rule: ScopedRule): readonly FleetDevice[] {
     return this.devices.filter((device) => device.metrics.size === 0 && isDeviceInRuleScope(rule, targetOf(device)));
   }
 }
@@ -104,8 +107,8 @@ function separateIncomplete(rule: FormulaRule, found: Collected): void {
 const targetOf = ({ id, zones, tags }: FleetDevice) => ({ device: id, zones, tags });
 
 /** Finds the rules that select a device by id or tag. Zones are ignored: they contain devices of every kind. */
-function indexSelections(rules: readonly DeviceRule[]): (device: FleetDevice) => Iterable<DeviceRule> {
-  const [byId, byTag] = [new Map<string, DeviceRule[]>(), new Map<string, DeviceRule[]>()];
+function indexSelections(rules: readonly ScopedRule[]): (device: FleetDevice) => Iterable<ScopedRule> {
+  const [byId, byTag] = [new Map<string, ScopedRule[]>(), new Map<string, ScopedRule[]>()];
   for (const rule of rules) {
     const { devices, tags = [] } = rule.scope;
     const byName = devices === undefined ? byTag : byId;
@@ -119,14 +122,14 @@ function indexSelections(rules: readonly DeviceRule[]): (device: FleetDevice) =>
 }
 
 /** Finds the rules that miss a device only because of the case of a tag. */
-function indexTagNearMisses(rules: readonly DeviceRule[]): (device: FleetDevice) => Iterable<DeviceRule> {
-  const byFoldedTag = new Map<string, { readonly rule: DeviceRule; readonly tag: string }[]>();
+function indexTagNearMisses(rules: readonly ScopedRule[]): (device: FleetDevice) => Iterable<ScopedRule> {
+  const byFoldedTag = new Map<string, { readonly rule: ScopedRule; readonly tag: string }[]>();
   for (const rule of rules) {
     for (const tag of rule.scope.tags ?? []) memoise(byFoldedTag, tag.toLowerCase(), () => []).push({ rule, tag });
   }
   return (device) => {
     const target = targetOf(device);
-    const sendsInput = (rule: DeviceRule): boolean =>
+    const sendsInput = (rule: ScopedRule): boolean =>
       device.metrics.size === 0 || metricsOfRule(rule).some((name) => device.metrics.has(name));
     return new Set(
       device.tags
@@ -142,9 +145,9 @@ function indexTagNearMisses(rules: readonly DeviceRule[]): (device: FleetDevice)
 }
 
 /** Maps each rule that receives the device's readings to whether it can convert any of them to its unit. */
-function matchRules(index: RuleIndex, device: FleetDevice): ReadonlyMap<DeviceRule, boolean> {
+function matchRules(index: RuleIndex, device: FleetDevice): ReadonlyMap<ScopedRule, boolean> {
   const target = targetOf(device);
-  const matched = new Map<DeviceRule, boolean>();
+  const matched = new Map<ScopedRule, boolean>();
   for (const [name, unit] of device.metrics) {
     const reading = { device: device.id, metric: name, timeUs: 0, value: 0, unit: unit ?? undefined };
     for (const rule of index.rulesFor(name, target)) {

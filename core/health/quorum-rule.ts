@@ -5,7 +5,8 @@ import { quorumClockToleranceS } from '../detection/engine/clock-tolerance.ts';
 import { arrivalToleranceS } from '../detection/quorum/quorum-event.ts';
 import { independentVoters } from '../detection/quorum/trigger.ts';
 import { ruleUnitOf } from '../detection/rules/rule-unit.ts';
-import type { DeviceRule, QuorumRule } from '../detection/rules/rule.ts';
+import type { ScopedRule } from '../detection/engine/rule-index.ts';
+import type { QuorumRule } from '../detection/rules/rule.ts';
 import { METRES_PER_DEGREE, type Position } from '../geo/position.ts';
 import { SpatialIndex } from '../geo/spatial-index.ts';
 import { gatewayOfOwner } from '../identity/gateway-owner.ts';
@@ -25,7 +26,7 @@ const MAX_UPLOAD_INTERVAL_S = 5;
 export interface QuorumStation extends EligibleStation {
   readonly record: FleetDevice;
   /** The quorum's trigger rules that read the device. */
-  readonly triggers: readonly DeviceRule[];
+  readonly triggers: readonly ScopedRule[];
 }
 
 /** A quorum rule's stations and configuration findings, derived from the registry alone. */
@@ -33,7 +34,7 @@ export interface QuorumNetwork {
   /** Devices that can vote, including those that have not sent anything yet. */
   readonly stations: readonly QuorumStation[];
   /** The enabled trigger rules. */
-  readonly triggers: readonly DeviceRule[];
+  readonly triggers: readonly ScopedRule[];
   readonly findings: readonly Finding[];
   readonly canReachQuorum: boolean;
 }
@@ -46,13 +47,13 @@ export function checkQuorumNetwork(
 ): QuorumNetwork {
   const triggers = rule.triggers
     .flatMap((id) => coverage.rules.get(id) ?? [])
-    .filter((each): each is DeviceRule => each.kind !== 'quorum' && each.enabled && each.emits === 'trigger');
+    .filter((each): each is ScopedRule => each.kind !== 'quorum' && each.enabled && each.emits === 'trigger');
   const missing = rule.triggers.filter((id) => !triggers.some((each) => each.id === id));
   const level = triggers.length === 0 ? 'problem' : 'warning';
   const findings: Finding[] =
     missing.length === 0 ? [] : [{ code: 'trigger-missing', level, facts: { triggers: missing } }];
   if (triggers.length === 0) return { stations: [], triggers, findings, canReachQuorum: false };
-  const inScope = new Map<FleetDevice, readonly DeviceRule[]>();
+  const inScope = new Map<FleetDevice, readonly ScopedRule[]>();
   for (const trigger of triggers) {
     for (const device of [...coverage.devicesOf(trigger.id).usable, ...coverage.pendingDevicesOf(trigger)])
       inScope.set(device, [...(inScope.get(device) ?? []), trigger]);
@@ -89,7 +90,7 @@ interface Counts {
 function explainTooFew(
   { k }: QuorumRule,
   coverage: RuleDeviceCoverage,
-  triggers: readonly DeviceRule[],
+  triggers: readonly ScopedRule[],
   { inScope, eligible, placed, level }: Counts,
 ): Finding {
   for (const trigger of triggers) {
@@ -155,7 +156,7 @@ const OUTAGES = [
   ['voters-quarantined', ({ device }, { rule, states }) => states.isQuarantined(rule, device)],
 ] as const satisfies readonly (readonly [string, StationTest])[];
 
-const canTrigger = (trigger: DeviceRule, { record }: QuorumStation, states: DeviceStates, nowMs: number): boolean =>
+const canTrigger = (trigger: ScopedRule, { record }: QuorumStation, states: DeviceStates, nowMs: number): boolean =>
   !isMutedSingly(trigger, record, nowMs) &&
   !checkUsableReadings(trigger, [record], states).some(({ isTotal }) => isTotal);
 
@@ -223,7 +224,7 @@ export function checkStationAvailability(
 /** Finds online stations that no trigger rule can act on. They have no vote, but still count against `fraction`. */
 function checkSilencedStations(
   rule: QuorumRule,
-  triggers: readonly DeviceRule[],
+  triggers: readonly ScopedRule[],
   online: readonly QuorumStation[],
   states: DeviceStates,
   nowMs: number,
@@ -231,7 +232,7 @@ function checkSilencedStations(
   const active = triggers.filter((trigger) => checkRuleActive(trigger, nowMs) === undefined);
   // That is reported for the rule as a whole.
   if (active.length === 0) return [];
-  const unmutedOf = ({ triggers: own, record }: QuorumStation): readonly DeviceRule[] =>
+  const unmutedOf = ({ triggers: own, record }: QuorumStation): readonly ScopedRule[] =>
     own.filter((trigger) => active.includes(trigger) && !isMutedSingly(trigger, record, nowMs));
   const silenced = new Set(
     online.filter((station) => !unmutedOf(station).some((trigger) => canTrigger(trigger, station, states, nowMs))),

@@ -1,5 +1,6 @@
 import type { CapStatus } from '../alerts/alert.ts';
 import { isEarthquakeRule } from '../alerts/is-earthquake.ts';
+import { isExemption } from '../detection/rules/exceptions.ts';
 import type { DeviceRule, QuorumRule, Rule } from '../detection/rules/rule.ts';
 import type { Position } from '../geo/position.ts';
 import { zoneAreaSchema } from '../geo/zone-area.ts';
@@ -85,8 +86,8 @@ export class RuleCoverageAnalyser {
   constructor(registry: RegistrySnapshot) {
     this.registry = registry;
     this.#coverage = new RuleDeviceCoverage(registry.rules, registry.devices, registry.disabledDevices);
-    this.alerting = registry.rules
-      .filter((rule) => rule.enabled && (rule.kind === 'quorum' || rule.emits === 'alert'))
+    this.alerting = [...this.#coverage.rules.values()]
+      .filter((rule) => rule.enabled && !isExemption(rule) && (rule.kind === 'quorum' || rule.emits === 'alert'))
       .sort((a, b) => a.id.localeCompare(b.id));
   }
 

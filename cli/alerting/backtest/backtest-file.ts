@@ -10,6 +10,7 @@ import { POSITION_METRIC } from '../../../core/detection/state/reading-evaluatio
 import { isDeviceInRuleScope } from '../../../core/detection/engine/rule-index.ts';
 import { ARRIVAL_GRACE_US } from '../../../core/detection/evaluation/timers.ts';
 import { programOf } from '../../../core/detection/formula/program.ts';
+import { withExceptions, type Resolved } from '../../../core/detection/rules/exceptions.ts';
 import { ruleUnitOf } from '../../../core/detection/rules/rule-unit.ts';
 import { formulaWarnings } from '../../../core/detection/rules/rule-warnings.ts';
 import type { DeviceRule, Rule } from '../../../core/detection/rules/rule.ts';
@@ -33,7 +34,7 @@ const COLUMN_HINT = `To give a column a rule's metric, add --column "<heading>=<
 
 /** The readings that one rule could not use, by reason. */
 interface RuleSkips {
-  readonly rule: DeviceRule;
+  readonly rule: Resolved<DeviceRule>;
   readonly metrics: readonly string[];
   readonly skipped: Map<string, number>;
 }
@@ -44,7 +45,7 @@ export async function backtestFile(
   file: string,
   options: OutputOptions & ReadingsFileOptions,
 ): Promise<void> {
-  const deviceRules = rules.filter((rule) => rule.kind !== 'quorum');
+  const deviceRules = withExceptions(rules.filter((rule) => rule.kind !== 'quorum'));
   const source = openTextSource(file);
   const onLargeFile = () => printNotice(`Reading ${Math.round(source.sizeBytes / 1e6)} MB, which can take minutes.`);
   const wanted = wantedMetricsOf(deviceRules);

@@ -2,6 +2,7 @@ import type { BacktestPeriod, BacktestResult, BacktestAlert } from '../../../con
 import type { ReplayDevice } from '../../../core/detection/engine/detection-replay.ts';
 import { isDeviceInRuleScope } from '../../../core/detection/engine/rule-index.ts';
 import { hasTrait } from '../../../core/detection/rules/rule-kinds.ts';
+import { resolveDrafts, withExceptions } from '../../../core/detection/rules/exceptions.ts';
 import type { DeviceRule, Rule } from '../../../core/detection/rules/rule.ts';
 import { successResult } from '../../../core/result.ts';
 import { DAY_S } from '../../../core/time/units.ts';
@@ -118,7 +119,8 @@ interface RuleSet {
  */
 function withRelatedRules(rule: Rule, all: readonly Rule[]): RuleSet {
   const others = all.filter(({ id }) => id !== rule.id);
-  if (rule.kind !== 'quorum' && rule.emits === 'alert') return { rules: [rule], alertingRuleIds: new Set([rule.id]) };
+  if (rule.kind !== 'quorum' && rule.emits === 'alert')
+    return { rules: resolveDrafts([rule], all), alertingRuleIds: new Set([rule.id]) };
   const quorums = rule.kind === 'quorum' ? [rule] : others.filter((each) => each.kind === 'quorum');
   const alertingRuleIds = quorums.filter(({ id, triggers }) => id === rule.id || triggers.includes(rule.id));
   const voting = new Set(alertingRuleIds.flatMap(({ triggers }) => triggers));
@@ -130,7 +132,7 @@ function withRelatedRules(rule: Rule, all: readonly Rule[]): RuleSet {
 }
 
 function devicesOf(rules: readonly Rule[], devices: readonly ReplayDevice[]): readonly string[] {
-  const ofDevices = rules.filter((rule): rule is DeviceRule => rule.kind !== 'quorum');
+  const ofDevices = withExceptions(rules.filter((rule): rule is DeviceRule => rule.kind !== 'quorum'));
   return devices
     .filter((device) => ofDevices.some((rule) => isDeviceInRuleScope(rule, device)))
     .map(({ device }) => device);

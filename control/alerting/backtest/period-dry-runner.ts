@@ -1,7 +1,7 @@
 import type { BacktestSkip, UntestedFormula } from '../../../contracts/api/jobs.ts';
 import type { ReplayDevice } from '../../../core/detection/engine/detection-replay.ts';
 import { isDeviceInRuleScope } from '../../../core/detection/engine/rule-index.ts';
-import type { Rule } from '../../../core/detection/rules/rule.ts';
+import { withExceptions, type Resolved } from '../../../core/detection/rules/exceptions.ts';
 import { inputMetricsOf } from '../../../core/detection/signal/geophone.ts';
 import type { SkippedReadingRecorder } from '../../../core/sensor-health/skipped-readings.ts';
 import { clipToPeriod } from './clip-to-period.ts';
@@ -23,7 +23,7 @@ const SETTLE_US = 300e6;
 
 /** Runs rules over the stored packs of a period, which include earlier and later ones, and reports on the period. */
 export class PeriodDryRunner {
-  readonly #rules: readonly Rule[];
+  readonly #rules: readonly Resolved[];
   readonly #devices: ReadonlyMap<string, ReplayDevice>;
   readonly #period: ReplayPeriod;
   readonly #run: RuleDryRunner;
@@ -35,7 +35,7 @@ export class PeriodDryRunner {
   #lastUs: number | undefined;
 
   constructor(input: Pick<RuleDryRunInput, 'rules' | 'devices' | 'areas'>, period: ReplayPeriod) {
-    this.#rules = input.rules;
+    this.#rules = withExceptions(input.rules);
     this.#devices = new Map(input.devices.map((device) => [device.device, device]));
     this.#period = period;
     this.#run = new RuleDryRunner(input);

@@ -3,16 +3,17 @@ import { isDeviceInRuleScope, type RuleTargetDevice } from '../../../core/detect
 import { formulaOutcomeAt } from '../../../core/detection/formula/outcome.ts';
 import { programOf } from '../../../core/detection/formula/program.ts';
 import { heldInputsOf, newestOf, readingOf } from '../../../core/detection/kinds/formula.ts';
+import { withExceptions, type Resolved } from '../../../core/detection/rules/exceptions.ts';
 import type { FormulaRule, Rule } from '../../../core/detection/rules/rule.ts';
 import type { HeldValue } from '../../../core/detection/series/series-store.ts';
 
 /** Finds the formulas that never get all their inputs and a result in a backtest, where no alerts would prove nothing. */
 export class UntestedFormulas {
   /** The fewest inputs that any device has lacked so far. */
-  readonly #lacking = new Map<FormulaRule, UntestedFormula['inputs']>();
+  readonly #lacking = new Map<Resolved<FormulaRule>, UntestedFormula['inputs']>();
 
   constructor(rules: readonly Rule[]) {
-    for (const rule of rules.filter((each) => each.kind === 'formula')) {
+    for (const rule of withExceptions(rules.filter((each) => each.kind === 'formula'))) {
       this.#lacking.set(
         rule,
         programOf(rule).inputs.map(({ name, metric }) => ({ name, metric, status: 'missing' })),

@@ -2,6 +2,7 @@ import type { PoolClient } from 'pg';
 import type { DeviceLimits, LimitChanges, SetLimits } from '../../../contracts/api/device-limits.ts';
 import { isDeviceInRuleScope } from '../../../core/detection/engine/rule-index.ts';
 import { allowedBand, selectBandRules } from '../../../core/detection/rules/allowed-band.ts';
+import { withExceptions } from '../../../core/detection/rules/exceptions.ts';
 import { planLimits } from '../../../core/detection/rules/plan-limits.ts';
 import { namedMetricsOf } from '../../../core/detection/rules/rule-metrics.ts';
 import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
@@ -23,7 +24,7 @@ import { loadTargetsWithSeries, type TargetWithSeries } from './watched-devices.
 import { insertRuleVersions } from './write-rules.ts';
 
 const rulesOn = (rules: readonly Rule[], target: TargetWithSeries, metric: string): readonly Rule[] =>
-  rules.filter(
+  withExceptions(rules).filter(
     (rule) => rule.kind !== 'quorum' && namedMetricsOf(rule).includes(metric) && isDeviceInRuleScope(rule, target),
   );
 
@@ -119,7 +120,7 @@ async function loadPlan(database: Pick<PoolClient, 'query'>, actor: Actor, id: s
               each.series.length === 0 ||
               each.series.some(({ name }) => rule.scope.metrics.includes(name)),
           )
-          .flatMap((each) => (isDeviceInRuleScope(rule, each) ? each.device : [])),
+          .flatMap((each) => (withExceptions([rule]).some((own) => isDeviceInRuleScope(own, each)) ? each.device : [])),
     },
   );
   const rules: Rule[] = [];

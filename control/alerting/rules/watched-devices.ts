@@ -7,6 +7,7 @@ import { formulaOutcomeAt } from '../../../core/detection/formula/outcome.ts';
 import { programOf } from '../../../core/detection/formula/program.ts';
 import { classifyAgainstLimits } from '../../../core/detection/state/hysteresis.ts';
 import { allowedBand, sideOfBand } from '../../../core/detection/rules/allowed-band.ts';
+import { resolveDrafts, withExceptions, type Resolved } from '../../../core/detection/rules/exceptions.ts';
 import { hasEveryInput, needsEveryInput } from '../../../core/detection/rules/formula-inputs.ts';
 import { hasTrait } from '../../../core/detection/rules/rule-kinds.ts';
 import { ruleSchema, type FormulaRule, type Rule } from '../../../core/detection/rules/rule.ts';
@@ -44,7 +45,11 @@ export async function loadTargetsWithSeries(
 }
 
 /** The devices in a rule's scope that have sent one of its metrics, each with only those. A quorum has those of its triggers. */
-function selectWatched(rule: Rule, all: readonly Rule[], fleet: readonly TargetWithSeries[]): TargetWithSeries[] {
+function selectWatched(
+  rule: Resolved,
+  all: readonly Resolved[],
+  fleet: readonly TargetWithSeries[],
+): TargetWithSeries[] {
   if (rule.kind === 'quorum') {
     const triggers = all.filter(({ id, kind }) => kind !== 'quorum' && rule.triggers.includes(id));
     const found = triggers.flatMap((trigger) => selectWatched(trigger, all, fleet));
@@ -67,10 +72,13 @@ function lacksRequiredInput(rule: Rule, { series }: TargetWithSeries): boolean {
 export async function withDeviceCounts(database: Pool, { zones }: Actor, resources: readonly RuleResource[]) {
   const fleet = await loadTargetsWithSeries(database, zones);
   const schema = ignoringUnknownFields(ruleSchema);
-  const rules = resources.map(({ definition, version }) => schema.safeParse({ ...definition, version }).data);
-  const all = rules.filter((rule) => rule !== undefined);
-  return resources.map((resource, index) => {
-    const rule = rules[index];
+  const listed = resources.flatMap(
+    ({ definition, version }) => schema.safeParse({ ...definition, version }).data ?? [],
+  );
+  const all = resolveDrafts(listed, await loadActiveRules(database));
+  const byId = new Map(all.map((rule) => [rule.id, rule]));
+  return resources.map((resource) => {
+    const rule = byId.get(resource.id);
     if (rule === undefined) return resource;
     const devices = selectWatched(rule, all, fleet).filter((target) => !lacksRequiredInput(rule, target));
     return { ...resource, devices: devices.length };
@@ -80,9 +88,11 @@ export async function withDeviceCounts(database: Pool, { zones }: Actor, resourc
 /** Lists the devices that each draft would watch, by rule id: first those that are outside its limits now. */
 export async function listWatchedDevices(database: Pool, { zones }: Actor, drafts: readonly Rule[]) {
   const fleet = await loadTargetsWithSeries(database, zones);
-  const all = [...(await loadActiveRules(database)), ...drafts];
+  const inForce = await loadActiveRules(database);
+  const resolved = resolveDrafts(drafts, inForce);
+  const all = [...withExceptions(inForce), ...resolved];
   const lists = new Map<string, WatchedDevices>();
-  for (const rule of drafts) {
+  for (const rule of resolved) {
     const watched = selectWatched(rule, all, fleet);
     const isCompared = hasTrait(rule, 'hasRange');
     const checked = watched.slice(0, isCompared ? MAX_CHECKED : MAX_LISTED);

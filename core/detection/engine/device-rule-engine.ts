@@ -93,7 +93,7 @@ export class DeviceRuleEngine {
     const committing = { tracker: this.#tracker, target, rules, nowUs: arrivedUs };
     let caused: readonly TransitionWithReadingIndex[] = NO_TRANSITIONS;
     const direct = this.#tracker.store.applicableRules(target, rules, readings.presentMetrics());
-    const fromGeophone = (derived && rules.geophoneRulesFor(target))?.map((rule) => ({
+    const fromGeophone = (derived && rules.geophoneRulesFor(target))?.map((rule: DeviceRule) => ({
       rule,
       record: this.#tracker.store.getOrCreate(rule.id, target.device),
     }));
@@ -110,7 +110,7 @@ export class DeviceRuleEngine {
     if (caused.length < 2) return caused;
     // Transitions of the same reading follow the order of the metric's rules.
     const placeOf = ({ rule, index }: TransitionWithReadingIndex): number =>
-      rules.rulesFor(readings.metricAt(readings.ranks.indexOf(index)), target).indexOf(rule);
+      rules.rulesFor(readings.metricAt(readings.ranks.indexOf(index)), target).findIndex((each) => each === rule);
     return [...caused].sort((a, b) => a.index - b.index || placeOf(a) - placeOf(b));
   }
 
@@ -226,7 +226,7 @@ export class DeviceRuleEngine {
   }
 
   mayBeAffected(device: string, changes: RuleChanges): boolean {
-    return changes.mayAffect(this.#tracker.store.recordsOf(device), this.series.valuesOf(device));
+    return changes.mayAffect(device, this.#tracker.store.recordsOf(device), this.series.valuesOf(device));
   }
 
   knows(device: string): boolean {

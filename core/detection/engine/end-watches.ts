@@ -1,7 +1,7 @@
 /** Finds the series that a rule has stopped watching, and takes them out of its state. */
 import { converterBetween } from '../../telemetry/unit-conversion.ts';
 import { cancelAndReset } from './cancel-alerts.ts';
-import { isDeviceInRuleScope, type RuleTargetDevice } from './rule-index.ts';
+import { isDeviceInRuleScope, type RuleTargetDevice, type ScopedRule } from './rule-index.ts';
 import type { RuleStateRecord } from './rule-state-store.ts';
 import type { RuleStateTracker } from './rule-state-tracker.ts';
 import { isCondition, type ConditionRuleState, type RuleState } from '../kinds/rule-state.ts';
@@ -43,7 +43,7 @@ const NOTHING_ENDED: EndedWatches = { breaches: [], cancelled: [] };
 export function endWatches(
   tracker: RuleStateTracker,
   record: RuleStateRecord,
-  rule: DeviceRule | undefined,
+  rule: ScopedRule | undefined,
   target: RuleTargetDevice,
   { valueOf, nowUs }: { readonly valueOf: ValueLookup; readonly nowUs: number },
 ): EndedWatches {

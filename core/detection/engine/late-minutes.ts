@@ -4,8 +4,8 @@ import type { EnvelopeTimes } from '../../telemetry/reading.ts';
 import { MINUTE_US } from '../../time/units.ts';
 import { freshReadingCutoffUs } from '../state/reading-age.ts';
 import type { ReadingColumns } from '../state/reading-columns.ts';
-import { isDeviceInRuleScope, type RuleIndex, type RuleTargetDevice } from './rule-index.ts';
-import type { DeviceRule, QuorumRule } from '../rules/rule.ts';
+import { isDeviceInRuleScope, type RuleIndex, type RuleTargetDevice, type ScopedRule } from './rule-index.ts';
+import type { QuorumRule } from '../rules/rule.ts';
 import { inputMetricsOf } from '../signal/geophone.ts';
 
 /** An upload has moved on once it has added nothing to a minute for this long. */
@@ -27,7 +27,7 @@ export interface LateMinute {
 export const earthquakeQuorumsOf = ({ quorums }: RuleIndex): readonly QuorumRule[] =>
   quorums.filter((rule) => rule.enabled && isEarthquakeRule(rule));
 
-export const triggerRulesOf = (quorum: QuorumRule, rules: RuleIndex): readonly DeviceRule[] =>
+export const triggerRulesOf = (quorum: QuorumRule, rules: RuleIndex): readonly ScopedRule[] =>
   quorum.triggers.flatMap((id) => rules.find(id) ?? []).filter(({ enabled, emits }) => enabled && emits === 'trigger');
 
 /** The minutes of a message's late readings that an earthquake's trigger rule reads. Undefined for a live message. */

@@ -10,6 +10,7 @@ import type { RuleStateTracker } from './rule-state-tracker.ts';
 import { initialRuleState, isCondition } from '../kinds/rule-state.ts';
 import type { TimerCausedTransition } from './timer-caused-transition.ts';
 import { measureNamesOf } from '../kinds/condition-kinds.ts';
+import type { DeviceRule } from '../rules/rule.ts';
 import { comparesHeldValues } from '../rules/rule-kinds.ts';
 import { hasTimers, type RuleWithTimers } from '../evaluation/timers.ts';
 import { isIdle } from '../kinds/formula.ts';
@@ -60,7 +61,7 @@ export function reconcile(
 
   const runs = series.find(device)?.runs ?? [];
   const context = { valueOf, runs, areaOf: (zone: string) => rules.areaOf(zone), nowUs, isBehind };
-  const watching = new Set(values.flatMap(({ metric }) => rules.rulesFor(metric, target)));
+  const watching = new Set<DeviceRule>(values.flatMap(({ metric }) => rules.rulesFor(metric, target)));
   // A formula whose inputs are no longer held must not keep its run.
   for (const { rule: id, state } of records) {
     const rule = rules.find(id);

@@ -1,5 +1,6 @@
 import type { CapStatus } from '../../alerts/alert.ts';
 import { zoneAreaSchema, type ZoneArea } from '../../geo/zone-area.ts';
+import { appliesToDevice, isExemption, withExceptions, type Resolved, type ScopedDevice } from '../rules/exceptions.ts';
 import { namedMetricsOf } from '../rules/rule-metrics.ts';
 import { kindOf } from '../kinds/condition-kinds.ts';
 import { isCondition } from '../kinds/rule-state.ts';
@@ -8,10 +9,9 @@ import type { DeviceRule, QuorumRule, Rule } from '../rules/rule.ts';
 import { readsGeophones } from '../signal/geophone.ts';
 import type { ProbeOffset } from '../../records/calibration.ts';
 
-export interface RuleTargetDevice {
-  readonly device: string;
-  readonly zones: readonly string[];
-  readonly tags: readonly string[];
+export type ScopedRule = Resolved<DeviceRule>;
+
+export interface RuleTargetDevice extends ScopedDevice {
   /** Defaults to `Actual`. */
   readonly status?: CapStatus | undefined;
   /** When the device's current hardware got its key, if it has replaced other hardware. Unix microseconds. */
@@ -25,31 +25,31 @@ export interface RuleTargetDevice {
 
 /** The rules of one metric, indexed by the most selective part of their scope. */
 interface RulesByScope {
-  readonly everywhere: DeviceRule[];
-  readonly byDevice: Map<string, DeviceRule[]>;
-  readonly byZone: Map<string, DeviceRule[]>;
-  readonly byTag: Map<string, DeviceRule[]>;
+  readonly everywhere: ScopedRule[];
+  readonly byDevice: Map<string, ScopedRule[]>;
+  readonly byZone: Map<string, ScopedRule[]>;
+  readonly byTag: Map<string, ScopedRule[]>;
 }
 
 /** Cached lookup results of one device. Valid while its `zones` and `tags` arrays are the same objects. */
 interface CachedLookup {
   readonly zones: readonly string[];
   readonly tags: readonly string[];
-  readonly byMetric: Map<string, readonly DeviceRule[]>;
+  readonly byMetric: Map<string, readonly ScopedRule[]>;
 }
 
-const NO_RULES: readonly DeviceRule[] = [];
+const NO_RULES: readonly ScopedRule[] = [];
 
 /** Finds the rules that apply to a metric and device. Lookup cost depends on the matching rules, not on the total. */
 export class RuleIndex {
   /** All quorum rules, including disabled ones. */
   readonly quorums: readonly QuorumRule[];
   /** All per-device rules, including disabled ones. */
-  readonly deviceRules: readonly DeviceRule[];
+  readonly deviceRules: readonly ScopedRule[];
   /** The metrics that enabled formulas read. */
   readonly formulaInputs: ReadonlySet<string>;
-  readonly #geophoneRules: readonly DeviceRule[];
-  readonly #byId: ReadonlyMap<string, DeviceRule>;
+  readonly #geophoneRules: readonly ScopedRule[];
+  readonly #byId: ReadonlyMap<string, ScopedRule>;
   readonly #triggerRules: ReadonlySet<string>;
   readonly #byMetric = new Map<string, RulesByScope>();
   readonly #areas: ReadonlyMap<string, ZoneArea>;
@@ -65,9 +65,9 @@ export class RuleIndex {
     this.#maintenance = maintenance;
     this.#areas = areas;
     this.quorums = rules.filter((rule): rule is QuorumRule => rule.kind === 'quorum');
-    const deviceRules = rules
-      .filter((rule): rule is DeviceRule => rule.kind !== 'quorum')
-      .map((rule) => (maintenance.size === 0 ? rule : { ...rule, maintenance }));
+    const deviceRules = withExceptions(rules.filter((rule) => rule.kind !== 'quorum')).map((rule) =>
+      maintenance.size === 0 ? rule : { ...rule, maintenance },
+    );
     this.deviceRules = deviceRules;
     const formulas = deviceRules.filter(({ kind, enabled }) => kind === 'formula' && enabled);
     this.formulaInputs = new Set(formulas.flatMap(namedMetricsOf));
@@ -75,14 +75,14 @@ export class RuleIndex {
     this.#byId = new Map(deviceRules.map((rule) => [rule.id, rule]));
     this.#triggerRules = new Set(deviceRules.filter(({ emits }) => emits === 'trigger').map(({ id }) => id));
     for (const rule of deviceRules) {
-      if (!rule.enabled) continue;
+      if (!rule.enabled || isExemption(rule)) continue;
       const inputs = isCondition(rule) ? kindOf(rule).inputsOf(rule) : rule.scope.metrics;
       for (const metric of new Set(inputs)) this.#add(metric, rule);
     }
   }
 
   /** Finds a per-device rule by id, including disabled ones. */
-  find(id: string): DeviceRule | undefined {
+  find(id: string): ScopedRule | undefined {
     return this.#byId.get(id);
   }
 
@@ -106,9 +106,9 @@ export class RuleIndex {
   }
 
   /** The enabled trigger rules that read any of these metrics of the device. */
-  triggerRulesFor(metrics: Iterable<string>, target: RuleTargetDevice): readonly DeviceRule[] {
+  triggerRulesFor(metrics: Iterable<string>, target: RuleTargetDevice): readonly ScopedRule[] {
     if (!this.hasTriggerRules) return NO_RULES;
-    const found: DeviceRule[] = [];
+    const found: ScopedRule[] = [];
     for (const metric of metrics) {
       for (const rule of this.rulesFor(metric, target)) {
         if (rule.emits === 'trigger' && !found.includes(rule)) found.push(rule);
@@ -118,11 +118,11 @@ export class RuleIndex {
   }
 
   /** The enabled trigger rules that read the acceleration derived from the device's geophone, if it has one. */
-  geophoneRulesFor(target: RuleTargetDevice): readonly DeviceRule[] {
+  geophoneRulesFor(target: RuleTargetDevice): readonly ScopedRule[] {
     return this.#geophoneRules.filter((rule) => isDeviceInRuleScope(rule, target));
   }
 
-  rulesFor(metric: string, target: RuleTargetDevice): readonly DeviceRule[] {
+  rulesFor(metric: string, target: RuleTargetDevice): readonly ScopedRule[] {
     // Checked first so that metrics without rules do not grow the cache.
     if (!this.#byMetric.has(metric)) return NO_RULES;
     const { device, zones, tags } = target;
@@ -135,7 +135,7 @@ export class RuleIndex {
     return rules;
   }
 
-  #findRules(metric: string, target: RuleTargetDevice): readonly DeviceRule[] {
+  #findRules(metric: string, target: RuleTargetDevice): readonly ScopedRule[] {
     const scoped = this.#byMetric.get(metric);
     if (scoped === undefined) return [];
     const { everywhere, byDevice, byZone, byTag } = scoped;
@@ -152,7 +152,7 @@ export class RuleIndex {
       : found.filter((rule) => isDeviceInRuleScope(rule, target));
   }
 
-  #add(metric: string, rule: DeviceRule): void {
+  #add(metric: string, rule: ScopedRule): void {
     let scoped = this.#byMetric.get(metric);
     if (scoped === undefined) {
       scoped = { everywhere: [], byDevice: new Map(), byZone: new Map(), byTag: new Map() };
@@ -176,7 +176,7 @@ export function parseZoneAreas(areas: Iterable<readonly [string, unknown]>): Rea
   return read;
 }
 
-function addToIndex(rules: Map<string, DeviceRule[]>, names: readonly string[], rule: DeviceRule): void {
+function addToIndex(rules: Map<string, ScopedRule[]>, names: readonly string[], rule: ScopedRule): void {
   for (const name of new Set(names)) {
     const known = rules.get(name);
     if (known === undefined) rules.set(name, [rule]);
@@ -184,8 +184,7 @@ function addToIndex(rules: Map<string, DeviceRule[]>, names: readonly string[], 
   }
 }
 
-export function isDeviceInRuleScope({ scope }: DeviceRule, target: RuleTargetDevice): boolean {
-  if (scope.devices !== undefined && !scope.devices.includes(target.device)) return false;
-  if (scope.zones !== undefined && !scope.zones.some((zone) => target.zones.includes(zone))) return false;
-  return scope.tags === undefined || scope.tags.some((tag) => target.tags.includes(tag));
+/** Whether the rule, if it is enabled, watches the device. */
+export function isDeviceInRuleScope(rule: ScopedRule, target: RuleTargetDevice): boolean {
+  return appliesToDevice(rule, target) && !isExemption(rule);
 }

@@ -1,6 +1,7 @@
 /** Gives one device a temperature range by changing ordinary threshold rules. */
 import { isDeviceInRuleScope, type RuleTargetDevice } from '../engine/rule-index.ts';
 import { slugifyName } from '../../text/slugify-name.ts';
+import { withExceptions } from './exceptions.ts';
 import { allowedBand } from './allowed-band.ts';
 import { temperatureRangeRule, type TemperatureRange } from './rule-templates.ts';
 import type { Rule, ThresholdRule } from './rule.ts';
@@ -33,7 +34,7 @@ const TOLERANCE = 1e-6;
 /** The rules to save so that exactly one range, or none, watches the metric. */
 export function planLimits(request: LimitsRequest, registry: Registry): readonly PlannedRule[] {
   const { target, metric, range, isAtOnce } = request;
-  const thresholds = registry.rules
+  const thresholds = withExceptions(registry.rules)
     .filter((rule) => rule.kind === 'threshold')
     .filter(({ emits, status, scope }) => emits === 'alert' && status === 'Actual' && scope.metrics.includes(metric));
   const watching = thresholds.filter((rule) => rule.enabled && isDeviceInRuleScope(rule, target));

@@ -17,6 +17,17 @@ const deviceSelectors = {
   tags: z.array(z.string()).optional(),
 };
 const scopeSchema = z.strictObject({ metrics: z.array(metricNameSchema).min(1).max(16), ...deviceSelectors });
+/** In place of an absence rule's metrics: the device's last message, and each metric that another rule watches. */
+export const ANY_METRIC = '*';
+export const absenceScopeSchema = z.strictObject({
+  metrics: z
+    .array(
+      z.string().refine((name) => name === ANY_METRIC || metricNameSchema.safeParse(name).success, 'not a metric name'),
+    )
+    .min(1)
+    .max(16),
+  ...deviceSelectors,
+});
 export const deviceScopeSchema = z.strictObject(deviceSelectors);
 
 /** CAP 1.2 texts and codes for the rule's alerts. */

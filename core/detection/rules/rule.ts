@@ -1,7 +1,10 @@
 import { z } from 'zod';
 import { severitySchema } from '../../alerts/alert.ts';
 import { formulaRuleSchema } from './formula-rule.ts';
+import { checkLimitFields, limitFields } from './limit-fields.ts';
 import {
+  absenceScopeSchema,
+  ANY_METRIC,
   deviceScopeSchema,
   conditionFields,
   thresholdFields,
@@ -22,8 +25,9 @@ const thresholdRuleSchema = withThresholdChecks(
     ...numericRuleFields,
     ...thresholdFields,
     ...rangeFields,
+    ...limitFields,
   }),
-);
+).superRefine(checkLimitFields);
 export type ThresholdRule = z.infer<typeof thresholdRuleSchema>;
 
 /** Compares the change per second with the limits. */
@@ -88,16 +92,31 @@ const deviationRuleSchema = withThresholdChecks(
 export type DeviationRule = z.infer<typeof deviationRuleSchema>;
 
 /** Alerts when a device that has sent one of the metrics before sends none for `absent_s`, by the server's clock. */
-const absenceRuleSchema = z.strictObject({
-  kind: z.literal('absence'),
-  ...deviceRuleFields,
-  scope: numericRuleFields.scope,
-  absent_s: z.number().min(1).max(2_592_000),
-  /** Alerts when any one of the metrics stops, instead of all. */
-  per_metric: z.boolean().optional(),
-  /** Probes that `per_metric` ignores, as `<device>/<metric>`. */
-  removed_probes: z.array(z.string().regex(/^[^/\s]+\/[^/\s]+$/, 'write <device>/<metric>')).optional(),
-});
+const absenceRuleSchema = z
+  .strictObject({
+    kind: z.literal('absence'),
+    ...deviceRuleFields,
+    scope: absenceScopeSchema,
+    absent_s: z.number().min(1).max(2_592_000),
+    /** Alerts when any one of the metrics stops, instead of all. */
+    per_metric: z.boolean().optional(),
+    /** Probes that `per_metric` ignores, as `<device>/<metric>`. */
+    removed_probes: z.array(z.string().regex(/^[^/\s]+\/[^/\s]+$/, 'write <device>/<metric>')).optional(),
+    ...limitFields,
+  })
+  .refine(
+    ({ scope: { metrics }, per_metric: isPerMetric }) =>
+      !metrics.includes(ANY_METRIC) || (metrics.length === 1 && isPerMetric === true),
+    {
+      path: ['scope', 'metrics'],
+      error: `${ANY_METRIC} must be the only metric, and needs per_metric: true`,
+    },
+  )
+  .refine(({ scope, limit_for: level }) => level === undefined || scope.metrics.includes(ANY_METRIC), {
+    path: ['limit_for'],
+    error: `an absence rule is a limit only with the metric ${ANY_METRIC}`,
+  })
+  .superRefine(checkLimitFields);
 export type AbsenceRule = z.infer<typeof absenceRuleSchema>;
 
 /** Alerts when a device reports a position inside, or outside, a zone. */

@@ -12,7 +12,7 @@ import type { MotionReport } from '../../seismology/motion.ts';
 import { converterBetween } from '../../telemetry/unit-conversion.ts';
 import type { TransitionWithReadingIndex } from '../engine/rule-evaluator.ts';
 import { ReadingColumns } from '../state/reading-columns.ts';
-import { isDeviceInRuleScope, type RuleIndex, type RuleTargetDevice } from '../engine/rule-index.ts';
+import { isDeviceInRuleScope, type RuleIndex, type RuleTargetDevice, type ScopedRule } from '../engine/rule-index.ts';
 import { isRuleScheduledAndUnmuted } from '../rules/active-hours.ts';
 import { namedMetricsOf } from '../rules/rule-metrics.ts';
 import { ruleUnitOf } from '../rules/rule-unit.ts';
@@ -35,8 +35,8 @@ interface LiveReadings {
   readonly untilUs: number;
 }
 
-interface MonitoredRule {
-  readonly rule: DeviceRule;
+interface MonitoredRule<R extends DeviceRule = ScopedRule> {
+  readonly rule: R;
   readonly settings: PhasePickerSettings;
   /** Factor to m/s² for a metric without a unit; undefined if nothing indicates that the rule reads acceleration. */
   readonly unitlessScale: number | undefined;
@@ -133,7 +133,7 @@ function withMotion(caused: TransitionWithReadingIndex, motion: MotionReport): T
   return { ...caused, transition: { ...caused.transition, motion } };
 }
 
-function monitoredOf(rule: DeviceRule): MonitoredRule {
+function monitoredOf<R extends DeviceRule>(rule: R): MonitoredRule<R> {
   const unit = ruleUnitOf(rule);
   const isNamed = namedMetricsOf(rule).every(isAccelerationName);
   const scale = unit === undefined ? 1 : converterBetween(unit, ACCELERATION_UNIT)?.scale(1);

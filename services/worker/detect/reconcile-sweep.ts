@@ -1,5 +1,6 @@
 import type { DeviceRecord } from '../../../contracts/redis/registry.ts';
 import { isDeviceInRuleScope, type RuleIndex } from '../../../core/detection/engine/rule-index.ts';
+import type { Resolved } from '../../../core/detection/rules/exceptions.ts';
 import type { AbsenceRule } from '../../../core/detection/rules/rule.ts';
 import { RuleChanges } from '../../../core/detection/engine/rule-changes.ts';
 import type { LastSeen } from '../../../core/telemetry/last-seen.ts';
@@ -111,7 +112,11 @@ export class ReconcileSweep {
     }
   }
 
-  #startAbsenceTimers({ id, zones, tags, metrics }: DeviceRecord, rules: readonly AbsenceRule[], nowUs: number): void {
+  #startAbsenceTimers(
+    { id, zones, tags, metrics }: DeviceRecord,
+    rules: readonly Resolved<AbsenceRule>[],
+    nowUs: number,
+  ): void {
     const seenUs = this.#lastSeen.get(id)?.atUs;
     if (seenUs === undefined) return;
     for (const rule of rules) {

@@ -5,6 +5,7 @@ import type { StoredRoute } from '../../../../control/notifications/routes/store
 import type { HealthReport } from '../../../../control/system/health/report.ts';
 import type { RuleHealth } from '../../../../core/health/assess.ts';
 import { isDeviceInRuleScope } from '../../../../core/detection/engine/rule-index.ts';
+import { withExceptions } from '../../../../core/detection/rules/exceptions.ts';
 import { isScheduleOpen } from '../../../../core/detection/rules/active-hours.ts';
 import type { FindingCode } from '../../../../core/health/finding.ts';
 import { isSeverityAtLeast } from '../../../../core/notifications/route-match.ts';
@@ -40,7 +41,8 @@ function* checkRule({ rule, findings }: RuleHealth, { installation, report, aler
   if (rule.kind === 'quorum' || findings.length > 0 || has(report, 'zone-offline')) return;
   for (const { id, tags, position, status, quantities, habit } of installation.devices) {
     const isReal = status === 'Actual' && habit !== 'disabled' && quantities.some((each) => each === rule.id);
-    if (!isReal || !isDeviceInRuleScope(rule, { device: id, tags, zones: zonesAt(position) })) continue;
+    if (!isReal || !isDeviceInRuleScope(withExceptions([rule])[0]!, { device: id, tags, zones: zonesAt(position) }))
+      continue;
     if (!notified.some(({ alert }) => alert.subject === id)) yield `rule ${rule.id} notifies nobody about ${id}`;
   }
 }

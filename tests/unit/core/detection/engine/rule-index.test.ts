@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { isDeviceInRuleScope, parseZoneAreas, RuleIndex } from '../../../../../core/detection/engine/rule-index.ts';
+import { withExceptions } from '../../../../../core/detection/rules/exceptions.ts';
 import { deviceRuleSchema, ruleSchema, type Rule } from '../../../../../core/detection/rules/rule.ts';
 
 const NAMES = ['a', 'b', 'c'];
@@ -39,7 +40,7 @@ test('the rules that are found are those that a look at each of them would find,
             clear_limit: 0,
           }),
         );
-        const expected = rules.filter(
+        const expected = withExceptions(rules).filter(
           (rule) =>
             rule.enabled &&
             'metrics' in rule.scope &&

@@ -1,0 +1,41 @@
+/** The fields that make a rule a limit: one of a chain from all devices to a site to a device, of which the nearest applies. */
+import { z } from 'zod';
+import { ruleIdSchema } from './rule-parts.ts';
+
+export const limitLevelSchema = z.enum(['all', 'site', 'device']);
+
+export const limitFields = {
+  /** Replaces the limits further up for the same metric. The scope must match. */
+  limit_for: limitLevelSchema.optional(),
+  /** Replaces them, but watches nothing. */
+  exempt: z.boolean().optional(),
+  /** Ids of ordinary rules that a device's limit also replaces for that device. */
+  overrides: z.array(ruleIdSchema).max(100).optional(),
+};
+
+interface LimitParts extends z.infer<z.ZodObject<typeof limitFields>> {
+  readonly emits: string;
+  readonly status: string;
+  readonly scope: Readonly<Partial<Record<'metrics' | 'devices' | 'zones' | 'tags', readonly string[] | undefined>>>;
+}
+
+const SCOPE_OF_LEVEL = {
+  all: { zones: undefined, devices: undefined, advice: 'a limit for all devices names no devices, zones or tags' },
+  site: { zones: 1, devices: undefined, advice: 'a limit for a site names that site in zones, and no devices or tags' },
+  device: { zones: undefined, devices: 1, advice: 'a limit for a device names that device, and no zones or tags' },
+} as const;
+
+export function checkLimitFields(rule: LimitParts, context: z.RefinementCtx): void {
+  const refuse = (message: string, ...path: string[]): void => context.addIssue({ code: 'custom', path, message });
+  const { limit_for: level, scope } = rule;
+  if (rule.overrides !== undefined && level !== 'device') refuse('needs limit_for: device', 'overrides');
+  if (rule.exempt === true && level !== 'site' && level !== 'device')
+    refuse('needs limit_for: site or device', 'exempt');
+  if (level === undefined) return;
+  const { zones, devices, advice } = SCOPE_OF_LEVEL[level];
+  if (scope.zones?.length !== zones || scope.devices?.length !== devices || scope.tags !== undefined)
+    refuse(advice, 'scope');
+  if (scope.metrics?.length !== 1) refuse('a limit has one metric: set a limit for each', 'scope', 'metrics');
+  if (rule.emits !== 'alert') refuse('a limit must emit alerts', 'emits');
+  if (rule.status !== 'Actual') refuse('a limit must have the status Actual', 'status');
+}
