@@ -1,8 +1,10 @@
+import { explainRefusedBacktest } from '../control/alerting/backtest/refuse-backtest.ts';
 import { formatRuleErrors, parseRulesStrict, parseRules } from '../control/alerting/rules/parse-rules.ts';
 import type { Outcome } from '../control/outcome.ts';
 import { hiddenProbeWarnings } from '../core/detection/rules/rule-warnings.ts';
 import type { Rule } from '../core/detection/rules/rule.ts';
 import { readJsonFile } from '../platform/files/read-json-file.ts';
+import { UsageFailure } from '../platform/lifecycle/command-failure.ts';
 import { printNotice } from './output/print.ts';
 import { unwrapFileOutcome } from './unwrap-outcome.ts';
 
@@ -22,6 +24,8 @@ export function readRulesToApply(file: string): readonly Rule[] {
  */
 export function readBacktestRules(file: string): readonly Rule[] {
   const rules = readRules(file);
+  const [refusal] = rules.flatMap((rule) => explainRefusedBacktest(rule) ?? []);
+  if (refusal !== undefined) throw new UsageFailure(`${file}: ${refusal}`);
   for (const warning of [...rules.flatMap(formatRuleErrors), ...rules.flatMap(hiddenProbeWarnings)])
     printNotice(`warning: ${warning}`);
   return rules;

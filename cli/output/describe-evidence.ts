@@ -4,7 +4,7 @@ import { formulaResultOf, type FormulaEvidenceFields } from '../../core/alerts/f
 import type { ShakingEstimate } from '../../core/seismology/shaking.ts';
 import { describeFormulaResult, PLAIN_FORMULA_STYLE } from '../../core/text/formula-words.ts';
 
-type PrintedEvidence = Pick<Evidence, 'unit'> &
+type PrintedEvidence = Pick<Evidence, 'unit' | 'offline_since_us'> &
   FormulaEvidenceFields & {
     readonly silent_metrics?: Readonly<Evidence['silent_metrics']>;
     readonly shaking?: Pick<ShakingEstimate, 'magnitude' | 'magnitude_range'> | undefined;
@@ -19,6 +19,7 @@ export function describeEvidence(evidence: PrintedEvidence, ruleKind: string): r
   const { limit, measure, readings } = evidence;
   if (ruleKind === 'absence') {
     return [
+      ...(evidence.offline_since_us === undefined ? [] : ['offline']),
       ...(evidence.silent_metrics?.map(({ metric }) => `${metric} silent`) ?? []),
       ...(measure === undefined ? [] : [`no data for ${Number(measure.toFixed(1))} s`]),
       ...(limit === undefined ? [] : [`limit ${limit} s`]),

@@ -76,10 +76,9 @@ export function describeExcursion(
 ): string {
   const { duration_s: durationS } = excursion;
   const duration = durationS === null ? undefined : qualifyDuration(durationS, excursion, t);
-  const door = describeDoor(excursion, isActive ? timeSince(excursion, nowMs) : duration, isActive, t);
-  const facts = door
-    ? [door]
-    : [describeCondition(excursion, isActive, t, locale), duration && t.excursion.lasted(duration)];
+  const door = describeDoor(excursion, isActive ? timeSince(excursion.started_at, nowMs) : duration, isActive, t);
+  const condition = describeOffline(excursion, isActive, t, nowMs) ?? describeCondition(excursion, isActive, t, locale);
+  const facts = door ? [door] : [condition, duration && t.excursion.lasted(duration)];
   return [...facts, ...describeEnding(excursion, t)].filter(Boolean).join(' ');
 }
 
@@ -128,7 +127,7 @@ export function describeFormulaExcursion(
   return sentences.filter(Boolean).join(' ');
 }
 
-function timeSince({ started_at: startedAt }: Excursion, nowMs: number | undefined): string | undefined {
+function timeSince(startedAt: string, nowMs: number | undefined): string | undefined {
   if (nowMs === undefined) return undefined;
   const seconds = Math.max(0, nowMs - Date.parse(startedAt)) / 1000;
   return formatExactDuration(seconds < 60 ? seconds : seconds - (seconds % 60));
@@ -143,6 +142,19 @@ function describeDoor(
 ) {
   if (measure !== 'boolean' || metric === null || !isOpening(metric) || duration === undefined) return undefined;
   return t.excursion.door(formatBoolean(value === 1, metric, t), duration, isActive);
+}
+
+/** Undefined unless an offline switch has found the device offline, or a value missing now. */
+function describeOffline(
+  excursion: Excursion,
+  isActive: boolean,
+  t: Texts,
+  nowMs: number | undefined,
+): string | undefined {
+  const { offline_since: since, silent_metrics: metrics = [], still_reporting: isReporting } = excursion;
+  if (isReporting === true) return t.excursion.stopped(metrics.join(', '));
+  if (since === undefined) return undefined;
+  return isActive ? t.excursion.offline(timeSince(since, nowMs)) : t.excursion.wentOffline;
 }
 
 function describeCondition(excursion: Excursion, isActive: boolean, t: Texts, locale: string): string | undefined {

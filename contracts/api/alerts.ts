@@ -97,6 +97,10 @@ export const excursionSchema = z.object({
   metric: z.string().nullable(),
   /** For a rule with `per_metric`, the silent probes. After the alert, those of its start and its end. */
   silent_metrics: z.array(z.string()).optional(),
+  /** For an offline switch: the device is offline, or was at the alert's start or end. The time of its last message. */
+  offline_since: timestampSchema.optional(),
+  /** For the active alert of an offline switch: the device goes on without the values in `silent_metrics`. */
+  still_reporting: z.literal(true).optional(),
   unit: z.string().nullable(),
   /** The side of the threshold, or of the zone, that raised the alert; null if unknown. */
   condition: z.enum(['above', 'below', 'beyond', 'inside', 'outside']).nullable(),

@@ -166,6 +166,9 @@ const stateSchemas = {
     probes: z
       .array(z.object({ ...lastSeenFields, metric: z.string(), heardUs: z.int(), isSilent: z.boolean().optional() }))
       .optional(),
+    staleAfterUs: z.int().optional(),
+    resumedUs: z.int().optional(),
+    isOffline: z.boolean().optional(),
   }),
   rate: z.object({
     kind: z.literal('rate'),

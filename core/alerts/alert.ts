@@ -109,6 +109,10 @@ export const evidenceSchema = z.object({
   formula: formulaEvidenceSchema.optional(),
   /** The silent probes of an absence rule with `per_metric`, longest first. */
   silent_metrics: z.array(z.object({ metric: z.string(), since_us: z.number() })).optional(),
+  /** Of an offline switch: the device is offline, and this is the arrival of its last message. */
+  offline_since_us: z.number().optional(),
+  /** Of an offline switch: the device goes on without the values in `silent_metrics`. */
+  still_reporting: z.literal(true).optional(),
   /** Share of the eligible stations that triggered. */
   fraction: z.number().optional(),
   /** Hypocentre and origin time, estimated from arrival times. */

@@ -2,6 +2,7 @@ import { POSITION_METRIC } from '../detection/state/reading-evaluation.ts';
 import { isDeviceInRuleScope, RuleIndex, type ScopedRule } from '../detection/engine/rule-index.ts';
 import { isExemption, withExceptions, type Resolved } from '../detection/rules/exceptions.ts';
 import { hasEveryInput, needsEveryInput } from '../detection/rules/formula-inputs.ts';
+import { isOfflineSwitch } from '../detection/rules/rule-metrics.ts';
 import { convertToRuleUnit, ruleUnitOf } from '../detection/rules/rule-unit.ts';
 import type { FormulaRule, Rule } from '../detection/rules/rule.ts';
 import { readsGeophones, VELOCITY_UNIT, VERTICAL_VELOCITY } from '../detection/signal/geophone.ts';
@@ -61,7 +62,7 @@ export class RuleDeviceCoverage {
       this.#byRule.set(rule.id, found);
     }
     const index = new RuleIndex([...distinct.keys()]);
-    const selecting = indexSelections([...distinct.keys()]);
+    const selecting = indexSelections([...distinct.keys()].filter((rule) => !isOfflineSwitch(rule)));
     const nearMisses = indexTagNearMisses([...distinct.keys()]);
     for (const device of devices) {
       for (const rule of nearMisses(device)) distinct.get(rule)?.mistagged.push(device);
@@ -130,7 +131,9 @@ function indexTagNearMisses(rules: readonly ScopedRule[]): (device: FleetDevice)
   return (device) => {
     const target = targetOf(device);
     const sendsInput = (rule: ScopedRule): boolean =>
-      device.metrics.size === 0 || metricsOfRule(rule).some((name) => device.metrics.has(name));
+      device.metrics.size === 0 ||
+      isOfflineSwitch(rule) ||
+      metricsOfRule(rule).some((name) => device.metrics.has(name));
     return new Set(
       device.tags
         .flatMap((own) => byFoldedTag.get(own.toLowerCase())?.filter(({ tag }) => tag !== own) ?? [])
@@ -148,6 +151,7 @@ function indexTagNearMisses(rules: readonly ScopedRule[]): (device: FleetDevice)
 function matchRules(index: RuleIndex, device: FleetDevice): ReadonlyMap<ScopedRule, boolean> {
   const target = targetOf(device);
   const matched = new Map<ScopedRule, boolean>();
+  if (device.metrics.size > 0) for (const rule of index.offlineSwitchesFor(target)) matched.set(rule, true);
   for (const [name, unit] of device.metrics) {
     const reading = { device: device.id, metric: name, timeUs: 0, value: 0, unit: unit ?? undefined };
     for (const rule of index.rulesFor(name, target)) {

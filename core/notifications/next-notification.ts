@@ -2,7 +2,13 @@ import { isRecoveryInMaintenance } from '../alerts/continuation.ts';
 import type { RequiredNotification } from './delivery-plan.ts';
 import { isAlertEndNotification, isStateUpdate, isDeliverySettled, type Delivery } from './delivery.ts';
 import { isSeverityAtLeast } from './route-match.ts';
-import { isMoreSevere, MAX_RECEIVER_LAG_MS, type TrackedAlertVersion, type TrackedAlert } from './tracked-alert.ts';
+import {
+  isMoreSevere,
+  MAX_RECEIVER_LAG_MS,
+  namesSilence,
+  type TrackedAlertVersion,
+  type TrackedAlert,
+} from './tracked-alert.ts';
 
 /** A machine receiver gets every transition only while the backlog delays the latest one by at most this long. */
 const MAX_BACKLOG_MS = 1000;
@@ -76,7 +82,7 @@ export function nextNotificationForPerson(
     const isWorse = informed.every(
       (delivery) =>
         isMoreSevere(latest, delivery) ||
-        (latest.evidence.silent_metrics && (delivery.sentVersion ?? delivery.version) < levelVersion),
+        (namesSilence(latest.evidence) && (delivery.sentVersion ?? delivery.version) < levelVersion),
     );
     if (!isWorse && !hasMissedPeak(alert, informed)) return undefined;
     const snapshot = { ...latest, version: Math.max(firstVersion, levelVersion) };

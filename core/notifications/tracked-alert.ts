@@ -122,7 +122,9 @@ export function applyAlertChange(before: TrackedAlert | undefined, change: Alert
   const hasNewProbe = latest.evidence.silent_metrics?.some(
     ({ metric }) => !previous.evidence.silent_metrics?.some((each) => each.metric === metric),
   );
-  const isSameLevel = latest.severity === previous.severity && latest.status === previous.status && !hasNewProbe;
+  const hasGoneOffline = latest.evidence.offline_since_us !== undefined && previous.evidence.still_reporting === true;
+  const isSameLevel =
+    latest.severity === previous.severity && latest.status === previous.status && !hasNewProbe && !hasGoneOffline;
   const isAcknowledgementChanged =
     change.actor !== 'detection' || (latest.acknowledged === null) !== (previous.acknowledged === null);
   const isRelease = previous.acknowledged !== null && !isMoreSevere(latest, before.peak);
@@ -302,10 +304,14 @@ function toSnapshot(change: AlertChange, previous: TrackedAlertVersion | undefin
   };
 }
 
+/** Whether the evidence says what is silent and since when, which can change while its alert lasts. */
+export const namesSilence = (evidence: Evidence): boolean =>
+  evidence.silent_metrics !== undefined || evidence.offline_since_us !== undefined;
+
 /** Transitions that release 0.2.0 wrote lack `shaking`. Keeping the earlier value avoids withdrawing a warning. */
 function mergeEvidence(before: Evidence, next: Evidence): Evidence {
   if (next.shaking !== undefined && next.readings.length === 0) return { ...next, readings: before.readings };
-  if (next.readings.length === 0 && !next.silent_metrics) {
+  if (next.readings.length === 0 && !namesSilence(next)) {
     const hasComparablePeak = next.peak !== undefined && next.unit === before.unit;
     return hasComparablePeak ? { ...before, peak: next.peak } : before;
   }

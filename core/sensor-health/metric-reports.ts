@@ -65,9 +65,10 @@ export function sendsOnlyChanges({ value, gapsUs, repeatUs }: MetricReportHistor
  */
 export function checkMetricOverdue(reports: MetricReportHistory, nowUs: number): OverdueMetric | undefined {
   const { metric, lastUs, gapsUs, repeatUs, missed } = reports;
-  if (missed < OVERDUE_REPORTS || !hasRegularInterval(gapsUs) || sendsOnlyChanges(reports)) return undefined;
+  if (missed < OVERDUE_REPORTS) return undefined;
   const intervalUs = metricIntervalUs(reports);
   const silentUs = nowUs - lastUs;
-  const isOverdue = silentUs > staleAfterS(intervalUs) * 1e6;
+  const isOverdue =
+    silentUs > staleAfterS(intervalUs) * 1e6 && hasRegularInterval(gapsUs) && !sendsOnlyChanges(reports);
   return isOverdue ? { metric, silentUs, intervalUs, isPeriodic: repeatUs !== undefined } : undefined;
 }

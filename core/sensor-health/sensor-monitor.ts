@@ -1,6 +1,7 @@
 import type { ReadingColumns } from '../detection/state/reading-columns.ts';
 import type { DerivedAcceleration } from '../detection/signal/geophone.ts';
 import { sampleClockOffset } from '../telemetry/clock-offset.ts';
+import { MIN_RUN } from '../telemetry/expected-interval.ts';
 import {
   isDelayedEnvelope,
   LATE_READING_THRESHOLD_US,
@@ -11,7 +12,12 @@ import { AxisStatsWindow, type AxisWindowState } from './axis-window.ts';
 import { updateBattery, type BatteryState } from './battery.ts';
 import { clockBehindMs, ClockMonitor, type ClockMonitorState } from './clock-monitor.ts';
 import { recentDropCount, updateDroppedReadings, type DroppedReadings } from './dropped-readings.ts';
-import { recordMetricReport, checkMetricOverdue, type MetricReportHistory } from './metric-reports.ts';
+import {
+  recordMetricReport,
+  checkMetricOverdue,
+  type MetricReportHistory,
+  type OverdueMetric,
+} from './metric-reports.ts';
 import { updateAccelerometerHealth, type AccelerometerHealth } from './accelerometer-health.ts';
 import { updateReportCadence, learnedIntervalUs, type ReportCadence } from './report-interval.ts';
 import { findSensorProblems, type SensorProblem, type SensorUsage } from './sensor-problems.ts';
@@ -134,6 +140,21 @@ export class SensorHealthMonitor {
     return gapsUs.length === 0 ? undefined : learnedIntervalUs({ lastUs, gapsUs }, false);
   }
 
+  /** The first intervals may be those of a start, such as a pairing, and one longer one after them looks like an outage. */
+  get hasShownInterval(): boolean {
+    return (this.#cadence?.gapsUs.length ?? 0) > MIN_RUN;
+  }
+
+  /** The regular metrics that rules read, and that the device has gone on without. */
+  findOverdue(): readonly OverdueMetric[] {
+    const found: OverdueMetric[] = [];
+    for (const reports of this.#reports.values()) {
+      const overdue = checkMetricOverdue(reports, this.newestUs);
+      if (overdue !== undefined) found.push(overdue);
+    }
+    return found;
+  }
+
   /** The metrics of a message and the axes of the device, which may arrive in other messages. */
   metricsWith({ readings }: ObservedPack): ReadonlySet<string> {
     const metrics = new Set(AXES.filter((_, index) => this.#axes?.[index] !== undefined));
@@ -186,7 +207,7 @@ export class SensorHealthMonitor {
       droppedCount: recentDropCount(this.#dropped, this.#atUs),
       battery: this.#battery,
       skipped: this.skips.entries,
-      overdue: [...this.#reports.values()].flatMap((each) => checkMetricOverdue(each, this.newestUs) ?? []),
+      overdue: this.findOverdue(),
     };
     const problems = findSensorProblems(facts, role);
     this.clock.updateCorrection(this.#isVoter && problems.some(({ kind }) => kind === 'clock'));

@@ -12,7 +12,7 @@ export const MIN_RUN = 3;
 /** Assumed while a sensor has not shown its interval, so that an hour of silence is an outage. */
 export const UNKNOWN_INTERVAL_US = 1200e6;
 /** Assumed for a sensor that reports on change and has not shown its heartbeat, so that an hourly one is no outage. */
-const UNSEEN_HEARTBEAT_US = 1500e6;
+export const UNSEEN_HEARTBEAT_US = 1500e6;
 const MIN_FASTER_RUN = 10;
 
 /** An interval that a run has confirmed, and the time since it last occurred. */

@@ -7,14 +7,19 @@ import type { Redis } from './open-redis.ts';
 
 const intervalsSchema = z.array(z.tuple([z.string(), z.number()]));
 
+/** The report intervals that operators have set, by device. */
+export async function readReportIntervalsUs(redis: Redis): Promise<ReadonlyMap<string, number>> {
+  const intervals = intervalsSchema.parse(JSON.parse((await redis.get(redisKeys.reportIntervals)) ?? '[]'));
+  return new Map(intervals.map(([device, seconds]) => [device, seconds * 1e6]));
+}
+
 /**
  * Returns each device's expected report interval and past ingest outages, which decide whether it is offline. An
  * ongoing outage is excluded: no device is online while ingest is down.
  */
 export async function loadExpectedReportingLookup(redis: Redis): Promise<(device: string) => ExpectedReporting> {
-  const [json, { outages }] = await Promise.all([redis.get(redisKeys.reportIntervals), readIngestUptime(redis)]);
+  const [intervals, { outages }] = await Promise.all([readReportIntervalsUs(redis), readIngestUptime(redis)]);
   const learned = { downtime: new IngestDowntime(outages) };
-  const intervals = intervalsSchema.parse(JSON.parse(json ?? '[]'));
-  const set = new Map(intervals.map(([device, seconds]) => [device, { ...learned, intervalUs: seconds * 1e6 }]));
+  const set = new Map([...intervals].map(([device, intervalUs]) => [device, { ...learned, intervalUs }]));
   return (device) => set.get(device) ?? learned;
 }

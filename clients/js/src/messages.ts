@@ -99,6 +99,8 @@ export interface Evidence {
       }
     | undefined;
   readonly silent_metrics?: readonly { readonly metric: string; readonly since_us: number }[] | undefined;
+  readonly offline_since_us?: number | undefined;
+  readonly still_reporting?: true | undefined;
   readonly fraction?: number | undefined;
   readonly origin?:
     | {

@@ -38,6 +38,11 @@ export const excursion = {
   door: (state: string, duration: string, isActive: boolean) =>
     `${isActive ? 'Has been' : 'Was'} ${state} for ${duration}.`,
   silent: (limit: string) => `No readings for more than ${limit}.`,
+  offline: (duration: string | undefined) =>
+    duration === undefined ? 'The device is offline.' : `The device has been offline for ${duration}.`,
+  wentOffline: 'The device went offline.',
+  offlineSince: 'Offline since',
+  stopped: (metrics: string) => `The device still reports, but has stopped sending ${metrics}.`,
   inside: 'Reported a position inside the zone.',
   outside: 'Reported a position outside the zone.',
   lasted: (duration: string) => `Lasted ${duration}.`,

@@ -35,6 +35,10 @@ export const management: typeof english = {
         'Batería baja',
         'Dispositivos que envían battery en porcentaje, o battery_low como verdadero o falso: la batería está por debajo del 15 %, o baja.',
       ],
+      offline: [
+        'Sin conexión',
+        'Cualquier dispositivo queda sin conexión, o sigue enviando datos sin un valor que otra regla vigila.',
+      ],
       silence: [
         'Sin datos',
         'Una sonda no ha enviado la temperatura en diez minutos. Añada las métricas de otras sondas: se vigilan por separado.',

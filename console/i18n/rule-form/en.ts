@@ -15,6 +15,10 @@ export const en = {
   metricUnit: (symbol: string) => (symbol === '' ? 'As stored' : `As stored (${symbol})`),
   ratio: 'ratio (0 to 1)',
   perMetric: 'Watch each metric separately (each must report regularly)',
+  offlineSwitch:
+    'Alerts when a device goes offline, or goes on without a regular value that another rule watches. It waits for three of their usual intervals, and for at least the time below.',
+  offlineNoBacktest:
+    'This rule cannot be backtested, because it depends on the intervals that Telltale learns and on what other rules watch.',
   sendsChanges: 'The sensor reports every change (silence means no change)',
   skippedReadings: (count: number, rule: string, reason: string) =>
     `Rule ${rule} skipped ${count} ${plural(count, 'reading', 'readings')}: ${reason}.`,

@@ -16,6 +16,10 @@ export const es: RuleFormTexts = {
   metricUnit: (symbol) => (symbol === '' ? 'La guardada' : `La guardada (${symbol})`),
   ratio: 'proporción (0 a 1)',
   perMetric: 'Vigilar cada métrica por separado (todas deben llegar con regularidad)',
+  offlineSwitch:
+    'Avisa cuando un dispositivo queda sin conexión, o sigue enviando datos sin un valor regular que otra regla vigila. Espera tres de sus intervalos habituales, y al menos el tiempo indicado abajo.',
+  offlineNoBacktest:
+    'Esta regla no se puede probar con datos anteriores, porque depende de los intervalos que aprende Telltale y de lo que vigilan otras reglas.',
   sendsChanges: 'El sensor envía cada cambio (el silencio significa que no hay cambios)',
   skippedReadings: (count, rule, reason) =>
     `La regla ${rule} omitió ${count} ${plural(count, 'lectura', 'lecturas')}: ${reason}.`,
@@ -110,6 +114,7 @@ export const TEMPLATE_HEADLINES_ES: Readonly<Record<string, string | undefined>>
   smoke: 'Humo',
   'warms-fast': 'La temperatura sube rápido',
   silent: 'Un dispositivo no envía datos',
+  'limit-offline': 'Sensor sin datos',
   condensation: 'Riesgo de condensación',
   'temperature-difference': 'Gran diferencia de temperatura',
   'tank-low': 'Nivel bajo en el depósito',

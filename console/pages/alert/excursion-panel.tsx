@@ -47,6 +47,7 @@ function ExcursionFacts({ alert, excursion }: ExcursionProps) {
   const format = (number: number): string => formatExcursionValue(excursion, number, t, locale);
   const facts: readonly AlertFact[] = [
     [words.metric, measure === 'silence' ? excursion.silent_metrics?.join(', ') : metric],
+    [words.offlineSince, excursion.offline_since && formatFactTime(excursion.offline_since)],
     [words.zone, alert.transitions[0]?.evidence.zone],
     [words.threshold, describeThreshold(excursion, t, locale)],
     peak !== null

@@ -12,6 +12,7 @@ import { userLocale, texts } from '../../i18n/texts.ts';
 import { withLimit } from './condition.ts';
 import { getAtPath, withValueAtPath, type RuleDraft } from './definition.ts';
 import { BacktestPlot, type DraggableThreshold } from './backtest-plot.tsx';
+import { isOfflineDraft } from './fields.ts';
 import { formatResult } from './formula/format-result.ts';
 import { resultTypeOf } from './formula/formula-draft.ts';
 import { describeSilenceBacktest } from './silence-note.ts';
@@ -41,6 +42,7 @@ export function BacktestPanel({
 }: BacktestPanelProps) {
   const t = texts.value.rule;
   const { result, progress, error } = backtest;
+  if (isOfflineDraft(definition)) return <p class="notice">{ruleFormTexts.value.offlineNoBacktest}</p>;
   return (
     <section class="panel" aria-busy={progress !== undefined}>
       <header>

@@ -9,7 +9,7 @@ import { texts, userLocale } from '../../i18n/texts.ts';
 import { capitalise } from '../../live/health.ts';
 import { isBooleanOperator, operatorOf } from './condition.ts';
 import { getAtPath, type RuleDraft } from './definition.ts';
-import { namesOf } from './fields.ts';
+import { isOfflineDraft, namesOf } from './fields.ts';
 import { formatResult } from './formula/format-result.ts';
 import { alertsWhileTrue, formulaOf, resultTypeOf } from './formula/formula-draft.ts';
 
@@ -45,7 +45,7 @@ export function describeCondition(rule: RuleDraft): string {
     rate: () =>
       t.rate(compare(withUnit(formatSignificant(limit * number('over_s'), locale, 2), unit)), duration('over_s')),
     deviation: () => t.deviation(compare(formatSignificant(limit, locale))),
-    absence: () => t.absence(duration('absent_s')),
+    absence: () => t[isOfflineDraft(rule) ? 'offline' : 'absence'](duration('absent_s')),
     geofence: () => t.geofence(rule['when'] === 'inside', String(rule['zone'])),
     quorum: () => t.quorum(number('k'), formatKm(number('within_m'), locale)),
   };

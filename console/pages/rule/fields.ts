@@ -1,7 +1,8 @@
 import type { RuleKind } from '../../../core/detection/rules/rule-kinds.ts';
+import { ANY_METRIC } from '../../../core/detection/rules/rule-parts.ts';
 import { formatDurationText, isAmbiguousNumber, parseDurationText } from '../../format/duration-text.ts';
 import type { Texts } from '../../i18n/en.ts';
-import { withValueAtPath, type RuleDraft, type FieldPath } from './definition.ts';
+import { getAtPath, withValueAtPath, type RuleDraft, type FieldPath } from './definition.ts';
 
 export type FieldInput = 'number' | 'duration' | 'text';
 
@@ -117,3 +118,7 @@ export function withIntensityThreshold(draft: RuleDraft, severity: string, inten
   });
   return withValueAtPath(draft, 'intensity_levels', next.length === 0 ? undefined : next);
 }
+
+/** Whether the draft is an offline switch, which has no metrics to choose. */
+export const isOfflineDraft = (draft: RuleDraft): boolean =>
+  draft['kind'] === 'absence' && namesOf(getAtPath(draft, 'scope/metrics')).includes(ANY_METRIC);

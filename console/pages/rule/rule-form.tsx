@@ -11,7 +11,7 @@ import { texts } from '../../i18n/texts.ts';
 import { isBooleanOperator, operatorOf, withOperator, type Operator } from './condition.ts';
 import { getAtPath, withValueAtPath, type RuleDraft } from './definition.ts';
 import { explainFieldError, isErrorAt, type RuleValidationError } from './field-errors.ts';
-import { DURATION_FIELD, LIMIT_FIELDS, RANGE_FIELDS, RULE_FIELDS_BY_KIND } from './fields.ts';
+import { DURATION_FIELD, isOfflineDraft, LIMIT_FIELDS, RANGE_FIELDS, RULE_FIELDS_BY_KIND } from './fields.ts';
 import { FormRow, type RuleFormState } from './form-row.tsx';
 import { CurrentResult } from './formula/current-result.tsx';
 import { inputNamesOf } from './formula/formula-draft.ts';
@@ -36,6 +36,7 @@ const INPUT_FIELDS = ['metric', 'unit', 'max_age_s'];
 export function RuleForm({ title, draft, stored, errors, watched, change }: RuleFormProps) {
   const t = texts.value.rule;
   const kind = String(draft['kind']);
+  const isOffline = isOfflineDraft(draft);
   const scope = scopeOf(draft);
   const { summary } = useDeviceScope(scope);
   const metric = summary?.metrics.find(({ name }) => name === scope.metrics?.[0]);
@@ -93,7 +94,8 @@ export function RuleForm({ title, draft, stored, errors, watched, change }: Rule
             <CurrentResult draft={draft} watched={watched} />
           </>
         )}
-        {kind !== 'quorum' && kind !== 'geofence' && kind !== 'formula' && (
+        {isOffline && <p class="soft">{ruleFormTexts.value.offlineSwitch}</p>}
+        {kind !== 'quorum' && kind !== 'geofence' && kind !== 'formula' && !isOffline && (
           <MetricPicker
             label={t.fields.metrics}
             values={scope.metrics ?? []}
@@ -120,7 +122,7 @@ export function RuleForm({ title, draft, stored, errors, watched, change }: Rule
             onToggle={(isChecked) => change(withValueAtPath(draft, 'sends_changes', isChecked || undefined))}
           />
         )}
-        {kind === 'absence' && (
+        {kind === 'absence' && !isOffline && (
           <Checkbox
             class="option"
             label={ruleFormTexts.value.perMetric}

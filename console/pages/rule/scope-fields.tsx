@@ -10,14 +10,19 @@ import { formulaTexts } from '../../i18n/formula.ts';
 import { ruleFormTexts } from '../../i18n/rule-form/texts.ts';
 import { texts } from '../../i18n/texts.ts';
 import { getAtPath, withValueAtPath, type RuleDraft } from './definition.ts';
-import { namesOf } from './fields.ts';
+import { isOfflineDraft, namesOf } from './fields.ts';
 import type { RuleFormState } from './form-row.tsx';
 import { readMetricsOf, inputNamesOf } from './formula/formula-draft.ts';
 
 export function scopeOf(draft: RuleDraft): DeviceScope {
   const list = (name: string): readonly string[] => namesOf(getAtPath(draft, `scope/${name}`));
   const metrics = draft['kind'] === 'formula' ? readMetricsOf(draft) : list('metrics');
-  return { devices: list('devices'), tags: list('tags'), zones: list('zones'), metrics };
+  return {
+    devices: list('devices'),
+    tags: list('tags'),
+    zones: list('zones'),
+    metrics: isOfflineDraft(draft) ? undefined : metrics,
+  };
 }
 
 /** Props that bind a picker to a list in the rule. An empty list is removed, because it would match nothing. */

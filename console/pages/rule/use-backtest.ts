@@ -4,6 +4,7 @@ import { rulesApi } from '../../../contracts/api/endpoints/rules.ts';
 import type { BacktestPeriod, BacktestResult, JobDetails } from '../../../contracts/api/jobs.ts';
 import { callApi } from '../../api/api.ts';
 import type { RuleDraft } from './definition.ts';
+import { isOfflineDraft } from './fields.ts';
 
 /** A period that ends now, or the minutes around one event. */
 export type BacktestRange = BacktestPeriod | { readonly from: string; readonly to: string };
@@ -29,7 +30,7 @@ export function useBacktest(rule: RuleDraft | undefined, period: BacktestRange):
   const [backtest, setBacktest] = useState<BacktestState>({ result: undefined, progress: undefined, error: undefined });
   const key = rule === undefined ? undefined : JSON.stringify([rule, period]);
   useEffect(() => {
-    if (rule === undefined) return undefined;
+    if (rule === undefined || isOfflineDraft(rule)) return undefined;
     const abort = new AbortController();
     const update = (change: Partial<BacktestState>): void => {
       if (!abort.signal.aborted) setBacktest((before) => ({ ...before, ...change }));

@@ -17,6 +17,7 @@ import { language, texts } from '../../i18n/texts.ts';
 import { BacktestPanel } from '../rule/backtest-panel.tsx';
 import { withValueAtPath, type RuleDraft } from '../rule/definition.ts';
 import { QuorumStatus, RuleWarnings, useRuleChecks } from '../rule/rule-checks.tsx';
+import { isOfflineDraft } from '../rule/fields.ts';
 import { RuleForm } from '../rule/rule-form.tsx';
 import { useBacktest } from '../rule/use-backtest.ts';
 import { WatchedDevices } from '../rule/watched-devices.tsx';
@@ -31,7 +32,8 @@ interface Props {
 export function initialDrafts({ template, existingRules }: Props): readonly RuleDraft[] {
   const metrics = currentUrl.value.searchParams.getAll('metric');
   const translated = template.rules.map((given) => {
-    const rule = metrics.length === 0 ? given : withValueAtPath(given, 'scope/metrics', metrics);
+    const rule =
+      metrics.length === 0 || isOfflineDraft(given) ? given : withValueAtPath(given, 'scope/metrics', metrics);
     const headline = language.value === 'es' ? TEMPLATE_HEADLINES_ES[String(rule['id'])] : undefined;
     return headline === undefined ? rule : { ...rule, headline };
   });

@@ -78,9 +78,23 @@ export function summariseTransition(transition: Omit<CapAlertTransition, 'positi
   const cause =
     kind === 'quorum'
       ? `${evidence.measure ?? 'Several'} devices agree.`
-      : `Device ${subject}, by a rule of the kind ${kind}.${kind === 'formula' ? formatResult(transition) : formatReading(evidence)}`;
+      : (describeSilence(transition) ??
+        `Device ${subject}, by a rule of the kind ${kind}.${kind === 'formula' ? formatResult(transition) : formatReading(evidence)}`);
   const what = evidence.shaking === undefined ? cause : summariseShaking(evidence.shaking, transition.kind);
   return note === undefined ? what : `${what} ${note}`;
+}
+
+/** Undefined unless the transition is of an offline switch. */
+function describeSilence({ kind, subject, evidence }: Pick<CapAlertTransition, 'kind' | 'subject' | 'evidence'>) {
+  const { offline_since_us: offlineUs, silent_metrics: stopped = [], still_reporting: isReporting } = evidence;
+  const sinceUs = isReporting === true ? stopped.at(-1)?.since_us : offlineUs;
+  if (sinceUs === undefined || kind === 'cancelled') return undefined;
+  const since = new Date(sinceUs / 1000).toISOString();
+  const metrics = stopped.map(({ metric }) => metric).join(', ');
+  if (kind === 'cleared') return `Device ${subject} ${isReporting === true ? `sends ${metrics}` : 'reports'} again.`;
+  return isReporting === true
+    ? `Device ${subject} still reports, but has sent no ${metrics} since ${since}.`
+    : `Device ${subject} is offline: it has sent nothing since ${since}.`;
 }
 
 function formatResult({ kind, evidence }: Pick<CapAlertTransition, 'kind' | 'evidence'>): string {

@@ -6,6 +6,7 @@ import type { Evidence } from '../../../core/alerts/alert.ts';
 import { excess, isBeyond, type Condition } from '../../../core/alerts/limit-side.ts';
 import { resultOfRaisingFormula } from '../../../core/alerts/raising-formula.ts';
 import { isRuleKind, type RuleKind } from '../../../core/detection/rules/rule-kinds.ts';
+import { ANY_METRIC } from '../../../core/detection/rules/rule-parts.ts';
 import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
 import { storedEndReasonOf, type MeasuredExcursion, type StoredAlert } from '../alerts/stored-alert.ts';
 import { toIsoTimestamp, toIsoTimestampOrNull } from '../alerts/wire.ts';
@@ -121,7 +122,7 @@ export function outlineExcursion(alert: ExcursionSource): ExcursionOutline | und
     condition,
     raise,
     startedMs,
-    metrics: rule.scope.metrics,
+    metrics: rule.scope.metrics.filter((name) => name !== ANY_METRIC),
     threshold: (isLevel ? rule.limit : limit) ?? null,
     value: value ?? null,
     endedMs: clearedMs === null ? null : Math.max(startedMs, Math.min(clearedMs - clearDelayMs, recoveredMs)),
@@ -263,11 +264,8 @@ export function toApiExcursion(
   const { measure, condition, metric, threshold, value, raise } = outline;
   const measured = alert.excursion ?? undefined;
   const hasUnit = metric !== null && (measure === 'value' || measure === 'rate');
-  const silent = [...(alert.state === 'active' ? [] : [raise]), alert.evidence].flatMap(
-    (evidence) => evidence.silent_metrics?.map((each) => each.metric) ?? [],
-  );
   return {
-    ...(silent.length > 0 && { silent_metrics: [...new Set(silent)] }),
+    ...toApiSilence(alert, raise),
     measure: measured?.is_boolean === true ? 'boolean' : measure,
     metric,
     condition,
@@ -277,5 +275,19 @@ export function toApiExcursion(
     ...(outline.windowS !== undefined && { window_s: outline.windowS }),
     ...toApiPeriod(alert, outline),
     peak: toApiPeak(alert, outline),
+  };
+}
+
+function toApiSilence(
+  { state, evidence }: ExcursionSource,
+  raise: Evidence,
+): Pick<Excursion, 'silent_metrics' | 'offline_since' | 'still_reporting'> {
+  const versions = state === 'active' ? [evidence] : [raise, evidence];
+  const silent = versions.flatMap((each) => each.silent_metrics?.map(({ metric }) => metric) ?? []);
+  const [offlineUs] = versions.flatMap((each) => each.offline_since_us ?? []);
+  return {
+    ...(silent.length > 0 && { silent_metrics: [...new Set(silent)] }),
+    ...(offlineUs !== undefined && { offline_since: toIsoTimestamp(offlineUs / 1000) }),
+    ...(state === 'active' && evidence.still_reporting === true && { still_reporting: true }),
   };
 }

@@ -42,7 +42,13 @@ export class ActiveRuleCache {
   async applicableTo(target: RuleTargetDevice, metrics: readonly string[]): Promise<ApplicableRules> {
     const index = await this.#read();
     const derived = metrics.includes(VERTICAL_VELOCITY) ? index.geophoneRulesFor(target) : [];
-    const rules = [...new Set([...metrics.flatMap((metric) => index.rulesFor(metric, target)), ...derived])];
+    const rules = [
+      ...new Set([
+        ...metrics.flatMap((metric) => index.rulesFor(metric, target)),
+        ...derived,
+        ...index.offlineSwitchesFor(target),
+      ]),
+    ];
     const triggers = new Set(rules.flatMap(({ id, emits }) => (emits === 'trigger' ? [id] : [])));
     const quorums = index.quorums.filter((quorum) => quorum.triggers.some((id) => triggers.has(id)));
     return { rules: [...rules, ...quorums], quorums };

@@ -9,6 +9,7 @@ import { classifyAgainstLimits } from '../../../core/detection/state/hysteresis.
 import { allowedBand, sideOfBand } from '../../../core/detection/rules/allowed-band.ts';
 import { resolveDrafts, withExceptions, type Resolved } from '../../../core/detection/rules/exceptions.ts';
 import { hasEveryInput, needsEveryInput } from '../../../core/detection/rules/formula-inputs.ts';
+import { isOfflineSwitch } from '../../../core/detection/rules/rule-metrics.ts';
 import { hasTrait } from '../../../core/detection/rules/rule-kinds.ts';
 import { ruleSchema, type FormulaRule, type Rule } from '../../../core/detection/rules/rule.ts';
 import { inputMetricsOf } from '../../../core/detection/signal/geophone.ts';
@@ -54,6 +55,10 @@ function selectWatched(
     const triggers = all.filter(({ id, kind }) => kind !== 'quorum' && rule.triggers.includes(id));
     const found = triggers.flatMap((trigger) => selectWatched(trigger, all, fleet));
     return [...new Map(found.map((target) => [target.device, target])).values()];
+  }
+  if (isOfflineSwitch(rule)) {
+    const heard = fleet.filter((target) => target.series.length > 0 && isDeviceInRuleScope(rule, target));
+    return heard.map((target) => ({ ...target, series: [] }));
   }
   const metrics = inputMetricsOf(rule);
   return fleet

@@ -1,4 +1,5 @@
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { ANY_METRIC } from '../../../core/detection/rules/rule-parts.ts';
 import type { Stores } from '../../stores.ts';
 
 /** The registry version of the newest enabled rule on each metric. Undefined until the projection has all of them. */
@@ -8,7 +9,8 @@ export async function readRuleRevisions({ database, redis }: Stores): Promise<Re
      FROM (SELECT DISTINCT ON (id) definition, enabled, registry_version FROM rules ORDER BY id, version DESC) r,
        jsonb_array_elements_text(
          coalesce(definition #> '{scope,metrics}', jsonb_path_query_array(definition, '$.inputs.*.metric'))) metric
-     WHERE enabled GROUP BY metric ORDER BY metric`,
+     WHERE enabled AND metric <> $1 GROUP BY metric ORDER BY metric`,
+    [ANY_METRIC],
   );
   const projected = Number(await redis.get(redisKeys.registryVersion));
   if (rows.some(({ revision }) => revision > projected)) return undefined;

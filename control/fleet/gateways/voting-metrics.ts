@@ -1,3 +1,4 @@
+import { ANY_METRIC } from '../../../core/detection/rules/rule-parts.ts';
 import { VELOCITY_AXES } from '../../../core/detection/signal/geophone.ts';
 import type { DatabaseStore } from '../../stores.ts';
 
@@ -11,7 +12,8 @@ export async function listVotingMetrics(database: DatabaseStore['database']): Pr
      FROM (SELECT DISTINCT ON (id) kind, definition FROM rules ORDER BY id, version DESC) r,
        jsonb_array_elements_text(
          CASE kind WHEN 'geofence' THEN '["lat","lon"]' ELSE definition #> '{scope,metrics}' END) metric
-     WHERE definition ->> 'emits' = 'trigger' ORDER BY metric`,
+     WHERE definition ->> 'emits' = 'trigger' AND metric <> $1 ORDER BY metric`,
+    [ANY_METRIC],
   );
   const metrics = rows.map(({ metric }) => metric);
   // Acceleration is also derived from a geophone's velocity.

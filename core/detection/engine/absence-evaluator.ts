@@ -1,12 +1,18 @@
 /** Absence has no measure and no order of readings: see kinds/absence.ts. */
-import { namesOnlyRemovedProbes } from '../kinds/absence-state.ts';
+import { namesOnlyRemovedProbes, type PostponeDeadline } from '../kinds/absence-state.ts';
 import { absenceDueUs, evaluateAbsence, fireAbsenceTimer } from '../kinds/absence.ts';
 import { NO_TRANSITIONS, toTransitionList, type AbsenceRuleState } from '../kinds/rule-state.ts';
+import { isOfflineSwitch } from '../rules/rule-metrics.ts';
 import type { AbsenceRule } from '../rules/rule.ts';
 import { acceptsReadingAge } from '../state/reading-age.ts';
 import type { ReadingColumns } from '../state/reading-columns.ts';
 import { rewindOptionalUs, rewindUs } from './backward-step.ts';
-import { withTransitions, type RuleEvaluator, type TransitionWithReadingIndex } from './rule-evaluator.ts';
+import {
+  withTransitions,
+  type RuleEvaluator,
+  type TimerContext,
+  type TransitionWithReadingIndex,
+} from './rule-evaluator.ts';
 import { selectReadings } from './select-readings.ts';
 
 export const ABSENCE_EVALUATOR: RuleEvaluator<AbsenceRule, AbsenceRuleState> = {
@@ -31,17 +37,19 @@ export const ABSENCE_EVALUATOR: RuleEvaluator<AbsenceRule, AbsenceRuleState> = {
     return { state, transitions };
   },
 
-  dueUs(rule, { device }, state, context) {
-    if (context === undefined) return absenceDueUs(rule, device, state);
-    return absenceDueUs(rule, device, state, (heardUs, dueUs) =>
-      context.downtime.extend(heardUs, dueUs, context.nowUs),
-    );
-  },
+  dueUs: (rule, { device }, state, context) => absenceDueUs(rule, device, state, context && postponeByOutages(context)),
 
   awaitsBacklog: () => false,
 
-  fireTimer(rule, { device }, before, dueUs, { nowUs }) {
-    const { state, transition } = fireAbsenceTimer(rule, device, before, dueUs, nowUs);
+  fireTimer(rule, { device }, before, dueUs, context) {
+    const { state, transition } = fireAbsenceTimer(
+      rule,
+      device,
+      before,
+      dueUs,
+      context.nowUs,
+      postponeByOutages(context),
+    );
     return { state, transitions: toTransitionList(transition), dueUs: transition?.atUs ?? dueUs };
   },
 
@@ -52,6 +60,7 @@ export const ABSENCE_EVALUATOR: RuleEvaluator<AbsenceRule, AbsenceRuleState> = {
       ...(probes && { probes }),
       heardUs: rewindOptionalUs(state.heardUs, step),
       lastSeenUs: rewindOptionalUs(state.lastSeenUs, step),
+      resumedUs: rewindOptionalUs(state.resumedUs, step),
       toldUs: rewindOptionalUs(state.toldUs, step),
     };
   },
@@ -59,12 +68,16 @@ export const ABSENCE_EVALUATOR: RuleEvaluator<AbsenceRule, AbsenceRuleState> = {
   suspend: (state, fromUs) => ({ ...state, held: true, toldUs: fromUs }),
 
   isAbandoned(rule, state, { device, metrics }) {
-    if (rule.kind !== state.kind) return false;
+    if (rule.kind !== state.kind || isOfflineSwitch(rule)) return false;
     if (namesOnlyRemovedProbes(rule, device, state)) return true;
     if (metrics === undefined || state.heardUs === undefined) return false;
     return !rule.scope.metrics.some((metric) => metric === state.last?.metric || metrics.has(metric));
   },
 };
+
+function postponeByOutages({ downtime, nowUs }: TimerContext): PostponeDeadline {
+  return (heardUs, deadlineUs) => downtime.extend(heardUs, deadlineUs, nowUs);
+}
 
 /** Index of the first reading with the newest time. Unless an alert is active or `per_metric` is set, no other matters. */
 function firstOfNewest({ length, timesUs }: ReadingColumns): number {

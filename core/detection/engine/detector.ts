@@ -1,7 +1,8 @@
 import type { MotionMonitorState } from '../../seismology/motion-monitor.ts';
 import type { ObservedPack, SensorHealthMonitor } from '../../sensor-health/sensor-monitor.ts';
 import { SensorHealthMonitors } from '../../sensor-health/sensor-monitors.ts';
-import { LATE_READING_THRESHOLD_US } from '../../telemetry/reading.ts';
+import { isDelayedEnvelope, LATE_READING_THRESHOLD_US } from '../../telemetry/reading.ts';
+import { NO_TRANSITIONS } from '../kinds/rule-state.ts';
 import { updatePresence, type LocatedDevice, type DevicePresence } from '../quorum/presence.ts';
 import type { DeviceRule } from '../rules/rule.ts';
 import { ReconcileTracker } from './reconcile-tracker.ts';
@@ -109,8 +110,15 @@ export class Detector {
     const live = { readings, derived: derived?.measured, fromUs, untilUs: reachedUs };
     const { caused, reports } = this.motion.observe(target, rules, live, evaluated);
     this.#monitorHealth(sensor, target, rules, derived === undefined ? pack : { ...pack, derived });
+    // An envelope that waited in a queue does not show that its device is still there.
+    const offline = isDelayedEnvelope(pack) ? NO_TRANSITIONS : this.states.evaluateOffline(target, rules, pack, sensor);
     const timed = reset.length === 0 ? reconciled : [...reconciled, ...reset];
-    return { timed, caused, reports, usedGeophone: derived !== undefined };
+    return {
+      timed,
+      caused: offline.length === 0 ? caused : [...caused, ...offline],
+      reports,
+      usedGeophone: derived !== undefined,
+    };
   }
 
   /**
@@ -129,7 +137,7 @@ export class Detector {
       return this.states.removeDevice(device, rules, nowUs);
     }
     this.#reconciled.add(target, rules, nowUs);
-    return this.states.reconcile(target, rules, { nowUs, isBehind: this.isBehind });
+    return this.states.reconcile(target, rules, { nowUs, isBehind: this.isBehind }, this.sensors.find(device));
   }
 
   #reconcileIfDue(target: RuleTargetDevice, rules: RuleIndex, nowUs: number): readonly TimerCausedTransition[] {

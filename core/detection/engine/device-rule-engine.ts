@@ -1,8 +1,11 @@
+import type { SensorHealthMonitor } from '../../sensor-health/sensor-monitor.ts';
 import { IngestDowntime } from '../../telemetry/downtime.ts';
 import { withProbes } from '../kinds/absence-state.ts';
+import { deviceStaleAfterUs } from '../kinds/offline-switch.ts';
 import { withActivePeriodClosed } from '../late/late-reading-evaluator.ts';
 import type { DeviceRule } from '../rules/rule.ts';
 import { withoutOutageDelay } from '../evaluation/known-until.ts';
+import { absenceStateOf, evaluateOfflineSwitches } from './offline-message.ts';
 import { reconcile, type ReconcileTime } from './reconcile.ts';
 import type { RuleChanges } from './rule-changes.ts';
 import { SeriesStore } from '../series/series-store.ts';
@@ -114,6 +117,25 @@ export class DeviceRuleEngine {
     return [...caused].sort((a, b) => a.index - b.index || placeOf(a) - placeOf(b));
   }
 
+  /** Feeds a message to the device's offline switches. Call after `series` and `sensor` have seen it. */
+  evaluateOffline(
+    target: RuleTargetDevice,
+    rules: RuleIndex,
+    { readings, arrivedUs: nowUs }: { readonly readings: ReadingColumns; readonly arrivedUs: number },
+    sensor: SensorHealthMonitor,
+  ): readonly TransitionWithReadingIndex[] {
+    if (rules.offlineSwitchesFor(target).length === 0) return NO_TRANSITIONS;
+    return evaluateOfflineSwitches({
+      tracker: this.#tracker,
+      series: this.series,
+      target,
+      rules,
+      readings,
+      sensor,
+      nowUs,
+    });
+  }
+
   /**
    * Resets all rules of a device whose clock was set back.
    *
@@ -182,8 +204,13 @@ export class DeviceRuleEngine {
   }
 
   /** Makes the device's states agree with the rules and with its held values: see reconcile.ts. */
-  reconcile(target: RuleTargetDevice, rules: RuleIndex, time: ReconcileTime): readonly TimerCausedTransition[] {
-    return reconcile(this.#tracker, this.series, target, rules, time);
+  reconcile(
+    target: RuleTargetDevice,
+    rules: RuleIndex,
+    time: ReconcileTime,
+    sensor?: SensorHealthMonitor,
+  ): readonly TimerCausedTransition[] {
+    return reconcile(this.#tracker, this.series, target, rules, time, sensor);
   }
 
   /** Call after a message: if an outage of ingest has delayed its readings, their timers count from their measurement. */
@@ -218,6 +245,26 @@ export class DeviceRuleEngine {
     const isStarted = state?.kind === 'absence' && state.heardUs !== undefined;
     const next = withProbes(isStarted ? state : { kind: 'absence', raised, held, ...start }, probes, start);
     if (next !== state) this.#tracker.save(record, rule, next);
+  }
+
+  /** Starts the clocks of the offline switches that have had no message of the device, and have taken none over. */
+  startOfflineTimers(
+    target: RuleTargetDevice,
+    rules: RuleIndex,
+    sensor: SensorHealthMonitor | undefined,
+    { nowUs, lastSeenUs }: { readonly nowUs: number; readonly lastSeenUs: number },
+  ): void {
+    const { device } = target;
+    for (const rule of rules.offlineSwitchesFor(target)) {
+      const record = this.#tracker.store.getOrCreate(rule.id, device);
+      const state = absenceStateOf(record);
+      if (state.heardUs !== undefined) continue;
+      const heardUs = Math.round(nowUs);
+      const staleAfterUs = deviceStaleAfterUs(sensor, rules.reportIntervalUsOf(device));
+      // A device without values may have been disabled until now, and unable to report.
+      const resumedUs = this.series.find(device) === undefined ? heardUs : undefined;
+      this.#tracker.save(record, rule, { ...state, heardUs, lastSeenUs, staleAfterUs, resumedUs });
+    }
   }
 
   /** The devices that have a value, and those that have a state. */

@@ -2,6 +2,9 @@
  * The one step that makes a device's rule states agree with the registry and with its held values. It runs after every
  * change and every takeover, and changes nothing if they already agree. A watch is a rule and a series in its scope.
  */
+import type { SensorHealthMonitor } from '../../sensor-health/sensor-monitor.ts';
+import { deviceStaleAfterUs } from '../kinds/offline-switch.ts';
+import { reconcileOfflineSwitches } from './reconcile-offline.ts';
 import { cancelOutdated } from './cancel-alerts.ts';
 import { suspendForMaintenance } from './maintenance-hold.ts';
 import type { RuleIndex, RuleTargetDevice } from './rule-index.ts';
@@ -31,11 +34,14 @@ export function reconcile(
   target: RuleTargetDevice,
   rules: RuleIndex,
   { nowUs, isBehind }: ReconcileTime,
+  sensor: SensorHealthMonitor | undefined,
 ): readonly TimerCausedTransition[] {
   const { device } = target;
   // The database's clock dates a replacement, so the log's is only consulted about a backlog.
   forgetReplacedHardware(tracker, series, target, rules, isBehind ? nowUs : Infinity);
   series.forgetWaveforms(device, rules.formulaInputs);
+  const staleAfterUs = () => deviceStaleAfterUs(sensor, rules.reportIntervalUsOf(device));
+  const offline = reconcileOfflineSwitches({ tracker, target, rules, nowUs }, staleAfterUs);
   const records = tracker.store.recordsOf(device);
   const values = [...series.valuesOf(device), ...retainedValuesOf(records, target, rules)];
   const valueOf = (metric: string): HeldValue | undefined => values.find((held) => held.metric === metric);
@@ -71,7 +77,7 @@ export function reconcile(
   const handedOver = ended.length === 0 ? [] : takeOverAlerts({ tracker, target, rules, nowUs }, ended, successors);
   const suspended = suspendForMaintenance(tracker, device, rules, nowUs);
   for (const record of records) tracker.resetTimer(record, rules.find(record.rule));
-  return [...handedOver, ...outdated, ...suspended];
+  return [...offline, ...handedOver, ...outdated, ...suspended];
 }
 
 function compare(

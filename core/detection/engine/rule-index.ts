@@ -2,10 +2,11 @@ import type { CapStatus } from '../../alerts/alert.ts';
 import { zoneAreaSchema, type ZoneArea } from '../../geo/zone-area.ts';
 import { appliesToDevice, isExemption, withExceptions, type Resolved, type ScopedDevice } from '../rules/exceptions.ts';
 import { namedMetricsOf } from '../rules/rule-metrics.ts';
+import { ANY_METRIC } from '../rules/rule-parts.ts';
 import { kindOf } from '../kinds/condition-kinds.ts';
 import { isCondition } from '../kinds/rule-state.ts';
 import { NO_MAINTENANCE, type MaintenanceByDevice, type MaintenanceWindow } from '../rules/maintenance.ts';
-import type { DeviceRule, QuorumRule, Rule } from '../rules/rule.ts';
+import type { AbsenceRule, DeviceRule, QuorumRule, Rule } from '../rules/rule.ts';
 import { readsGeophones } from '../signal/geophone.ts';
 import type { ProbeOffset } from '../../records/calibration.ts';
 
@@ -38,7 +39,7 @@ interface CachedLookup {
   readonly byMetric: Map<string, readonly ScopedRule[]>;
 }
 
-const NO_RULES: readonly ScopedRule[] = [];
+const NO_RULES: readonly never[] = [];
 
 /** Finds the rules that apply to a metric and device. Lookup cost depends on the matching rules, not on the total. */
 export class RuleIndex {
@@ -54,14 +55,22 @@ export class RuleIndex {
   readonly #byMetric = new Map<string, RulesByScope>();
   readonly #areas: ReadonlyMap<string, ZoneArea>;
   readonly #maintenance: MaintenanceByDevice;
+  readonly #reportIntervalsUs: ReadonlyMap<string, number>;
   readonly #cache = new Map<string, CachedLookup>();
 
   /**
    * @param areas zone geometries for geofence rules, by zone id
    * @param maintenance attached to each per-device rule, which treats it like a mute: the condition is still evaluated,
    * and raised at the end if it holds then
+   * @param reportIntervalsUs the intervals that operators have set, by device. Only offline switches need them.
    */
-  constructor(rules: readonly Rule[], areas: ReadonlyMap<string, ZoneArea> = new Map(), maintenance = NO_MAINTENANCE) {
+  constructor(
+    rules: readonly Rule[],
+    areas: ReadonlyMap<string, ZoneArea> = new Map(),
+    maintenance = NO_MAINTENANCE,
+    reportIntervalsUs: ReadonlyMap<string, number> = new Map(),
+  ) {
+    this.#reportIntervalsUs = reportIntervalsUs;
     this.#maintenance = maintenance;
     this.#areas = areas;
     this.quorums = rules.filter((rule): rule is QuorumRule => rule.kind === 'quorum');
@@ -92,6 +101,10 @@ export class RuleIndex {
     return window !== undefined && nowUs < window.untilUs ? window : undefined;
   }
 
+  reportIntervalUsOf(device: string): number | undefined {
+    return this.#reportIntervalsUs.get(device);
+  }
+
   areaOf(zone: string): ZoneArea | undefined {
     return this.#areas.get(zone);
   }
@@ -120,6 +133,12 @@ export class RuleIndex {
   /** The enabled trigger rules that read the acceleration derived from the device's geophone, if it has one. */
   geophoneRulesFor(target: RuleTargetDevice): readonly ScopedRule[] {
     return this.#geophoneRules.filter((rule) => isDeviceInRuleScope(rule, target));
+  }
+
+  /** The enabled offline switches that watch the device. No metric has their key, so no reading finds them. */
+  offlineSwitchesFor(target: RuleTargetDevice): readonly Resolved<AbsenceRule>[] {
+    const rules = this.rulesFor(ANY_METRIC, target);
+    return rules.length === 0 ? NO_RULES : rules.filter((rule) => rule.kind === 'absence');
   }
 
   rulesFor(metric: string, target: RuleTargetDevice): readonly ScopedRule[] {

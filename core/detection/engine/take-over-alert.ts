@@ -86,7 +86,7 @@ function raiseNow(
   return published.map((each) => ({ rule, device, ...each, dueUs: context.nowUs }));
 }
 
-function withEvidence(
+export function withEvidence(
   caused: TimerCausedTransition,
   added: Partial<Evidence>,
   endReason = caused.transition.endReason,

@@ -12,22 +12,32 @@ export interface AbsenceState {
   readonly last?: { readonly metric: string; readonly timeUs: number; readonly value: number } | undefined;
   /** With `per_metric`. The other fields still describe the whole device. */
   readonly probes?: readonly ProbeState[] | undefined;
+  /** For an offline switch: the silence after which the device is stale. */
+  readonly staleAfterUs?: number | undefined;
+  /** For an offline switch: when the device last returned from an outage, or was enabled. */
+  readonly resumedUs?: number | undefined;
+  /** For an offline switch: the alert is about the device as a whole. */
+  readonly isOffline?: boolean | undefined;
 }
 
-interface ProbeState extends Pick<AbsenceState, 'lastSeenUs' | 'last'> {
+/** Moves the deadline for the next message after `heardUs`. */
+export type PostponeDeadline = (heardUs: number, deadlineUs: number) => number;
+
+export interface ProbeState extends Pick<AbsenceState, 'lastSeenUs' | 'last'> {
   readonly metric: string;
   readonly heardUs: number;
   /** The alert names this probe. */
   readonly isSilent?: boolean | undefined;
 }
 
+export const isRemovedProbe = (rule: AbsenceRule, device: string, metric: string): boolean =>
+  rule.removed_probes?.includes(`${device}/${metric}`) === true;
+
 /** Longest silent first. Undefined if the rule watches the device as a whole. */
 export const watchedProbes = (rule: AbsenceRule, device: string, { probes }: AbsenceState) =>
   rule.per_metric
     ? probes
-        ?.filter(
-          ({ metric }) => rule.scope.metrics.includes(metric) && !rule.removed_probes?.includes(`${device}/${metric}`),
-        )
+        ?.filter(({ metric }) => rule.scope.metrics.includes(metric) && !isRemovedProbe(rule, device, metric))
         .sort((a, b) => a.heardUs - b.heardUs)
     : undefined;
 

@@ -1,3 +1,5 @@
+import { OFFLINE_TEMPLATE } from './offline-template.ts';
+
 /** A set of example rules that work unchanged for devices with the expected metrics. */
 export interface RuleTemplate {
   readonly id: string;
@@ -268,6 +270,7 @@ export const RULE_TEMPLATES: readonly RuleTemplate[] = [
       },
     ],
   },
+  OFFLINE_TEMPLATE,
   {
     id: 'silence',
     name: 'Silence',

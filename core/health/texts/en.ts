@@ -382,11 +382,18 @@ export const englishFindingTexts: FindingTranslations = {
     `its zone ${zone} does not exist`,
     'import the zone, or correct the rule',
   ],
-  'no-devices': ({ metrics }, context) => [
-    fires(context),
-    `no enabled device in its scope has sent ${metrics.length === 1 ? 'the metric' : 'the metrics'} ${list(metrics.map((name) => `"${name}"`))}`,
-    "compare the metric names on the device's page with the rule, correct its scope, add a device, or disable the rule",
-  ],
+  'no-devices': ({ metrics }, context) =>
+    metrics.length === 0
+      ? [
+          fires(context),
+          'no enabled device in its scope has sent a message',
+          'correct its scope, add a device, or disable the rule',
+        ]
+      : [
+          fires(context),
+          `no enabled device in its scope has sent ${metrics.length === 1 ? 'the metric' : 'the metrics'} ${list(metrics.map((name) => `"${name}"`))}`,
+          "compare the metric names on the device's page with the rule, correct its scope, add a device, or disable the rule",
+        ],
   'only-simulated': (_, context) => [
     fires(context),
     'only exercise or test devices feed it, and they raise no real alert',

@@ -391,11 +391,18 @@ export const spanishFindingTexts: FindingTranslations = {
     `su zona ${zone} no existe`,
     'importe la zona o corrija la regla',
   ],
-  'no-devices': ({ metrics }, context) => [
-    fires(context),
-    `ningún dispositivo activo de su ámbito ha enviado ${metrics.length === 1 ? 'la métrica' : 'las métricas'} ${list(metrics.map((name) => `"${name}"`))}`,
-    'compare los nombres de las métricas en la página del dispositivo con la regla, corrija su ámbito, añada un dispositivo o desactívela',
-  ],
+  'no-devices': ({ metrics }, context) =>
+    metrics.length === 0
+      ? [
+          fires(context),
+          'ningún dispositivo activo de su ámbito ha enviado un mensaje',
+          'corrija su ámbito, añada un dispositivo o desactívela',
+        ]
+      : [
+          fires(context),
+          `ningún dispositivo activo de su ámbito ha enviado ${metrics.length === 1 ? 'la métrica' : 'las métricas'} ${list(metrics.map((name) => `"${name}"`))}`,
+          'compare los nombres de las métricas en la página del dispositivo con la regla, corrija su ámbito, añada un dispositivo o desactívela',
+        ],
   'only-simulated': (_, context) => [
     fires(context),
     'solo la alimentan dispositivos de simulacro o de prueba, que no emiten alertas reales',

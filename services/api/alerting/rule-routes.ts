@@ -1,5 +1,6 @@
 import { rulesApi } from '../../../contracts/api/endpoints/rules.ts';
 import type { Actor } from '../../../control/actor.ts';
+import { explainRefusedBacktest } from '../../../control/alerting/backtest/refuse-backtest.ts';
 import { deleteRule } from '../../../control/alerting/rules/delete-rule.ts';
 import { checkDeviceLimits, listDeviceLimits, setDeviceLimits } from '../../../control/alerting/rules/device-limits.ts';
 import { muteRule, unmuteRule } from '../../../control/alerting/rules/mute-rule.ts';
@@ -8,7 +9,7 @@ import { addRuleSet, checkRuleSet } from '../../../control/alerting/rules/rule-s
 import { checkRules, saveRule, setRuleEnabled } from '../../../control/alerting/rules/save-rule.ts';
 import { findVisibleRule, listRuleVersions, listVisibleRules } from '../../../control/alerting/rules/visible-rules.ts';
 import { withDeviceCounts } from '../../../control/alerting/rules/watched-devices.ts';
-import { fieldErrorOutcome } from '../../../control/outcome.ts';
+import { errorOutcome, fieldErrorOutcome } from '../../../control/outcome.ts';
 import type { Stores } from '../../../control/stores.ts';
 import type { JobService } from '../../../control/system/jobs/job-service.ts';
 import { RULE_TEMPLATES } from '../../../core/detection/rules/rule-templates.ts';
@@ -71,6 +72,9 @@ export function addRuleRoutes(operations: OperationRouter, stores: Stores, jobs:
     backtest: async ({ actor, body }) => {
       const rule = parseRuleInput(body.rule, '/rule');
       if (!rule.ok) return rule;
+      const refusal = explainRefusedBacktest(rule.value);
+      if (refusal !== undefined)
+        return errorOutcome('schema-invalid', refusal, [{ pointer: '/rule/scope/metrics', detail: refusal }]);
       const input = { rule: rule.value, period: body.period, span: body.span };
       return await jobs.start(actor, { kind: 'rule-backtest', about: rule.value.id, input });
     },

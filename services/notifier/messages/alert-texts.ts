@@ -88,6 +88,10 @@ const en = {
   peakUnknown: 'Other readings may have been more extreme.',
   silent: (device: string, time: string, limit: string) =>
     `${device} sent no readings for more than ${limit} after ${time}.`,
+  offline: (device: string, time: string) => `${device} is offline: it has sent nothing since ${time}.`,
+  wentOffline: (device: string, time: string) => `${device} went offline after its message of ${time}.`,
+  stopped: (device: string, metrics: string, time: string) =>
+    `${device} still reports, but has sent no ${metrics} since ${time}.`,
   gatewayOffline: (gateway: string, time: string) =>
     `Its gateway ${gateway} has been offline since ${time}: check the gateway and its connection first.`,
   includesOffset: 'Values include a calibration offset.',
@@ -183,6 +187,9 @@ const es: typeof en = {
   atPeak: (measurement) => `En la gravedad máxima: ${measurement}`,
   peakUnknown: 'Otras lecturas pueden haber sido más extremas.',
   silent: (device, time, limit) => `${device} no envió lecturas durante más de ${limit} desde las ${time}.`,
+  offline: (device, time) => `${device} está sin conexión: no ha enviado nada desde las ${time}.`,
+  wentOffline: (device, time) => `${device} quedó sin conexión tras su mensaje de las ${time}.`,
+  stopped: (device, metrics, time) => `${device} sigue enviando datos, pero no envía ${metrics} desde las ${time}.`,
   gatewayOffline: (gateway, time) =>
     `Su pasarela ${gateway} está sin conexión desde las ${time}: revise primero la pasarela y su conexión.`,
   includesOffset: 'Los valores incluyen una corrección de calibración.',

@@ -33,6 +33,7 @@ function describeMeasurement(
   measurement: DeviceAlertEvidence,
   locale: LanguageAndTimeZone,
   nowMs: number,
+  hasEnded: boolean,
 ): string | undefined {
   const { ruleKind, probe, evidence, reading, when, atMs, zoneName } = measurement;
   const device = probe === undefined ? measurement.device : `${measurement.device} (${probe})`;
@@ -62,9 +63,13 @@ function describeMeasurement(
       return compare(measure, null, COMPUTED_DIGITS, texts.deviated);
     case 'absence': {
       const probes = evidence.silent_metrics;
-      const sinceMs = (probes?.at(-1)?.since_us ?? atMs * 1000 - measure * 1e6) / 1000;
-      const name = probes ? `${device} (${probes.map(({ metric }) => metric).join(', ')})` : device;
-      return texts.silent(name, formatTimestamp(sinceMs, locale, nowMs), formatDuration(limit * 1000));
+      const sinceUs = evidence.offline_since_us ?? probes?.at(-1)?.since_us ?? atMs * 1000 - measure * 1e6;
+      const since = formatTimestamp(sinceUs / 1000, locale, nowMs);
+      if (evidence.offline_since_us !== undefined) return texts[hasEnded ? 'wentOffline' : 'offline'](device, since);
+      const metrics = probes?.map(({ metric }) => metric).join(', ');
+      if (metrics === undefined) return texts.silent(device, since, formatDuration(limit * 1000));
+      if (evidence.still_reporting === true && !hasEnded) return texts.stopped(device, metrics, since);
+      return texts.silent(`${device} (${metrics})`, since, formatDuration(limit * 1000));
     }
     case 'threshold':
     case 'geofence':
@@ -113,7 +118,7 @@ export function describeEvidence(
       return stripControlCharacters(describeDoor(measurement.device, excursion, end, context));
     return stripControlCharacters(describeBoolean(measurement.device, excursion, end, language));
   }
-  const evidence = measurement && describeMeasurement(measurement, context, nowMs);
+  const evidence = measurement && describeMeasurement(measurement, context, nowMs, end !== undefined);
   const hasOffset = measurement?.hasOffset === true && kindHas(measurement.ruleKind, 'hasLimit');
   const offsetNote = hasOffset ? ALERT_TEXTS[language].includesOffset : undefined;
   if (end === undefined && evidence && measurement.ruleKind === 'threshold' && isFollowUpReason(context.reason))

@@ -8,6 +8,7 @@ import { isSeverityAtLeast, overlapsZones } from '../../../core/notifications/ro
 import {
   endReasonOfTracked,
   isFoundLate,
+  namesSilence,
   type TrackedAlert,
   type TrackedAlertVersion,
 } from '../../../core/notifications/tracked-alert.ts';
@@ -31,7 +32,7 @@ export function findNotificationFacts(
 ): NotificationDetails {
   const end = findAlertEnd(alert, snapshot, sources);
   // An absence is dated by its first transition: an acknowledgement repeats the evidence with a later time.
-  const isUndated = alert.ruleKind === 'absence' && snapshot.evidence.silent_metrics === undefined;
+  const isUndated = alert.ruleKind === 'absence' && !namesSilence(snapshot.evidence);
   const measured = end !== undefined || isUndated ? alert.peak : snapshot;
   const device = sources.devices.get(alert.subject);
   const isHidden = device !== undefined && !overlapsZones(zones, device.zones);

@@ -2,10 +2,11 @@ import type { DeviceRecord } from '../../../contracts/redis/registry.ts';
 import { isDeviceInRuleScope, type RuleIndex } from '../../../core/detection/engine/rule-index.ts';
 import type { Resolved } from '../../../core/detection/rules/exceptions.ts';
 import type { AbsenceRule } from '../../../core/detection/rules/rule.ts';
+import { isOfflineSwitch } from '../../../core/detection/rules/rule-metrics.ts';
 import { RuleChanges } from '../../../core/detection/engine/rule-changes.ts';
 import type { LastSeen } from '../../../core/telemetry/last-seen.ts';
 import type { DetectionRegistryCache } from './registry-cache.ts';
-import { isEnabledDevice, type DetectionOutput, type ShardDetector } from './shard-detector.ts';
+import { isEnabledDevice, targetOf, type DetectionOutput, type ShardDetector } from './shard-detector.ts';
 
 type SweptRegistry = Pick<DetectionRegistryCache, 'changes' | 'deviceChange' | 'device' | 'rules'>;
 
@@ -59,8 +60,14 @@ export class ReconcileSweep {
     const ids = this.#take(maxDevices);
     const devices = await Promise.all(ids.map(async (id) => ({ id, record: await this.#registry.device(id) })));
     const output = this.#detector.reconcile(devices, rules, nowUs);
-    const absences = rules.deviceRules.filter((rule) => rule.kind === 'absence').filter(({ enabled }) => enabled);
-    for (const { record } of devices) if (isEnabledDevice(record)) this.#startAbsenceTimers(record, absences, nowUs);
+    const absences = rules.deviceRules
+      .filter((rule) => rule.kind === 'absence')
+      .filter((rule) => rule.enabled && !isOfflineSwitch(rule));
+    for (const { record } of devices) {
+      if (!isEnabledDevice(record)) continue;
+      this.#startAbsenceTimers(record, absences, nowUs);
+      this.#startOfflineTimers(record, rules, nowUs);
+    }
     return output;
   }
 
@@ -110,6 +117,13 @@ export class ReconcileSweep {
     for (const ids of this.#detector.states.knownDevices) {
       for (const id of ids) yield this.#lastSeen.has(id) ? undefined : id;
     }
+  }
+
+  #startOfflineTimers(record: DeviceRecord, rules: RuleIndex, nowUs: number): void {
+    const lastSeenUs = this.#lastSeen.get(record.id)?.atUs;
+    if (lastSeenUs === undefined) return;
+    const { states, sensors } = this.#detector;
+    states.startOfflineTimers(targetOf(record), rules, sensors.find(record.id), { nowUs, lastSeenUs });
   }
 
   #startAbsenceTimers(

@@ -7,12 +7,14 @@ import {
 } from '../../../contracts/redis/registry.ts';
 import { changedDevicesOf } from '../../../contracts/redis/registry-change.ts';
 import { parseZoneAreas, RuleIndex } from '../../../core/detection/engine/rule-index.ts';
+import { isOfflineSwitch } from '../../../core/detection/rules/rule-metrics.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import type { ZoneArea } from '../../../core/geo/zone-area.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import { RedisCallBatcher } from '../../../platform/redis/call-batcher.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { RegistryRecordCache } from '../../../platform/redis/registry-record-cache.ts';
+import { readReportIntervalsUs } from '../../../platform/redis/read-expected-reporting.ts';
 import { readMaintenance } from '../../../platform/redis/read-maintenance.ts';
 import { readRuleRecords } from '../../../platform/redis/read-projection.ts';
 
@@ -99,11 +101,14 @@ export class DetectionRegistryCache {
     const read = records.flatMap(([id, json]) => this.#readRule(id, json) ?? []);
     const fenced = [...new Set(read.flatMap((rule) => (rule.kind === 'geofence' ? [rule.zone] : [])))];
     const areas = fenced.length === 0 ? [] : await this.#redis.hmget(redisKeys.zones, ...fenced);
-    const text = JSON.stringify([records, fenced, areas, [...maintenance]]);
+    const intervals = read.some(isOfflineSwitch) ? await readReportIntervalsUs(this.#redis) : undefined;
+    const text = JSON.stringify([records, fenced, areas, [...maintenance], [...(intervals ?? [])]]);
     // Reuse the index if the rules are unchanged: devices change far more often, and a new index makes detection scan
     // all states.
     const rules =
-      this.#newest?.text === text ? this.#newest.rules : new RuleIndex(read, readZones(fenced, areas), maintenance);
+      this.#newest?.text === text
+        ? this.#newest.rules
+        : new RuleIndex(read, readZones(fenced, areas), maintenance, intervals);
     this.#newest = { text, rules };
     if (changes !== this.#changes) return rules;
     this.#rules = rules;

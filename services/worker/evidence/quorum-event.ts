@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { Evidence } from '../../../core/alerts/alert.ts';
+import { ANY_METRIC } from '../../../core/detection/rules/rule-parts.ts';
 import { quorumRuleSchema, type QuorumRule } from '../../../core/detection/rules/rule.ts';
 import type { Position } from '../../../core/geo/position.ts';
 import { ignoringUnknownFields } from '../../../core/unknown-fields.ts';
@@ -60,4 +61,4 @@ const scopeSchema = z.looseObject({ scope: z.looseObject({ metrics: z.array(z.st
 
 /** Returns the metric names in a rule definition's scope. */
 export const ruleMetricNamesOf = (definition: unknown): readonly string[] =>
-  scopeSchema.safeParse(definition).data?.scope?.metrics ?? [];
+  scopeSchema.safeParse(definition).data?.scope?.metrics?.filter((name) => name !== ANY_METRIC) ?? [];

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { JobDetails } from '../../../contracts/api/jobs.ts';
+import { ruleSetCheckSchema } from '../../../contracts/api/rule-sets.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { OFFLINE_TEMPLATE } from '../../../core/detection/rules/offline-template.ts';
 import { numberReading } from '../../../testbed/readings/packs.ts';
 import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
 import { readTransitions } from '../../support/detecting.ts';
@@ -48,6 +50,18 @@ async function finish(
     return job;
   });
 }
+
+test('the offline switch lists its devices and its backtest is refused with the reason', async () => {
+  const body = { rule: OFFLINE_TEMPLATE.rules[0] };
+  const refused = await api.ask('POST', '/v1/rules/backtests', { token: north, body });
+  assert.equal(refused.status, 422);
+  assert.match(JSON.stringify(refused.body), /the offline switch limit-offline cannot be backtested, because/);
+  const rules = [{ ...body.rule, limit_for: undefined, scope: { metrics: ['*'], zones: ['north'] } }];
+  const checked = await api.ask('POST', '/v1/rule-sets/checks?devices=true', { token: north, body: { rules } });
+  const [check] = ruleSetCheckSchema.parse(checked.body).items;
+  assert.deepEqual([check?.errors, check?.watched?.items.map(({ device }) => device)], [[], ['north-1']]);
+  assert.doesNotMatch(JSON.stringify(check?.warnings), /\*|metric/);
+});
 
 test('a changed rule is told with what the version in force tells, of the devices that one sees', async () => {
   const { version, enabled, ...given } = inForce;

@@ -64,4 +64,14 @@ test('a silence email names an offline gateway and each further probe, and its d
   };
   assert.match(await probes('raised', ['top']), /fridge \(top\) sent no readings/);
   assert.match(await probes('updated', ['top', 'bottom']), /fridge \(top, bottom\) sent no readings/);
+
+  const found = async (kind: 'raised' | 'updated', what: object) => {
+    const evidence = { rule_version: 1, limit: 45, measure: 45, readings: [], ...what };
+    await platform.tell(kind, { rule: 'offline', rule_kind: 'absence', headline: 'Silent', subject: 'door', evidence });
+    return partOf(await eventually(() => server.mails.shift() ?? assert.fail('no email has arrived')), 'text/plain');
+  };
+  const sinceUs = Date.now() * 1000 - 45e6;
+  const stopped = { silent_metrics: [{ metric: 'top', since_us: sinceUs }], still_reporting: true };
+  assert.match(await found('raised', stopped), /door still reports, but has sent no top/);
+  assert.match(await found('updated', { offline_since_us: sinceUs }), /door is offline/);
 });

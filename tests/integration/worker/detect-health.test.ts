@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ADMITTED_PACK_FIELD } from '../../../contracts/redis/admitted-pack.ts';
+import { PROBE_DEVICE_ID } from '../../../contracts/redis/probe-device.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
 import { readSensorProblems, readSensorState } from '../../../control/fleet/devices/sensor-health.ts';
 import { readDeviceStates } from '../../../control/system/health/read-device-states.ts';
+import { OFFLINE_TEMPLATE } from '../../../core/detection/rules/offline-template.ts';
 import { ruleSchema } from '../../../core/detection/rules/rule.ts';
 import { createIngestHeartbeat, readIngestUptime } from '../../../platform/redis/ingest-heartbeat.ts';
 import { encodePack, metricName, numberReading, type DevicePack } from '../../../testbed/readings/packs.ts';
@@ -105,6 +107,25 @@ async function silentAfterS(
   await detect(stores);
   return (await readTransitions(stores.redis)).map(({ transition }) => (transition.at_us / 1000 - sentMs) / 1000);
 }
+
+test("the offline switch uses an operator's interval, and ignores retired devices and the platform's probe", async () => {
+  await using stores = await openWorkerStores();
+  const sentMs = Date.now() - 100_000;
+  const devices = { fast: {}, unknown: {}, retired: { disabled: true, retired: true }, [PROBE_DEVICE_ID]: {} };
+  const intervals = ['fast', 'retired', PROBE_DEVICE_ID].map((device) => [device, 20]);
+  await stores.redis.set(redisKeys.reportIntervals, JSON.stringify(intervals));
+  await projectRule(stores.redis, ruleSchema.parse({ ...OFFLINE_TEMPLATE.rules[0], version: 1, absent_s: 30 }));
+  for (const [index, [device, fields]] of Object.entries(devices).entries()) {
+    await projectDevice(stores.redis, device, fields);
+    await admit(stores, sentMs + index, { device, readings: [numberReading('x', sentMs * 1000, 1)] });
+  }
+  await detect(stores);
+  const raised = (await readTransitions(stores.redis)).map(({ transition }) => transition);
+  assert.deepEqual(
+    raised.map(({ subject, at_us: atUs, evidence }) => [subject, atUs / 1000 - sentMs, evidence.offline_since_us]),
+    [['fast', 60_000, sentMs * 1000]],
+  );
+});
 
 test('a device that was already dead when the rule was enabled raises its alert, dated from its last message', async () => {
   await using stores = await openWorkerStores();

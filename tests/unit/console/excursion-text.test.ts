@@ -2,7 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { describeExcursion } from '../../../console/components/excursion-text.ts';
 import { en } from '../../../console/i18n/en.ts';
+import { summariseTransition } from '../../../control/alerting/alerts/alert-cap.ts';
 import { toApiExcursion } from '../../../control/alerting/excursions/excursion.ts';
+import { createTransition } from '../../support/create-transition.ts';
 
 /** An alert that was raised at 10 min and resolved at 15 min, without stored readings. */
 function describe(kind: string, rule: object | null, value: number, fields: object): string {
@@ -98,4 +100,28 @@ test('a maximum duration is rounded up', () => {
     duration_s: 127_800,
   };
   assert.equal(describeExcursion(excursion, false, en, 'en-GB'), 'Lasted at most 1 d 12 h.');
+});
+
+test('the console and CAP say what an offline switch has found now', () => {
+  const common = { rule_version: 1, limit: 300, measure: 300, readings: [] };
+  const stopped = { ...common, silent_metrics: [{ metric: 'humidity', since_us: 0 }], still_reporting: true as const };
+  const rule = { scope: { metrics: ['*'] } };
+  const raise = createTransition('raised', { rule: 'r', alert: 1, version: 1, atUs: 0 });
+  const alert = { version: 2, state: 'active', rule_id: 'r', rule_kind: 'absence', rule, subject: 'd' } as const;
+  for (const [evidence, inConsole, inCap] of [
+    [
+      stopped,
+      /^The device still reports, but has stopped sending humidity\.$/,
+      /still reports, .* no humidity since 1970/,
+    ],
+    [{ ...common, offline_since_us: 60e6 }, /^The device has been offline for 9\smin\.$/, /is offline: .*T00:01:00/],
+  ] as const) {
+    const excursion = toApiExcursion({ ...alert, evidence, began_ms: 0, ended_ms: null, raise_evidence: stopped }, {});
+    assert.ok(excursion);
+    assert.match(describeExcursion(excursion, true, en, 'en-GB', 600_000), inConsole);
+    assert.match(
+      summariseTransition({ ...raise, rule_kind: 'absence', evidence: { ...evidence, readings: [] } }),
+      inCap,
+    );
+  }
 });

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { OFFLINE_TEMPLATE } from '../../../../core/detection/rules/offline-template.ts';
 import { ruleSchema } from '../../../../core/detection/rules/rule.ts';
 import { assessRuleHealth, overallHealthStatus } from '../../../../core/health/assess.ts';
 import { describeFinding } from '../../../../core/health/describe-finding.ts';
@@ -181,4 +182,15 @@ test('two thermometers of one device need their own limits, and to be watched se
     texts.map((text) => /another probe that leaves the range|hides a dead one/.exec(text)?.[0]),
     ['another probe that leaves the range', 'hides a dead one', undefined],
   );
+});
+
+test('an offline switch watches devices with any metric, and misses none', () => {
+  const offline = (changes: object = {}) => [
+    ruleSchema.parse({ ...OFFLINE_TEMPLATE.rules[0], version: 1, ...changes }),
+  ];
+  const devices = [device('pump', ['flow']), device('new', [])];
+  const only = (id: string) => offline({ limit_for: 'device', scope: { metrics: ['*'], devices: [id] } });
+  assert.deepEqual(assess(devices, offline(), { connection: () => 'offline' }), ['yes']);
+  assert.deepEqual(assess(devices, only('pump')), ['yes']);
+  assert.deepEqual(assess(devices, only('new')), ['no', 'problem: no enabled device in its scope has sent a message']);
 });

@@ -120,6 +120,33 @@ test('rate, deviation, absence and geofence alerts say what their rule compared'
   }
 });
 
+test('an offline switch says whether the device is offline or goes on without a value, and since when', async () => {
+  const definition = { kind: 'absence', scope: { metrics: ['*'] }, per_metric: true, absent_s: 300 };
+  const setting = { rule: { ...COMMON, ...definition } };
+  const [common, sinceUs] = [{ rule_version: 1, limit: 300, measure: 300, readings: [] }, 1_700_000_000e6];
+  const offline = { rule_kind: 'absence', evidence: { ...common, offline_since_us: sinceUs } } as const;
+  const probes = [{ metric: 'humidity', since_us: sinceUs }];
+  const stopped = { ...offline, evidence: { ...common, silent_metrics: probes, still_reporting: true } } as const;
+  await assertSays(
+    track(offline),
+    setting,
+    /is offline: it has sent nothing since .*:13:20/,
+    /está sin conexión: .*:13:20/,
+  );
+  await assertSays(
+    track(stopped),
+    setting,
+    /still reports, but has sent no humidity since .*:13:20/,
+    /sigue enviando datos, pero no envía humidity desde .*:13:20/,
+  );
+  await assertSays(
+    track(offline, { ...offline, kind: 'cleared' }),
+    setting,
+    /Readings are arriving again\. Mains meter went offline after/,
+    /Vuelven a llegar lecturas\. Mains meter quedó sin conexión/,
+  );
+});
+
 test('an all-clear gives the duration and the peak, and asks for nothing', async () => {
   const { content, mail } = await assertSays(
     track(...RECOVERED),

@@ -1,0 +1,96 @@
+/** Feeds a message, whatever it contains, to the offline switches of its device: see kinds/offline-switch.ts. */
+import type { SensorHealthMonitor } from '../../sensor-health/sensor-monitor.ts';
+import { isRemovedProbe, type ProbeState } from '../kinds/absence-state.ts';
+import { buildAbsenceTransition, type AbsenceEvaluation } from '../kinds/absence.ts';
+import { deviceStaleAfterUs, hasStopped, isOffline, stoppedProbesOf } from '../kinds/offline-switch.ts';
+import { NO_TRANSITIONS, toTransitionList, type AbsenceRuleState } from '../kinds/rule-state.ts';
+import { isRuleScheduledAndUnmuted } from '../rules/active-hours.ts';
+import type { AbsenceRule } from '../rules/rule.ts';
+import type { SeriesStore } from '../series/series-store.ts';
+import type { ReadingColumns } from '../state/reading-columns.ts';
+import { commit, type CommitContext } from './commit.ts';
+import { withTransitions, type TransitionWithReadingIndex } from './rule-evaluator.ts';
+import type { RuleStateRecord } from './rule-state-store.ts';
+
+/** `nowUs` is the message's arrival. `sensor` and `series` have already seen it. */
+export interface OfflineMessageContext extends CommitContext {
+  readonly readings: ReadingColumns;
+  readonly sensor: SensorHealthMonitor;
+  readonly series: SeriesStore;
+}
+
+export function evaluateOfflineSwitches(context: OfflineMessageContext): readonly TransitionWithReadingIndex[] {
+  const { tracker, target, rules } = context;
+  let caused: readonly TransitionWithReadingIndex[] = NO_TRANSITIONS;
+  for (const rule of rules.offlineSwitchesFor(target)) {
+    const record = tracker.store.getOrCreate(rule.id, target.device);
+    const { state, transition } = evaluateMessage(rule, absenceStateOf(record), context);
+    const transitions = commit(context, record, rule, { state, transitions: toTransitionList(transition) });
+    caused = withTransitions(caused, rule, { transitions }, 0);
+  }
+  return caused;
+}
+
+/** Of another kind's state, only the alert is retained. */
+export function absenceStateOf({ state, isRaisedWithoutState }: RuleStateRecord): AbsenceRuleState {
+  if (state?.kind === 'absence') return state;
+  return { kind: 'absence', raised: state?.raised ?? isRaisedWithoutState, held: state?.held };
+}
+
+function evaluateMessage(
+  rule: AbsenceRule,
+  before: AbsenceRuleState,
+  context: OfflineMessageContext,
+): AbsenceEvaluation {
+  const { target, rules, sensor, readings, nowUs } = context;
+  const { device } = target;
+  const silentUs = nowUs - (before.lastSeenUs ?? before.heardUs ?? nowUs);
+  const resumedUs = silentUs > (before.staleAfterUs ?? Infinity) ? nowUs : before.resumedUs;
+  const online: AbsenceRuleState = {
+    kind: 'absence',
+    raised: false,
+    heardUs: Math.max(nowUs, before.heardUs ?? nowUs),
+    staleAfterUs: deviceStaleAfterUs(sensor, rules.reportIntervalUsOf(device)),
+    resumedUs,
+  };
+  const found = findStopped(rule, resumedUs, context);
+  if (!before.raised && found.length === 0) return { state: online };
+
+  const isPublished = before.raised && before.held !== true;
+  const isActive = isRuleScheduledAndUnmuted(rule, device, nowUs);
+  const known = stoppedProbesOf(before);
+  const present = readings.presentMetrics();
+  const kept = known.filter(({ metric }) => !present.includes(metric));
+  // An alert that people know of cannot name another value during a mute. A later message finds it again.
+  const added =
+    isPublished && !isActive ? [] : found.filter(({ metric }) => !known.some((each) => each.metric === metric));
+  const probes = [...kept, ...added].sort((a, b) => a.heardUs - b.heardUs);
+  if (probes.length === 0) {
+    const isTold = isPublished || before.pausedUs !== undefined;
+    return {
+      state: online,
+      transition: isTold ? buildAbsenceTransition(rule, device, 'cleared', before, nowUs) : undefined,
+    };
+  }
+
+  const { held, pausedUs, toldUs = nowUs } = before.raised ? before : online;
+  const state = { ...online, raised: true, probes, held, pausedUs, toldUs };
+  if (!before.raised && !isActive) return { state: { ...state, held: true } };
+  const isChanged = added.length > 0 || kept.length < known.length || isOffline(before);
+  if (held === true || !isChanged || !isActive) return { state };
+  const transition = buildAbsenceTransition(rule, device, isPublished ? 'updated' : 'raised', state, nowUs);
+  return { state: { ...state, toldUs: nowUs }, transition };
+}
+
+function findStopped(
+  rule: AbsenceRule,
+  resumedUs: number | undefined,
+  { target: { device }, sensor, series, nowUs }: OfflineMessageContext,
+): readonly ProbeState[] {
+  return sensor.findOverdue().flatMap((overdue) => {
+    const { metric, silentUs } = overdue;
+    const heardUs = series.valueOf(device, metric)?.arrivedUs ?? Math.round(nowUs - silentUs);
+    const isStopped = hasStopped(rule, overdue, { heardUs, resumedUs }, nowUs);
+    return isStopped && !isRemovedProbe(rule, device, metric) ? { metric, heardUs, isSilent: true } : [];
+  });
+}
