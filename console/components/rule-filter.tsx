@@ -1,8 +1,9 @@
 import { rulesApi } from '../../contracts/api/endpoints/rules.ts';
+import { distinctRuleTitles } from '../../core/detection/rules/rule-titles.ts';
 import { useApi } from '../api/use-api.ts';
 import { updateQueryParams } from '../app/router.ts';
 import { texts } from '../i18n/texts.ts';
-import { Select, type SelectOption } from './form.tsx';
+import { Select } from './form.tsx';
 
 export function RuleFilter({ rule }: { readonly rule: string | undefined }) {
   const t = texts.value.alerts;
@@ -14,7 +15,7 @@ export function RuleFilter({ rule }: { readonly rule: string | undefined }) {
     <Select
       aria-label={t.rule}
       value={rule ?? ''}
-      options={[['', t.allRules], ...items.map(({ id, headline }): SelectOption => [id, headline])]}
+      options={[['', t.allRules], ...distinctRuleTitles(items)]}
       onValueChange={(value) => updateQueryParams({ rule: value, pages: undefined })}
     />
   );

@@ -1,3 +1,5 @@
+import { distinctRuleTitles } from '../detection/rules/rule-titles.ts';
+import type { Rule } from '../detection/rules/rule.ts';
 import type { FindingCode, FindingOf } from './finding.ts';
 import { englishFindingTexts } from './texts/en.ts';
 import { spanishFindingTexts } from './texts/es.ts';
@@ -16,12 +18,22 @@ export interface FindingText {
   readonly fix: string;
 }
 
+/** What the texts call each rule, by id. */
+export type RuleNames = ReadonlyMap<string, string>;
+
+export const ruleNamesOf = (rules: readonly Rule[]): RuleNames => distinctRuleTitles(rules, (title) => `"${title}"`);
+
+/** @param ruleNames a rule that is not among them, such as an unreadable one, is called by its id */
 export function describeFinding<Code extends FindingCode>(
   finding: FindingOf<Code>,
   language: HealthLanguage = 'en',
+  ruleNames?: RuleNames,
 ): FindingText {
+  const nameOfRule = (id: string): string => ruleNames?.get(id) ?? id;
+  const { type, id = '' } = finding.subject ?? {};
   const context = {
-    subject: finding.subject?.id ?? '',
+    subject: type === 'rule' ? nameOfRule(id) : id,
+    nameOfRule,
     isTotal: finding.isTotal ?? finding.level !== 'warning',
     below: finding.below,
     isExercise: finding.isExercise ?? false,

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Pool } from 'pg';
 import { HealthMonitor } from '../../../control/system/health/monitor.ts';
 import type { HealthReport } from '../../../control/system/health/report.ts';
-import { describeFinding } from '../../../core/health/describe-finding.ts';
+import { describeFinding, type RuleNames } from '../../../core/health/describe-finding.ts';
 import type { Finding as HealthFinding, FindingCode } from '../../../core/health/finding.ts';
 import type { InstallationState } from '../../../core/health/installation.ts';
 import { CLOCK_SKEW_WARNING_MS } from '../../../core/telemetry/clock-offset.ts';
@@ -60,7 +60,10 @@ function toFindings(report: HealthReport, hasDatabase: boolean): readonly Doctor
   // The database checks have already reported why the database is unusable, or else the units of the rules.
   const all = report.findings.filter(({ code }) => code !== (hasDatabase ? 'unit-unspecified' : 'database-down'));
   const isDatabaseDown = report.findings.some(({ code }) => code === 'database-down');
-  const found = all.slice(0, MAX_FINDINGS).map((finding) => toFinding(finding, isDatabaseDown));
+  // Other commands need the id.
+  const { rules } = report.snapshot.model.registry;
+  const ruleNames = new Map(rules.map(({ id, headline }) => [id, `${JSON.stringify(headline)} (${id})`]));
+  const found = all.slice(0, MAX_FINDINGS).map((finding) => toFinding(finding, ruleNames, isDatabaseDown));
   const more = all.length - found.length;
   return [
     ...describeHealthy(report, hasDatabase).filter(
@@ -83,8 +86,8 @@ function checkOf({ code, subject }: HealthFinding): DoctorCheckName {
 
 const PREFIXES = { problem: '', warning: '', setup: 'setup step: ', unknown: 'unknown: ' } as const;
 
-function toFinding(finding: HealthFinding, isDatabaseDown: boolean): DoctorFinding {
-  const { title, cause, fix } = describeFinding(finding);
+function toFinding(finding: HealthFinding, ruleNames: RuleNames, isDatabaseDown: boolean): DoctorFinding {
+  const { title, cause, fix } = describeFinding(finding, 'en', ruleNames);
   if (finding.level === 'info') return okFinding(checkOf(finding), `${title}: ${cause}`);
   const found = finding.code in CHECK_OF ? cause : `${PREFIXES[finding.level]}${title}: ${cause}`;
   const check = checkOf(finding);

@@ -20,8 +20,8 @@ export const en = {
   offlineNoBacktest:
     'This rule cannot be backtested, because it depends on the intervals that Telltale learns and on what other rules watch.',
   sendsChanges: 'The sensor reports every change (silence means no change)',
-  skippedReadings: (count: number, rule: string, reason: string) =>
-    `Rule ${rule} skipped ${count} ${plural(count, 'reading', 'readings')}: ${reason}.`,
+  skippedReadings: (count: number, isOwn: boolean, reason: string) =>
+    `${isOwn ? 'This rule' : 'A trigger rule'} skipped ${count} ${plural(count, 'reading', 'readings')}: ${reason}.`,
   formulaUntested: (lacking: readonly string[]) =>
     lacking.length === 0
       ? 'The formula could not be tested: it had all its inputs, but no result. Look for a division by zero.'

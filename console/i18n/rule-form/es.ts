@@ -21,8 +21,8 @@ export const es: RuleFormTexts = {
   offlineNoBacktest:
     'Esta regla no se puede probar con datos anteriores, porque depende de los intervalos que aprende Telltale y de lo que vigilan otras reglas.',
   sendsChanges: 'El sensor envía cada cambio (el silencio significa que no hay cambios)',
-  skippedReadings: (count, rule, reason) =>
-    `La regla ${rule} omitió ${count} ${plural(count, 'lectura', 'lecturas')}: ${reason}.`,
+  skippedReadings: (count, isOwn, reason) =>
+    `${isOwn ? 'Esta regla' : 'Una regla de disparo'} omitió ${count} ${plural(count, 'lectura', 'lecturas')}: ${reason}.`,
   formulaUntested: (lacking) =>
     lacking.length === 0
       ? 'No se pudo probar la fórmula: tuvo todas sus entradas, pero ningún resultado. Busque una división por cero.'

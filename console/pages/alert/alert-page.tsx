@@ -224,7 +224,7 @@ function AlertSourceLinks({ alert }: { readonly alert: AlertDetails }) {
         <span>{publicDrillTexts.value[rule.id === PUBLIC_DRILL_RULE ? 'title' : 'exercise']}</span>
       ) : (
         <span>
-          {t.rule} <a href={`/rules/${encodeURIComponent(rule.id)}`}>{rule.id}</a>, {t.version(rule.version)}
+          {t.rule} <a href={`/rules/${encodeURIComponent(rule.id)}`}>{alert.headline}</a>, {t.version(rule.version)}
         </span>
       )}
       <button

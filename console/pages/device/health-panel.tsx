@@ -5,6 +5,7 @@ import { Panel } from '../../components/layout.tsx';
 import { formatNumber } from '../../format/measures.ts';
 import { formatDateTime } from '../../format/times.ts';
 import { Icon } from '../../components/icon.tsx';
+import { useRuleTitle } from '../../components/use-rule-title.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
 
 type Skipped = SensorHealth['skipped'][number];
@@ -58,13 +59,14 @@ function SkippedRow({ skipped, isCurrent }: { readonly skipped: Skipped; readonl
   const localeSettings = userLocale.value;
   const { rule, reason, metric, count, last_at: at } = skipped;
   const [cause, fix] = t.sensorHealth.skips[reason];
+  const title = useRuleTitle(rule);
   return (
     <li class={isCurrent ? 'row is-problem' : 'row'}>
       <Icon name={isCurrent ? 'cross' : 'clock'} />
       <div>
         <h3>{t.sensorHealth.skipped(cause)}</h3>
         <p>
-          {t.sensorHealth.skippedBy(metric)} <a href={`/rules/${encodeURIComponent(rule)}`}>{rule}</a>.{' '}
+          {t.sensorHealth.skippedBy(metric)} <a href={`/rules/${encodeURIComponent(rule)}`}>{title}</a>.{' '}
           {!isCurrent && t.sensorHealth.problemEnded}
         </p>
         <p class="fix">{fix}</p>

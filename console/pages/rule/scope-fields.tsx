@@ -77,6 +77,6 @@ export function TriggerPicker({ form }: { readonly form: RuleFormState }) {
   const rules = useApi(rulesApi.list, { query: { limit: 1000 } }).data.value?.items;
   const options = rules
     ?.filter(({ definition }) => definition['emits'] === 'trigger')
-    .map(({ id, headline }) => ({ value: id, label: id, detail: headline }));
+    .map(({ id, headline }) => ({ value: id, label: headline, detail: id }));
   return <Picker label={texts.value.rule.fields.triggers} options={options} {...bindList(form, 'triggers')} />;
 }

@@ -2,7 +2,7 @@
 import type { HealthResponse } from '../../../contracts/api/health.ts';
 import type { SystemProblem } from '../../../contracts/api/platform.ts';
 import type { ProbeStatus, PipelineStage } from '../../../contracts/api/probe.ts';
-import { describeFinding, type HealthLanguage } from '../../../core/health/describe-finding.ts';
+import { describeFinding, type HealthLanguage, type RuleNames } from '../../../core/health/describe-finding.ts';
 import type { Finding, FindingCode } from '../../../core/health/finding.ts';
 import type { HealthReport } from './report.ts';
 
@@ -11,7 +11,7 @@ const MAX_FINDINGS = 100;
 const toTimestamp = (ms: number | undefined): string | null => (ms === undefined ? null : new Date(ms).toISOString());
 
 export function toHealthResponse(
-  { status, findings, rules, snapshot }: HealthReport,
+  { status, findings, rules, ruleNames, snapshot }: HealthReport,
   language: HealthLanguage,
 ): HealthResponse {
   return {
@@ -22,7 +22,7 @@ export function toHealthResponse(
       code: finding.code,
       level: finding.level,
       subject: finding.subject ?? null,
-      ...describeFinding(finding, language),
+      ...describeFinding(finding, language, ruleNames),
       since: toTimestamp(finding.sinceMs),
       ...(finding.code === 'rule-muted' && { until: new Date(finding.facts.until).toISOString() }),
       details: toLegacyProblem(finding),
@@ -35,12 +35,13 @@ export function toHealthResponse(
 /** Findings that `way-broken` and `behind` already report. */
 const LEASE_CODES: ReadonlySet<FindingCode> = new Set(['no-worker', 'shards-unowned']);
 
-export function toPlatformProblems({ withSymptoms: findings }: HealthReport): SystemProblem[] {
+export function toPlatformProblems({ withSymptoms: findings, ruleNames }: HealthReport): SystemProblem[] {
   return findings.slice(0, MAX_FINDINGS).flatMap((finding): SystemProblem[] => {
     const legacy = toLegacyProblem(finding);
     if (legacy !== undefined) return [legacy];
     if (finding.level !== 'problem' || LEASE_CODES.has(finding.code)) return [];
-    return [{ kind: 'other', since: toTimestamp(finding.sinceMs), code: finding.code, ...describeFinding(finding) }];
+    const text = describeFinding(finding, 'en', ruleNames);
+    return [{ kind: 'other', since: toTimestamp(finding.sinceMs), code: finding.code, ...text }];
   });
 }
 
@@ -82,17 +83,17 @@ const STAGE_BY_CODE: Partial<Record<FindingCode, PipelineStage>> = {
 };
 
 /** Reports the worst problem as a failing pipeline stage. Both fields are null until a notifier has probed. */
-export function toProbeStatus({ withSymptoms: findings, snapshot: { probe, pipeline } }: HealthReport): ProbeStatus {
+export function toProbeStatus({ withSymptoms: findings, ruleNames, snapshot: { probe, pipeline } }: HealthReport): ProbeStatus {
   const worst =
     probe === undefined && pipeline !== undefined ? undefined : findings.find(({ level }) => level === 'problem');
-  return { proved_at: toTimestamp(probe?.passedMs), broken: worst === undefined ? null : toFailingStage(worst) };
+  return { proved_at: toTimestamp(probe?.passedMs), broken: worst === undefined ? null : toFailingStage(worst, ruleNames) };
 }
 
-function toFailingStage(finding: Finding): NonNullable<ProbeStatus['broken']> {
+function toFailingStage(finding: Finding, ruleNames: RuleNames): NonNullable<ProbeStatus['broken']> {
   if (finding.code === 'link-broken') return finding.facts;
   if (finding.code === 'channel-failing')
     return { link: 'channels', failure: `${finding.facts.name}: ${finding.facts.failure}` };
-  const { title, cause } = describeFinding(finding);
+  const { title, cause } = describeFinding(finding, 'en', ruleNames);
   return {
     link: STAGE_BY_CODE[finding.code] ?? (finding.subject?.type === 'route' ? 'channels' : 'worker'),
     failure: `${title}: ${cause}`,

@@ -7,6 +7,7 @@ import {
   type HealthStatus,
 } from '../../../core/health/finding.ts';
 import { calibratedProbes } from '../../../core/health/calibrations.ts';
+import { ruleNamesOf, type RuleNames } from '../../../core/health/describe-finding.ts';
 import { withDevicesOnline } from '../../../core/health/gateways.ts';
 import { checkInstallation } from '../../../core/health/installation.ts';
 import { checkLeftOutEntries } from '../../../core/health/left-out-entries.ts';
@@ -31,6 +32,8 @@ export interface HealthReport {
    */
   readonly withSymptoms: readonly Finding[];
   readonly rules: readonly RuleHealth[];
+  /** Of the rules that the viewer may see. */
+  readonly ruleNames: RuleNames;
   readonly snapshot: HealthSnapshot;
 }
 
@@ -79,7 +82,8 @@ export async function buildHealthReport(
     ...(await checkDevices(stores, snapshot, zones, gateways.cutOff)),
   ]);
   const findings = withSymptoms.filter((finding) => !isSymptom(finding, snapshot));
-  return { status: overallHealthStatus(findings), findings, withSymptoms, rules, snapshot };
+  const ruleNames = ruleNamesOf(model.registry.rules);
+  return { status: overallHealthStatus(findings), findings, withSymptoms, rules, ruleNames, snapshot };
 }
 
 /** While readings do not reach the rules, every device looks offline. Without a worker, the probe stops there too. */

@@ -2,7 +2,7 @@
 import type { QuorumReadiness } from '../../../contracts/api/rule-sets.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { DeliverabilityChecker } from '../../../core/health/delivery.ts';
-import { describeFinding, type HealthLanguage } from '../../../core/health/describe-finding.ts';
+import { describeFinding, ruleNamesOf, type HealthLanguage, type RuleNames } from '../../../core/health/describe-finding.ts';
 import type { Finding, FindingCode } from '../../../core/health/finding.ts';
 import { checkStationAvailability } from '../../../core/health/quorum-rule.ts';
 import { RuleCoverageAnalyser } from '../../../core/health/rule-coverage-analyser.ts';
@@ -17,7 +17,7 @@ import type { DatabaseStore } from '../../stores.ts';
 import { getHealthMonitor } from './monitor.ts';
 import { FormulaFaultReader } from './read-formula-faults.ts';
 import { loadRoutingRows, toNotificationRoutingState } from './read-routing.ts';
-import { assessRuleHealthInZones } from './zone-view.ts';
+import { assessRuleHealthInZones, coverageAnalyserForZones } from './zone-view.ts';
 
 type WarningStores = DatabaseStore & { readonly redis?: Redis | undefined };
 
@@ -34,8 +34,8 @@ const NAME_CODES: ReadonlySet<FindingCode> = new Set([
 
 const fixLabel = (language?: HealthLanguage): string => (language === 'es' ? 'Solución' : 'Fix');
 
-function toWarning(finding: Finding, language?: HealthLanguage): string {
-  const { title, cause, fix } = describeFinding(finding, language);
+function toWarning(finding: Finding, ruleNames: RuleNames, language?: HealthLanguage): string {
+  const { title, cause, fix } = describeFinding(finding, language, ruleNames);
   return `${title}: ${cause}. ${fixLabel(language)}: ${fix}`;
 }
 
@@ -55,6 +55,7 @@ export async function findRuleWarnings(
   const switches = await readBooleanMetricNames(redis, model.possibleSwitches).catch(() => new Map<string, string[]>());
   const formulaFaults = await new FormulaFaultReader(redis).read(model, ids).catch(() => undefined);
   const states = snapshot.states && { ...snapshot.states, switches, formulaFaults };
+  const ruleNames = ruleNamesOf(coverageAnalyserForZones(model, zones).registry.rules);
   const warnings = new Map<string, readonly string[]>();
   for (const { rule, findings } of assessRuleHealthInZones({ ...snapshot, model, states }, zones)) {
     const cause = ids.has(rule.id)
@@ -70,7 +71,7 @@ export async function findRuleWarnings(
         !NAME_CODES.has(code),
     );
     if (cause !== undefined)
-      warnings.set(cause, [...(warnings.get(cause) ?? []), ...shown.map((finding) => toWarning(finding, language))]);
+      warnings.set(cause, [...(warnings.get(cause) ?? []), ...shown.map((finding) => toWarning(finding, ruleNames, language))]);
   }
   return warnings;
 }
@@ -87,6 +88,7 @@ export async function findQuorumReadiness(
   const { pipeline, model: stored, states, nowMs } = await getHealthMonitor({ database, redis }).snapshot();
   if (pipeline === undefined) return new Map();
   const model = await analyseAsIfSaved({ database }, stored, saved);
+  const ruleNames = ruleNamesOf(model.registry.rules);
   const readiness = new Map<string, QuorumReadiness>();
   for (const rule of quorums) {
     const network = model.networkOf(rule);
@@ -96,7 +98,7 @@ export async function findQuorumReadiness(
       canReachQuorum && states
         ? checkStationAvailability(rule, network, states, nowMs).find(({ level }) => level === 'problem')
         : findings[0];
-    const described = finding && describeFinding({ ...finding, subject: { type: 'rule', id: rule.id } }, language);
+    const described = finding && describeFinding({ ...finding, subject: { type: 'rule', id: rule.id } }, language, ruleNames);
     const obstacle = described ? `${described.cause}. ${fixLabel(language)}: ${described.fix}` : null;
     readiness.set(rule.id, { reachable: obstacle === null, stations: stations.length, required: rule.k, obstacle });
   }
@@ -130,9 +132,10 @@ export async function findRouteWarnings(
   const check = new DeliverabilityChecker(toNotificationRoutingState(await loadRoutingRows(database)), Date.now());
   const ruleIds = new Set(rows[0]?.rules);
   const enabledRules = (await loadActiveRules(database)).filter(({ id }) => ruleIds.has(id));
+  const ruleNames = ruleNamesOf(enabledRules);
   return check
     .checkRoute(route, { ruleIds, enabledRules, placesOf: () => [], zones: rows[0]?.zones ?? [] })
-    .map((finding) => toWarning({ ...finding, subject: { type: 'route', id: route.id } }, language));
+    .map((finding) => toWarning({ ...finding, subject: { type: 'route', id: route.id } }, ruleNames, language));
 }
 
 /** After a device import, warns about quorums that the fleet could not reach even if every device worked. */
@@ -145,11 +148,12 @@ export async function findFleetWarnings({ database, redis }: WarningStores, { zo
     rows[0] && (await waitForProjection(redis, rows[0].version, PROJECTION_TIMEOUT_MS).catch(() => false));
   if (isProjected !== true) return [];
   const snapshot = await getHealthMonitor({ database, redis }).invalidate().snapshot();
+  const ruleNames = ruleNamesOf(coverageAnalyserForZones(snapshot.model, zones).registry.rules);
   // New devices have not sent anything yet, so only the configuration is checked.
   return assessRuleHealthInZones({ ...snapshot, states: undefined, delivery: undefined }, zones)
     .filter(({ rule }) => rule.kind === 'quorum' && rule.status === 'Actual')
     .flatMap(({ findings }) =>
       findings.filter(({ code, level }) => level !== 'info' && code !== 'rule-muted' && code !== 'only-simulated'),
     )
-    .map((finding) => toWarning(finding));
+    .map((finding) => toWarning(finding, ruleNames));
 }

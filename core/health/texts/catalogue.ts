@@ -1,10 +1,12 @@
-import type { FindingParamsByCode, FindingCode, FindingSubject, LockedOutDevices } from '../finding.ts';
+import type { FindingParamsByCode, FindingCode, LockedOutDevices } from '../finding.ts';
 
 /** Clauses without a capital letter or full stop, as `doctor` prints them. */
 export type FindingExplanation = readonly [title: string, cause: string, fix: string];
 
 export interface FindingTextContext {
-  readonly subject: FindingSubject['id'];
+  /** The name of a rule, or the id of anything else. */
+  readonly subject: string;
+  readonly nameOfRule: (id: string) => string;
   /** True if the rule cannot fire at all, false if it is only impaired. */
   readonly isTotal: boolean;
   readonly isExercise: boolean;

@@ -36,8 +36,8 @@ const notifies = ({ subject, below }: FindingTextContext, verb = 'notify nobody'
   `rule ${subject} would ${verb}${below ? ` of values below ${below}` : ''}`;
 const lower = ({ setting, highest }: RouteExclusion): string =>
   `lower a route's ${setting} to ${highest}, ${typeof highest === 'number' ? 'the strongest shaking that this check assumes there' : 'or raise the severity of the rule'}`;
-const ruleOrTrigger = (rule: string, trigger: string | undefined): string =>
-  trigger === undefined ? `rule ${rule}` : `the trigger rule ${trigger} of rule ${rule}`;
+const ruleOrTrigger = ({ subject: rule, nameOfRule }: FindingTextContext, trigger: string | undefined): string =>
+  trigger === undefined ? `rule ${rule}` : `the trigger rule ${nameOfRule(trigger)} of rule ${rule}`;
 /** An unsaved route has an empty id. */
 const routeOf = (id: string): string => (id === '' ? 'this route' : `route ${id}`);
 const reaches = ({ subject }: FindingTextContext): string => `${routeOf(subject)} reaches nobody`;
@@ -81,14 +81,14 @@ const SKIPS = {
   missing_axis: 'one of its metrics is missing',
 } as const;
 
-function describeFeedOutage({ feed, stations, rules = [], stopsDetection }: FeedOutage, gateway: string) {
+function describeFeedOutage({ feed, stations, rules = [], stopsDetection }: FeedOutage, { subject: gateway, nameOfRule }: FindingTextContext) {
   const silence = `nothing comes from ${count(stations, 'station')}`;
   const causes = [
     feed === null
       ? `it is connected, but ${silence}`
       : `the data centre at ${feed.address} does not answer as expected${feed.error === null ? '' : ` (${feed.error})`}`,
     ...(feed !== null && stations > 0 ? [silence] : []),
-    ...(rules.length > 0 ? [`rules that cannot fire: ${list(rules, rules.length, MAX_LISTED_RULES)}`] : []),
+    ...(rules.length > 0 ? [`rules that cannot fire: ${list(rules.map(nameOfRule), rules.length, MAX_LISTED_RULES)}`] : []),
   ];
   return [
     `${stopsDetection ? 'earthquakes cannot be detected now: ' : ''}gateway ${gateway} gets no data from a feed`,
@@ -299,8 +299,8 @@ export const englishFindingTexts: FindingTranslations = {
     'this version cannot read it, and does not evaluate it',
     'correct it and run "telltale rules apply"',
   ],
-  'rule-off-schedule': ({ trigger }, { subject }) => [
-    `${ruleOrTrigger(subject, trigger)} is outside its schedule`,
+  'rule-off-schedule': ({ trigger }, context) => [
+    `${ruleOrTrigger(context, trigger)} is outside its schedule`,
     'it raises no alert until the schedule opens',
     'widen the schedule if that is not intended',
   ],
@@ -355,25 +355,25 @@ export const englishFindingTexts: FindingTranslations = {
     `the rule that reads ${names(facts)} needs a second reading after duration_s, and no regular reports have come`,
     'set duration_s to 0, or have the devices repeat their state regularly',
   ],
-  'unit-unspecified': ({ rule, metric, sent, stored, input }) =>
+  'unit-unspecified': ({ rule, metric, sent, stored, input }, { nameOfRule }) =>
     input === undefined
       ? [
-          `the limits of rule ${rule} may be in the wrong unit`,
+          `the limits of rule ${nameOfRule(rule)} may be in the wrong unit`,
           `${metric} is sent in ${sent}, and without a unit the limits are in ${stored}`,
           `give the rule "unit": "${sent}", or "${stored}" if that is meant`,
         ]
       : [
-          `the input ${input} of rule ${rule} may be in the wrong unit`,
+          `the input ${input} of rule ${nameOfRule(rule)} may be in the wrong unit`,
           `${metric} is sent in ${sent}, and without a unit the formula gets it in ${stored}`,
           `give the input "unit": "${sent}", or "${stored}" if that is meant`,
         ],
-  'unit-unspecified-floor': ({ rule, metric, sent, stored }) => [
-    `the noise floor of rule ${rule} may be in the wrong unit`,
+  'unit-unspecified-floor': ({ rule, metric, sent, stored }, { nameOfRule }) => [
+    `the noise floor of rule ${nameOfRule(rule)} may be in the wrong unit`,
     `${metric} is sent in ${sent}, and without a unit noise_floor is in ${stored}`,
     `give the rule "unit": "${sent}", or "${stored}" if that is meant`,
   ],
-  'rule-muted': ({ until, trigger }, { subject }) => [
-    `${ruleOrTrigger(subject, trigger)} is muted`,
+  'rule-muted': ({ until, trigger }, context) => [
+    `${ruleOrTrigger(context, trigger)} is muted`,
     `it raises no alert until ${formatUtcMinute(until)}`,
     'unmute it if that is not intended',
   ],
@@ -508,7 +508,7 @@ export const englishFindingTexts: FindingTranslations = {
   ],
   'trigger-missing': ({ triggers }, context) => [
     fires(context),
-    `its trigger rule ${list(triggers)} is missing, disabled or emits no triggers`,
+    `its trigger rule ${list(triggers.map(context.nameOfRule))} is missing, disabled or emits no triggers`,
     'create or enable that rule with "emits": "trigger", or correct "triggers"',
   ],
   'too-few-sensors': (facts, context) => [
@@ -526,9 +526,9 @@ export const englishFindingTexts: FindingTranslations = {
     `${devices} devices share ${gateways.length === 1 ? 'one untrusted gateway' : `${gateways.length} untrusted gateways`} (${list(gateways)}): ${count(votes, 'vote')} of the ${needed} needed`,
     'add sensors that sign for themselves or use other gateways; or, if its network is secure, have an admin trust the gateway',
   ],
-  'gateway-offline': ({ sensors, rules = [] }, { subject }) => [
+  'gateway-offline': ({ sensors, rules = [] }, { subject, nameOfRule }) => [
     `gateway ${subject} is offline`,
-    `nothing comes from its ${count(sensors, 'sensor')}${rules.length > 0 ? `; rules that cannot fire: ${list(rules, rules.length, MAX_LISTED_RULES)}` : ''}`,
+    `nothing comes from its ${count(sensors, 'sensor')}${rules.length > 0 ? `; rules that cannot fire: ${list(rules.map(nameOfRule), rules.length, MAX_LISTED_RULES)}` : ''}`,
     'check its power, network and log; if only its uplink is down, it queues readings and sends them later',
   ],
   'gateway-revoked': (facts, { subject }) => [
@@ -541,17 +541,17 @@ export const englishFindingTexts: FindingTranslations = {
     `it queues the readings of its ${count(sensors, 'sensor')}, and reports: ${error}`,
     'make ingest reachable from the gateway, or correct TELLTALE_API_INGEST_PUBLIC_URL',
   ],
-  'gateway-input-down': (facts, { subject }) => {
-    if ('feed' in facts) return describeFeedOutage(facts, subject);
+  'gateway-input-down': (facts, context) => {
+    if ('feed' in facts) return describeFeedOutage(facts, context);
     const { address, error, isRefused } = facts;
     return isRefused
       ? [
-          `gateway ${subject} does not hear all its sensors`,
+          `gateway ${context.subject} does not hear all its sensors`,
           `${address} refuses subscriptions that they need (${error})`,
           "allow the gateway's login to read those topics, and restart the gateway",
         ]
       : [
-          `gateway ${subject} does not hear its sensors`,
+          `gateway ${context.subject} does not hear its sensors`,
           `it is disconnected from ${address}${error === null ? '' : ` (${error})`}`,
           "start the broker, or correct the address and login in the gateway's command",
         ];
@@ -724,18 +724,18 @@ export const englishFindingTexts: FindingTranslations = {
     `there is no rule ${list(rules)}${suggestion === undefined ? '' : `; is ${suggestion} meant?`}`,
     'correct the rules of the route',
   ],
-  'route-no-alerts': ({ rules, areTriggers }, { subject }) => [
+  'route-no-alerts': ({ rules, areTriggers }, { subject, nameOfRule }) => [
     `${routeOf(subject)} gets no alerts`,
     areTriggers
-      ? `it selects only trigger rules, which raise no alerts: ${list(rules)}`
-      : `no alert of ${list(rules)} passes its other filters and reaches a recipient`,
+      ? `it selects only trigger rules, which raise no alerts: ${list(rules.map(nameOfRule))}`
+      : `no alert of ${list(rules.map(nameOfRule))} passes its other filters and reaches a recipient`,
     areTriggers
       ? 'select the quorum rule instead'
       : 'compare its filters, and the zones of its recipients and channels, with those rules',
   ],
-  'route-names-triggers': ({ rules }, { subject }) => [
+  'route-names-triggers': ({ rules }, { subject, nameOfRule }) => [
     `${routeOf(subject)} misses alerts`,
-    `it names trigger rules, which raise no alerts, but not their quorum rules: ${list(rules)}`,
+    `it names trigger rules, which raise no alerts, but not their quorum rules: ${list(rules.map(nameOfRule))}`,
     'name the quorum rule instead',
   ],
   'escalation-unreachable': ({ steps }, { subject }) => [

@@ -38,8 +38,8 @@ const notifies = ({ subject, below }: FindingTextContext, verb = 'notificaría a
   `la regla ${subject} no ${verb}${below ? ` de valores inferiores a ${below}` : ''}`;
 const lower = ({ setting, highest }: RouteExclusion): string =>
   `baje el ${setting} de una ruta a ${highest}, ${typeof highest === 'number' ? 'la mayor sacudida que esta comprobación supone allí' : 'o suba la gravedad de la regla'}`;
-const ruleOrTrigger = (rule: string, trigger: string | undefined): string =>
-  trigger === undefined ? `la regla ${rule}` : `la regla de disparo ${trigger} de la regla ${rule}`;
+const ruleOrTrigger = ({ subject: rule, nameOfRule }: FindingTextContext, trigger: string | undefined): string =>
+  trigger === undefined ? `la regla ${rule}` : `la regla de disparo ${nameOfRule(trigger)} de la regla ${rule}`;
 /** An unsaved route has an empty id. */
 const routeOf = (id: string): string => (id === '' ? 'esta ruta' : `la ruta ${id}`);
 const reaches = ({ subject }: FindingTextContext): string => `${routeOf(subject)} no llega a nadie`;
@@ -86,14 +86,14 @@ const SKIPS = {
   missing_axis: 'falta una de sus métricas',
 } as const;
 
-function describeFeedOutage({ feed, stations, rules = [], stopsDetection }: FeedOutage, gateway: string) {
+function describeFeedOutage({ feed, stations, rules = [], stopsDetection }: FeedOutage, { subject: gateway, nameOfRule }: FindingTextContext) {
   const silence = `no llega nada de ${stations === 1 ? '1 estación' : `${stations} estaciones`}`;
   const causes = [
     feed === null
       ? `está conectada, pero ${silence}`
       : `el centro de datos en ${feed.address} no responde como se espera${feed.error === null ? '' : ` (${feed.error})`}`,
     ...(feed !== null && stations > 0 ? [silence] : []),
-    ...(rules.length > 0 ? [`reglas que no pueden activarse: ${list(rules, rules.length, MAX_LISTED_RULES)}`] : []),
+    ...(rules.length > 0 ? [`reglas que no pueden activarse: ${list(rules.map(nameOfRule), rules.length, MAX_LISTED_RULES)}`] : []),
   ];
   return [
     `${stopsDetection ? 'ahora no se pueden detectar sismos: ' : ''}la pasarela ${gateway} no recibe datos de una fuente`,
@@ -308,8 +308,8 @@ export const spanishFindingTexts: FindingTranslations = {
     'esta versión no puede leerla y no la evalúa',
     'corríjala y ejecute "telltale rules apply"',
   ],
-  'rule-off-schedule': ({ trigger }, { subject }) => [
-    `${ruleOrTrigger(subject, trigger)} está fuera de su horario`,
+  'rule-off-schedule': ({ trigger }, context) => [
+    `${ruleOrTrigger(context, trigger)} está fuera de su horario`,
     'no emite alertas hasta que empiece su horario',
     'amplíe el horario si no es intencionado',
   ],
@@ -364,25 +364,25 @@ export const spanishFindingTexts: FindingTranslations = {
     `la regla que lee ${names(facts)} necesita otra lectura tras duration_s, y no han llegado informes periódicos`,
     'ponga duration_s a 0, o haga que los dispositivos repitan su estado periódicamente',
   ],
-  'unit-unspecified': ({ rule, metric, sent, stored, input }) =>
+  'unit-unspecified': ({ rule, metric, sent, stored, input }, { nameOfRule }) =>
     input === undefined
       ? [
-          `los límites de la regla ${rule} pueden estar en otra unidad`,
+          `los límites de la regla ${nameOfRule(rule)} pueden estar en otra unidad`,
           `${metric} se envía en ${sent}, y sin unidad los límites están en ${stored}`,
           `añada a la regla "unit": "${sent}", o "${stored}" si es lo que quiere`,
         ]
       : [
-          `la entrada ${input} de la regla ${rule} puede estar en otra unidad`,
+          `la entrada ${input} de la regla ${nameOfRule(rule)} puede estar en otra unidad`,
           `${metric} se envía en ${sent}, y sin unidad la fórmula recibe el valor en ${stored}`,
           `añada a la entrada "unit": "${sent}", o "${stored}" si es lo que quiere`,
         ],
-  'unit-unspecified-floor': ({ rule, metric, sent, stored }) => [
-    `el ruido mínimo de la regla ${rule} puede estar en otra unidad`,
+  'unit-unspecified-floor': ({ rule, metric, sent, stored }, { nameOfRule }) => [
+    `el ruido mínimo de la regla ${nameOfRule(rule)} puede estar en otra unidad`,
     `${metric} se envía en ${sent}, y sin unidad noise_floor está en ${stored}`,
     `añada a la regla "unit": "${sent}", o "${stored}" si es lo que quiere`,
   ],
-  'rule-muted': ({ until, trigger }, { subject }) => [
-    `${ruleOrTrigger(subject, trigger)} está silenciada`,
+  'rule-muted': ({ until, trigger }, context) => [
+    `${ruleOrTrigger(context, trigger)} está silenciada`,
     `no emite alertas hasta ${formatUtcMinute(until)}`,
     'quite el silencio si no es intencionado',
   ],
@@ -517,7 +517,7 @@ export const spanishFindingTexts: FindingTranslations = {
   ],
   'trigger-missing': ({ triggers }, context) => [
     fires(context),
-    `su regla de activación ${list(triggers)} no existe, está desactivada o no emite activaciones`,
+    `su regla de activación ${list(triggers.map(context.nameOfRule))} no existe, está desactivada o no emite activaciones`,
     'cree o active esa regla con "emits": "trigger", o corrija "triggers"',
   ],
   'too-few-sensors': (facts, context) => [
@@ -535,9 +535,9 @@ export const spanishFindingTexts: FindingTranslations = {
     `${devices} dispositivos comparten ${gateways.length === 1 ? 'una pasarela que no es' : `${gateways.length} pasarelas que no son`} de confianza (${list(gateways)}): ${count(votes, 'voto')} de los ${needed} necesarios`,
     'añada sensores que firmen por sí mismos o que usen otras pasarelas; o, si su red es segura, pida a un administrador que marque la pasarela como de confianza',
   ],
-  'gateway-offline': ({ sensors, rules = [] }, { subject }) => [
+  'gateway-offline': ({ sensors, rules = [] }, { subject, nameOfRule }) => [
     `la pasarela ${subject} está sin conexión`,
-    `no llega nada de ${sensors === 1 ? 'su sensor' : `sus ${sensors} sensores`}${rules.length > 0 ? `; reglas que no pueden activarse: ${list(rules, rules.length, MAX_LISTED_RULES)}` : ''}`,
+    `no llega nada de ${sensors === 1 ? 'su sensor' : `sus ${sensors} sensores`}${rules.length > 0 ? `; reglas que no pueden activarse: ${list(rules.map(nameOfRule), rules.length, MAX_LISTED_RULES)}` : ''}`,
     'revise su alimentación, su red y su registro; si solo ha perdido el enlace, guarda las lecturas y las envía después',
   ],
   'gateway-revoked': (facts, { subject }) => [
@@ -550,17 +550,17 @@ export const spanishFindingTexts: FindingTranslations = {
     `guarda en cola las lecturas de ${count(sensors, 'sensor', 'sensores')} e informa: ${error}`,
     'compruebe que la pasarela alcanza ingest, o corrija TELLTALE_API_INGEST_PUBLIC_URL',
   ],
-  'gateway-input-down': (facts, { subject }) => {
-    if ('feed' in facts) return describeFeedOutage(facts, subject);
+  'gateway-input-down': (facts, context) => {
+    if ('feed' in facts) return describeFeedOutage(facts, context);
     const { address, error, isRefused } = facts;
     return isRefused
       ? [
-          `la pasarela ${subject} no recibe datos de todos sus sensores`,
+          `la pasarela ${context.subject} no recibe datos de todos sus sensores`,
           `${address} rechaza suscripciones que necesitan (${error})`,
           'permita que el usuario de la pasarela lea esos temas, y reinicie la pasarela',
         ]
       : [
-          `la pasarela ${subject} no recibe datos de sus sensores`,
+          `la pasarela ${context.subject} no recibe datos de sus sensores`,
           `está desconectada de ${address}${error === null ? '' : ` (${error})`}`,
           'inicie el bróker, o corrija la dirección y las credenciales en el comando de la pasarela',
         ];
@@ -733,18 +733,18 @@ export const spanishFindingTexts: FindingTranslations = {
     `no existe la regla ${list(rules)}${suggestion === undefined ? '' : `; ¿quiso decir ${suggestion}?`}`,
     'corrija las reglas de la ruta',
   ],
-  'route-no-alerts': ({ rules, areTriggers }, { subject }) => [
+  'route-no-alerts': ({ rules, areTriggers }, { subject, nameOfRule }) => [
     `${routeOf(subject)} no recibe alertas`,
     areTriggers
-      ? `solo selecciona reglas de disparo, que no emiten alertas: ${list(rules)}`
-      : `ninguna alerta de ${list(rules)} pasa sus demás filtros y llega a un destinatario`,
+      ? `solo selecciona reglas de disparo, que no emiten alertas: ${list(rules.map(nameOfRule))}`
+      : `ninguna alerta de ${list(rules.map(nameOfRule))} pasa sus demás filtros y llega a un destinatario`,
     areTriggers
       ? 'seleccione la regla de quórum'
       : 'compare sus filtros, y las zonas de sus destinatarios y canales, con esas reglas',
   ],
-  'route-names-triggers': ({ rules }, { subject }) => [
+  'route-names-triggers': ({ rules }, { subject, nameOfRule }) => [
     `${routeOf(subject)} pierde alertas`,
-    `nombra reglas de disparo, que no emiten alertas, pero no sus reglas de quórum: ${list(rules)}`,
+    `nombra reglas de disparo, que no emiten alertas, pero no sus reglas de quórum: ${list(rules.map(nameOfRule))}`,
     'nombre la regla de quórum en su lugar',
   ],
   'escalation-unreachable': ({ steps }, { subject }) => [

@@ -6,6 +6,7 @@ import { emailSealContext } from '../../../control/identity/accounts/stored-acco
 import { decryptPushSubscription } from '../../../control/notifications/channels/push-subscriptions.ts';
 import type { StoredChannel } from '../../../control/notifications/channels/stored-channel.ts';
 import type { HealthReport } from '../../../control/system/health/report.ts';
+import type { RuleNames } from '../../../core/health/describe-finding.ts';
 import { calibratedProbes } from '../../../core/health/calibrations.ts';
 import { findingKey, truncateDeviceList, type Finding } from '../../../core/health/finding.ts';
 import {
@@ -63,7 +64,7 @@ export class AdminHealthNotifier {
     return directory.revision === undefined ? undefined : findNoticeRecipients(directory).length > 0;
   }
 
-  async follow({ findings, snapshot }: HealthReport): Promise<void> {
+  async follow({ findings, ruleNames, snapshot }: HealthReport): Promise<void> {
     const { redis, log, isCoordinator } = this.#context;
     const checksSinceStart = this.#checks++;
     const isRedisUp = snapshot.pipeline !== undefined;
@@ -84,7 +85,7 @@ export class AdminHealthNotifier {
     );
     const { state, notice } = advanceHealthNoticeState(this.#state, problems.flatMap(problemKeysOf), isCertain);
     const listed = notice?.kind === 'recovered' ? warningAndSetupFindings(findings, this.#state) : problems;
-    const isSent = notice !== undefined && (await this.#send(listed));
+    const isSent = notice !== undefined && (await this.#send(listed, ruleNames));
     if (isSent) log.info({ problems: problems.map(findingKey) }, `admins were notified: health has ${notice.kind}`);
     else if (notice !== undefined && !this.#isUnreachable)
       log.warn({ problems: problems.map(findingKey) }, 'no admin can be notified about health');
@@ -115,8 +116,8 @@ export class AdminHealthNotifier {
   }
 
   /** @param findings the problems or, for a recovery, the lesser findings that remain */
-  #send(findings: readonly Finding[]): Promise<boolean> {
-    return sendToAdmins(this.#context, (language) => buildHealthNotice(findings, language, this.#context.publicUrl));
+  #send(findings: readonly Finding[], ruleNames?: RuleNames): Promise<boolean> {
+    return sendToAdmins(this.#context, (language) => buildHealthNotice(findings, language, this.#context.publicUrl, ruleNames));
   }
 
   async #save(state: HealthNoticeState): Promise<void> {

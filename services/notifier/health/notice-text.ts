@@ -1,4 +1,4 @@
-import { describeFinding } from '../../../core/health/describe-finding.ts';
+import { describeFinding, type RuleNames } from '../../../core/health/describe-finding.ts';
 import type { Finding } from '../../../core/health/finding.ts';
 import type { SystemNotice } from '../messages/notice.ts';
 import type { Language } from '../messages/texts.ts';
@@ -31,10 +31,10 @@ const TEXTS = {
 const capitalise = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
 /** @param findings the problems or, for a recovery, the lesser findings that remain */
-export function buildHealthNotice(findings: readonly Finding[], language: Language, publicUrl: string): SystemNotice {
+export function buildHealthNotice(findings: readonly Finding[], language: Language, publicUrl: string, ruleNames?: RuleNames): SystemNotice {
   const texts = TEXTS[language];
   const action = { text: texts.open, url: publicUrl };
-  const listed = findings.slice(0, MAX_LISTED).map((finding) => describeFinding(finding, language));
+  const listed = findings.slice(0, MAX_LISTED).map((finding) => describeFinding(finding, language, ruleNames));
   if (listed[0] === undefined) return { title: texts.recovered, text: texts.recoveredText, action };
   const paragraphs = listed.map(
     ({ title, cause, fix }) => `${capitalise(title)}. ${capitalise(cause)}. ${texts.fix}: ${fix}.`,
