@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { METRIC_SKIP_REASONS } from '../../core/detection/rules/skip-reason.ts';
 import { timestampSchema } from './common.ts';
 import { ruleDefinitionSchema, ruleValidationResultSchema } from './zones-and-rules.ts';
 
@@ -20,6 +21,15 @@ const quorumReadinessSchema = z.object({
   obstacle: z.string().nullable(),
 });
 export type QuorumReadiness = z.infer<typeof quorumReadinessSchema>;
+
+const skippedDeviceSchema = z.object({
+  device: z.string(),
+  name: z.string().nullable(),
+  metric: z.string(),
+  unit: z.string().nullable(),
+  reason: z.enum(METRIC_SKIP_REASONS),
+});
+export type SkippedDevice = z.infer<typeof skippedDeviceSchema>;
 
 const watchedDevicesSchema = z.object({
   /** Up to ten, those outside the limits first. Values include calibration offsets. */
@@ -46,6 +56,10 @@ const watchedDevicesSchema = z.object({
   unchecked: z.int(),
   /** For a formula: how many of the compared devices have an unknown result. */
   unknown: z.int().optional(),
+  /** For a formula: how many of `total` have never sent an input that it needs. Omitted if there are none. */
+  incomplete: z.int().optional(),
+  /** Devices in the scope whose readings the rule cannot use, and up to ten of them. Omitted if there are none. */
+  skipped: z.object({ total: z.int(), items: z.array(skippedDeviceSchema) }).optional(),
 });
 export type WatchedDevices = z.infer<typeof watchedDevicesSchema>;
 

@@ -66,8 +66,10 @@ export const ruleResourceSchema = z.object({
   severity: severitySchema,
   status: capStatusSchema,
   changed_at: timestampSchema,
-  /** With `devices=true`, the number of devices in the rule's scope that have sent one of its metrics. */
+  /** With `devices=true`, the number of devices in the rule's scope that have sent one of its metrics, and are not skipped. */
   devices: z.int().optional(),
+  /** With `devices=true`, the number of devices that it skips for their unit, or for sending texts. Omitted if there are none. */
+  skipped_devices: z.int().optional(),
   /** Rule definition; see docs/rules.md. A newer server may add fields. */
   definition: z.record(z.string(), z.unknown()),
 });

@@ -317,7 +317,7 @@ test('side by side, the status of each set-up foretells whether its event notifi
 
 test('doctor, the released routes and saving say the same, with cause and fix', async () => {
   const oneOwner =
-    /rule one-owner cannot reach its quorum: 6 devices share one owner: 1 eligible station of 4 required/;
+    /rule "Earthquake"(?: \(one-owner\))? cannot reach its quorum: 6 devices share one owner: 1 eligible station of 4 required/;
   await untilHealth(({ rules }) => rules.some(({ id, can_fire: canFire }) => id === 'fridge' && canFire === 'yes'));
   const diagnosis = await doctor();
   assertFinds(diagnosis, 'health', 'problem', {

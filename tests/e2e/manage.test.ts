@@ -191,14 +191,7 @@ test('whoever is invited for one zone sees that zone alone, in every page, searc
 
   for (const path of [
     ...['/alerts', '/devices', `/devices?text=${OWN}`, `/devices/${OTHER}`, '/devices/blind-spots', '/statistics'],
-    ...[
-      '/rules',
-      '/rules/temperature-range',
-      '/settings/people',
-      '/settings/zones',
-      '/settings/jobs',
-      '/settings/channels',
-    ],
+    ...['/rules', '/rules/too-warm', '/settings/people', '/settings/zones', '/settings/jobs', '/settings/channels'],
   ]) {
     await browser.go(viewer, path);
   }
@@ -235,9 +228,9 @@ async function listenTo(page: Page): Promise<readonly string[]> {
 test('the audit says who changed what, from what to what', async () => {
   await browser.go(ana, '/security/audit');
   const subject = await ana.waitForSelector('input[aria-label^="Resource"]');
-  await subject?.type('rule:temperature-range\n');
+  await subject?.type('rule:too-warm\n');
   await eventually(async () =>
-    assert.match(await textOf(ana, '.entry'), /admin.*rule:temperature-range: added.*rule\.add.*limit/s),
+    assert.match(await textOf(ana, '.entry'), /admin.*rule:too-warm: added.*rule\.add.*limit/s),
   );
   assert.ok(!(await textOf(ana, 'ol')).includes('zone.add'));
   await assertForEverybody(ana);

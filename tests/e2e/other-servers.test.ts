@@ -101,7 +101,7 @@ for (let turn = 0; turn < turns; turn += 1) {
       // The fleet has stopped, and there is no channel.
       checks.filter(
         ({ level, found }) =>
-          level === 'problem' && !/^(no notification channel|rule \S+ cannot fire: all its)/.test(found),
+          level === 'problem' && !/^(no notification channel|rule "[^"]+" \(\S+\) cannot fire: all its)/.test(found),
       ),
       [],
     );

@@ -183,7 +183,10 @@ async function findFaultyStations(page: Page): Promise<void> {
       assertBetween(Number(peak), 2 * noise, 6 * noise, row);
     }
   }, DEADLINE_MS);
-  await shows(page, new RegExp(`Rule earthquake is impaired [89] eligible stations, 3 required; faulty[^.]*${STUCK}`));
+  await shows(
+    page,
+    new RegExp(`Rule "Earthquake" is impaired [89] eligible stations, 3 required; faulty[^.]*${STUCK}`),
+  );
 }
 
 async function readWarningTime(page: Page): Promise<void> {

@@ -12,6 +12,10 @@ export const management: typeof english = {
     severity: 'Gravedad',
     disabled: 'Desactivada',
     templates: {
+      value: [
+        'Un valor es demasiado alto o bajo',
+        'Cualquier valor medido, como la humedad, el CO2 o un nivel: elija la métrica y sus límites.',
+      ],
       earthquake: [
         'Sismo',
         'Acelerómetros a cualquier distancia: estima la magnitud y avisa a los lugares donde temblará.',

@@ -37,6 +37,19 @@ export const en = {
   },
   durationHint: 'Such as 90 s, 10 min or 1 h',
   matches: (count: number) => `Watches ${count} ${plural(count, 'device', 'devices')}.`,
+  sending: (count: number) => `${count} ${plural(count, 'device has', 'devices have')} sent this metric.`,
+  skips: (count: number) => `Skips ${count} ${plural(count, 'device', 'devices')}`,
+  skipCauses: {
+    wrong_unit: (metric: string, unit: string) =>
+      `sends ${metric} in ${unit}, which cannot be converted to the rule’s unit.`,
+    not_a_number: (metric: string) => `sends ${metric} as text, and rules compare only numbers.`,
+  },
+  metricChanged: {
+    kept: (before: string, after: string) => `The limits are still those for ${before}. Check that they suit ${after}.`,
+    cleared: (before: string, after: string) => `The limits for ${before} do not suit ${after}. Enter new ones.`,
+  },
+  cannotFireYet: 'With your present devices, this cannot raise an alert. If you enable it now, health reports that.',
+  unmatchedPart: 'No device sends what it needs.',
   matchesNone: 'No device matches this rule, so it raises no alerts yet.',
   noneSending: (count: number) =>
     `${count} ${plural(count, 'device matches', 'devices match')}, but none has sent this metric yet.`,

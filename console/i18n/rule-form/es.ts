@@ -38,6 +38,19 @@ export const es: RuleFormTexts = {
   },
   durationHint: 'Por ejemplo, 90 s, 10 min o 1 h',
   matches: (count) => `Vigila ${count} ${plural(count, 'dispositivo', 'dispositivos')}.`,
+  sending: (count) => `${count} ${plural(count, 'dispositivo ha', 'dispositivos han')} enviado esta métrica.`,
+  skips: (count) => `Omite ${count} ${plural(count, 'dispositivo', 'dispositivos')}`,
+  skipCauses: {
+    wrong_unit: (metric, unit) => `envía ${metric} en ${unit}, que no se puede convertir a la unidad de la regla.`,
+    not_a_number: (metric) => `envía ${metric} como texto, y las reglas solo comparan números.`,
+  },
+  metricChanged: {
+    kept: (before, after) => `Los límites siguen siendo los de ${before}. Compruebe que sirven para ${after}.`,
+    cleared: (before, after) => `Los límites de ${before} no sirven para ${after}. Escriba otros nuevos.`,
+  },
+  cannotFireYet:
+    'Con los dispositivos actuales no puede emitir alertas. Si la activa ahora, el estado del sistema lo señalará.',
+  unmatchedPart: 'Ningún dispositivo envía lo que necesita.',
   matchesNone: 'Ningún dispositivo coincide con esta regla, así que aún no emite alertas.',
   noneSending: (count) =>
     `${plural(count, 'Coincide', 'Coinciden')} ${count} ${plural(count, 'dispositivo', 'dispositivos')}, pero ninguno ha enviado aún esta métrica.`,
@@ -103,6 +116,7 @@ export const es: RuleFormTexts = {
 
 /** Alert titles of the templates' rules, by rule id. */
 export const TEMPLATE_HEADLINES_ES: Readonly<Record<string, string | undefined>> = {
+  'value-out-of-range': 'Valor fuera de rango',
   'temperature-range': 'Temperatura fuera de rango',
   'freezer-range': 'Temperatura fuera de rango',
   'door-open': 'Puerta abierta',

@@ -67,7 +67,11 @@ export function BacktestPanel({
           <BacktestSummary result={result} />
           {result.skipped?.map(({ rule, reason, count }) => (
             <p key={`${rule} ${reason}`} class="verdict">
-              {ruleFormTexts.value.skippedReadings(count, rule === definition['id'], ruleFormTexts.value.skipReasons[reason])}
+              {ruleFormTexts.value.skippedReadings(
+                count,
+                rule === definition['id'],
+                ruleFormTexts.value.skipReasons[reason],
+              )}
             </p>
           ))}
           {definition['kind'] === 'absence' && <p class="verdict">{describeSilenceBacktest(result.told, t)}</p>}

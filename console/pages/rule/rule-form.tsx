@@ -1,13 +1,14 @@
-import { useState } from 'preact/hooks';
+import { useRef, useState } from 'preact/hooks';
 import type { WatchedDevices } from '../../../contracts/api/rule-sets.ts';
 import { capStatusSchema, severitySchema } from '../../../core/alerts/alert.ts';
 import { isRuleKind, kindHas } from '../../../core/detection/rules/rule-kinds.ts';
-import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
 import { MetricPicker, useDeviceScope, type ScopeMetric } from '../../components/fleet-pickers.tsx';
 import { Checkbox, Form } from '../../components/form.tsx';
+import { Icon } from '../../components/icon.tsx';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
 import { ruleFormTexts } from '../../i18n/rule-form/texts.ts';
 import { texts } from '../../i18n/texts.ts';
+import { adaptLimitsToMetric } from './change-metric.ts';
 import { isBooleanOperator, operatorOf, withOperator, type Operator } from './condition.ts';
 import { getAtPath, withValueAtPath, type RuleDraft } from './definition.ts';
 import { explainFieldError, isErrorAt, type RuleValidationError } from './field-errors.ts';
@@ -58,17 +59,30 @@ export function RuleForm({ title, draft, stored, errors, watched, change }: Rule
     setBooleanChosen(isBooleanOperator(next));
     change(withOperator(rule, operator, next));
   };
-  /** Adapts the operator and the unit to a newly chosen first metric. */
-  const setMetrics = (names: readonly string[], first: ScopeMetric | undefined): void => {
-    let next = withValueAtPath(draft, 'scope/metrics', names);
-    const chosen = names[0] === scope.metrics?.[0] ? undefined : first;
-    const unit = next['unit'];
-    if (chosen?.unit && typeof unit === 'string' && converterBetween(chosen.unit, unit) === undefined) {
-      next = { ...next, unit: chosen.unit };
+  // The picker is empty between the removal of one metric and the choice of the next.
+  const limitsFor = useRef({ name: scope.metrics?.[0], metric });
+  if (metric !== undefined && metric.name === limitsFor.current.name) limitsFor.current.metric = metric;
+  const [metricNote, setMetricNote] = useState<{ readonly text: string; readonly limits: string }>();
+  /** Adapts the operator, the unit and the limits to a newly chosen first metric. */
+  const setMetrics = (names: readonly string[], chosen: ScopeMetric | undefined): void => {
+    const next = withValueAtPath(draft, 'scope/metrics', names);
+    const [name] = names;
+    const before = limitsFor.current;
+    if (name === undefined || name === before.name || !kindHas(kind, 'hasLimit')) return change(next);
+    limitsFor.current = { name, metric: chosen };
+    if (kind === 'threshold' && chosen?.numeric === false) {
+      setMetricNote(undefined);
+      return isBoolean ? change(next) : setOperator('isTrue', next);
     }
-    if (kind === 'threshold' && chosen?.numeric === false && !isBoolean) setOperator('isTrue', next);
-    else change(next);
+    const adapted = adaptLimitsToMetric(next, before.metric, chosen, isBoolean);
+    if (adapted.limits === 'cleared') setBooleanChosen(false);
+    const text = ruleFormTexts.value.metricChanged[adapted.limits](before.name ?? '', name);
+    setMetricNote({ text, limits: limitsKeyOf(adapted.draft) });
+    change(adapted.draft);
   };
+  // The count stays during the next check.
+  const lastWatched = useRef(watched);
+  if (watched !== undefined || errors.length > 0) lastWatched.current = watched;
 
   const fields = isRuleKind(kind) ? RULE_FIELDS_BY_KIND[kind] : [];
   const hasLevels = kindHas(kind, 'hasLimit') && !isBoolean;
@@ -106,6 +120,11 @@ export function RuleForm({ title, draft, stored, errors, watched, change }: Rule
             onChange={setMetrics}
           />
         )}
+        {metricNote?.limits === limitsKeyOf(draft) && (
+          <p class="notice warning" role="status">
+            <Icon name="moderate" /> {metricNote.text}
+          </p>
+        )}
         <div class="halves">
           {hasOperator && <ThresholdFields {...{ form, operator, setOperator }} />}
           {isFormulaCondition && <ConditionFields form={form} />}
@@ -130,7 +149,7 @@ export function RuleForm({ title, draft, stored, errors, watched, change }: Rule
             onToggle={(isChecked) => change({ ...draft, per_metric: isChecked })}
           />
         )}
-        {kind !== 'quorum' && <ScopeFields form={form} summary={summary} />}
+        {kind !== 'quorum' && <ScopeFields form={form} summary={summary} watched={lastWatched.current} />}
         {draft['emits'] !== 'trigger' && <SeverityFields form={form} hasLevels={hasLevels} />}
         {kind === 'quorum' && draft['wave'] !== undefined && <EarthquakeFields form={form} />}
         <div class="field">
@@ -153,6 +172,9 @@ export function RuleForm({ title, draft, stored, errors, watched, change }: Rule
     </Form>
   );
 }
+
+/** Changes when the user edits a limit. */
+const limitsKeyOf = (draft: RuleDraft): string => JSON.stringify([draft['limit'], draft['or_below']]);
 
 /** The paths whose errors a formula's own fields show. */
 function formulaPathsOf(draft: RuleDraft): readonly string[] {

@@ -1,6 +1,7 @@
 import type { DeviceScopeSummary } from '../../../contracts/api/device-scope.ts';
 import { rulesApi } from '../../../contracts/api/endpoints/rules.ts';
 import { zonesApi } from '../../../contracts/api/endpoints/zones.ts';
+import type { WatchedDevices } from '../../../contracts/api/rule-sets.ts';
 import { useApi } from '../../api/use-api.ts';
 import { CaseWarnings } from '../../components/case-warnings.tsx';
 import { DevicePicker, TagPicker, type DeviceScope } from '../../components/fleet-pickers.tsx';
@@ -35,19 +36,19 @@ function bindList({ draft, errorAt, change }: RuleFormState, path: string) {
   };
 }
 
-export function ScopeFields({
-  form,
-  summary,
-}: {
+interface ScopeFieldsProps {
   readonly form: RuleFormState;
   readonly summary: DeviceScopeSummary | undefined;
-}) {
+  /** Undefined for an invalid draft, and for a user who cannot check rules. */
+  readonly watched: WatchedDevices | undefined;
+}
+
+export function ScopeFields({ form, summary, watched }: ScopeFieldsProps) {
   const t = ruleFormTexts.value;
   const { fields } = texts.value.rule;
   const zones = useApi(zonesApi.list, { query: { limit: 2000 } }).data.value?.items ?? [];
   const chosenZones = bindList(form, 'scope/zones');
-  const { matches, noneSending } = inputNamesOf(form.draft).length > 0 ? formulaTexts.value : t;
-  const watched = form.draft['kind'] === 'geofence' ? summary?.devices : summary?.sending;
+  const reach = summary && describeReach(form.draft, summary, watched);
   return (
     <>
       <TagPicker label={fields.tags} placeholder={t.anyTag} allowsNew {...bindList(form, 'scope/tags')} />
@@ -61,16 +62,31 @@ export function ScopeFields({
           {...chosenZones}
         />
       )}
-      <p class={watched === 0 ? 'notice warning' : 'notice'} role="status">
-        {summary !== undefined && watched !== undefined && (
+      <p class={reach?.isWarning ? 'notice warning' : 'notice'} role="status">
+        {reach !== undefined && (
           <>
-            <Icon name={watched === 0 ? 'moderate' : 'device'} />
-            {watched > 0 ? matches(watched) : summary.devices === 0 ? t.matchesNone : noneSending(summary.devices)}
+            <Icon name={reach.isWarning ? 'moderate' : 'device'} />
+            {reach.text}
           </>
         )}
       </p>
     </>
   );
+}
+
+/** Only a check knows which of the devices that send the metric are watched. */
+function describeReach(draft: RuleDraft, summary: DeviceScopeSummary, watched: WatchedDevices | undefined) {
+  const t = ruleFormTexts.value;
+  const isFormula = inputNamesOf(draft).length > 0;
+  if (summary.devices === 0) return { text: t.matchesNone, isWarning: true };
+  if (draft['kind'] === 'geofence') return { text: t.matches(summary.devices), isWarning: false };
+  if (isFormula && summary.sending === 0) return { text: formulaTexts.value.noneSending(), isWarning: true };
+  if (isFormula) return { text: formulaTexts.value.matches(summary.sending), isWarning: false };
+  if (summary.sending === 0 && !watched?.total) return { text: t.noneSending(summary.devices), isWarning: true };
+  if (watched === undefined) return { text: t.sending(summary.sending), isWarning: false };
+  const { total, skipped } = watched;
+  if (skipped === undefined) return { text: t.matches(total), isWarning: total === 0 };
+  return { text: `${t.matches(total)} ${t.skips(skipped.total)}.`, isWarning: true };
 }
 
 export function TriggerPicker({ form }: { readonly form: RuleFormState }) {

@@ -1,8 +1,9 @@
-import { useState } from 'preact/hooks';
+import { useRef, useState } from 'preact/hooks';
 import { rulesApi } from '../../../contracts/api/endpoints/rules.ts';
 import type { BacktestPeriod } from '../../../contracts/api/jobs.ts';
 import type { RuleResource, RuleTemplate } from '../../../contracts/api/zones-and-rules.ts';
 import { callApi } from '../../api/api.ts';
+import { currentUser } from '../../api/session.ts';
 import { currentUrl, navigate } from '../../app/router.ts';
 import { showToast, withErrorToast } from '../../app/toast.tsx';
 import { Checkbox } from '../../components/form.tsx';
@@ -21,7 +22,8 @@ import { isOfflineDraft } from '../rule/fields.ts';
 import { RuleForm } from '../rule/rule-form.tsx';
 import { useBacktest } from '../rule/use-backtest.ts';
 import { WatchedDevices } from '../rule/watched-devices.tsx';
-import { withUniqueRuleIds } from './unique-ids.ts';
+import { canFire, hasOptionalParts } from './template-defaults.ts';
+import { ruleIdOfTitle, withUniqueRuleIds } from './unique-ids.ts';
 import '../rule/rule.css';
 
 interface Props {
@@ -40,14 +42,32 @@ export function initialDrafts({ template, existingRules }: Props): readonly Rule
   return withUniqueRuleIds(translated, new Set(existingRules.map(({ id }) => id)));
 }
 
+/** A rule whose title the user has changed gets its id from that title. */
+function withIdsFromTitles(
+  drafts: readonly RuleDraft[],
+  initial: readonly RuleDraft[],
+  existing: Props['existingRules'],
+) {
+  const zone = currentUser.value?.zones?.[0]?.id;
+  return withUniqueRuleIds(drafts, new Set(existing.map(({ id }) => id)), ({ id, headline }) => {
+    const isUnchanged = initial.some((each) => each['id'] === id && each['headline'] === headline);
+    return isUnchanged ? String(id) : ruleIdOfTitle(String(headline), zone);
+  });
+}
+
+interface NewRulePageProps extends Props {
+  /** The indexes of the parts that match no device. */
+  readonly unmatched: readonly number[];
+}
+
 /** Edits the rules of a template. Nothing is stored until the user saves, and then all of them at once. */
-export function NewRulePage(props: Props) {
+export function NewRulePage(props: NewRulePageProps) {
   const t = ruleFormTexts.value;
-  const { template, existingRules } = props;
+  const { template, existingRules, unmatched } = props;
   const [name, about] = texts.value.rules.templates[template.id] ?? [template.name, template.about];
   const [initial] = useState(() => initialDrafts(props));
   const [drafts, setDrafts] = useState(initial);
-  const [omitted, setOmitted] = useState<readonly number[]>([]);
+  const [omitted, setOmitted] = useState(unmatched);
   const [period, setPeriod] = useState<BacktestPeriod>('day');
   const included = drafts.filter((_, index) => !omitted.includes(index));
   const checks = useRuleChecks(included);
@@ -63,21 +83,25 @@ export function NewRulePage(props: Props) {
   const { run, isBusy } = useAction();
   // A button that waited for the check would ignore a click without a word. Saving checks the rules again.
   const canSave = included.length > 0 && !hasErrors && !isBusy;
+  // The main button stays during the next check.
+  const isIdle = useRef(false);
+  if (checks !== undefined) isIdle.current = !checks.every(canFire);
   useUnsavedWarning(isBusy || drafts !== initial);
 
   const save = withErrorToast(async (enabled: boolean) => {
     if (reportUnchosenText()) return;
     const from = location.href;
-    const rules = included.map((rule) => ({ ...rule, enabled }));
+    const rules = withIdsFromTitles(included, initial, existingRules).map((rule): RuleDraft => ({ ...rule, enabled }));
     const { applied } = await callApi(rulesApi.addSet, { body: { rules } });
-    const shown = quorum?.['id'] ?? (applied.length === 1 ? applied[0] : undefined);
+    const shown =
+      rules.find(({ kind }) => kind === 'quorum')?.['id'] ?? (applied.length === 1 ? applied[0] : undefined);
     if (location.href === from) navigate(typeof shown === 'string' ? `/rules/${shown}` : '/rules', 'replace');
     showToast(enabled ? t.enabledRules(applied.length) : t.savedDisabled);
   });
   const changeAt = (index: number) => (draft: RuleDraft) => setDrafts((all) => all.with(index, draft));
   const forms = drafts.map((draft, index) => (
     <div key={String(draft['id'])} class="stack">
-      {quorum === undefined && only === undefined && (
+      {hasOptionalParts(drafts) && (
         <Checkbox
           label={t.include(String(initial[index]?.['headline']))}
           checked={!omitted.includes(index)}
@@ -86,6 +110,7 @@ export function NewRulePage(props: Props) {
           }
         />
       )}
+      {omitted.includes(index) && unmatched.includes(index) && <p class="soft">{t.unmatchedPart}</p>}
       {!omitted.includes(index) && (
         <RuleForm
           {...(only === undefined && { title: String(initial[index]?.['headline']) })}
@@ -96,7 +121,7 @@ export function NewRulePage(props: Props) {
           change={changeAt(index)}
         />
       )}
-      {only === undefined && quorum === undefined && <WatchedDevices check={checkOf(draft)} draft={draft} />}
+      {hasOptionalParts(drafts) && !omitted.includes(index) && <WatchedDevices check={checkOf(draft)} draft={draft} />}
     </div>
   ));
 
@@ -111,16 +136,29 @@ export function NewRulePage(props: Props) {
             <a class="btn" href="/rules">
               {texts.value.frame.cancel}
             </a>
-            <button class="btn" disabled={!canSave} onClick={() => void run(() => save(false))}>
+            <button
+              class={isIdle.current ? 'btn main' : 'btn'}
+              disabled={!canSave}
+              onClick={() => void run(() => save(false))}
+            >
               {t.saveDisabled}
             </button>
-            <button class="btn main" disabled={!canSave} onClick={() => void run(() => save(true))}>
+            <button
+              class={isIdle.current ? 'btn' : 'btn main'}
+              disabled={!canSave}
+              onClick={() => void run(() => save(true))}
+            >
               {quorum?.['wave'] === undefined ? t.saveAndEnable : t.enableEarthquakes}
             </button>
           </div>
         </>
       }
     >
+      {isIdle.current && quorum === undefined && (
+        <p class="notice warning">
+          <Icon name="moderate" /> {t.cannotFireYet}
+        </p>
+      )}
       {only?.['kind'] === 'formula' && <p class="soft">{about}</p>}
       {only !== undefined ? (
         <div class="cols">

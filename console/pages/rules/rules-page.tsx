@@ -1,18 +1,23 @@
 import type { ComponentChildren } from 'preact';
 import { rulesApi } from '../../../contracts/api/endpoints/rules.ts';
 import type { RuleResource, RuleTemplate } from '../../../contracts/api/zones-and-rules.ts';
+import { callApi } from '../../api/api.ts';
 import { currentUser } from '../../api/session.ts';
 import { useApi } from '../../api/use-api.ts';
+import { useResource } from '../../api/use-resource.ts';
 import { currentUrl, navigate } from '../../app/router.ts';
 import { AsyncList, AsyncContent, LoadingPage } from '../../components/async-content.tsx';
 import { SeverityBadge } from '../../components/badges.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { PageLayout, Table } from '../../components/layout.tsx';
 import { pickerTexts } from '../../i18n/pickers.ts';
+import { ruleFormTexts } from '../../i18n/rule-form/texts.ts';
 import { texts } from '../../i18n/texts.ts';
 import { describeCondition } from '../rule/describe-rule.ts';
 import { MuteButtons, MuteStatus } from '../rule/mute-control.tsx';
-import { NewRulePage } from './new-rule-page.tsx';
+import { initialDrafts, NewRulePage } from './new-rule-page.tsx';
+import { findUnmatchedParts, hasOptionalParts } from './template-defaults.ts';
+import { withZoneSuffix } from './unique-ids.ts';
 import './rules.css';
 
 const NEW_RULE_HASH = '#new=';
@@ -49,8 +54,7 @@ function restrictTemplatesToZones(
   if (zones === undefined) return templates;
   const limit = (rule: RuleTemplate['rules'][number]) => ({
     ...rule,
-    // Add a zone suffix: rule ids are global, and those of other zones are hidden from this account.
-    id: `${String(rule['id'])}-${zones[0]?.slice(0, 24)}`,
+    id: withZoneSuffix(String(rule['id']), zones[0]),
     scope: Object.assign({}, rule['scope'], { zones }),
     ...('zone' in rule && { zone: zones[0] }),
   });
@@ -80,10 +84,16 @@ export function RulesPage() {
 }
 
 function TemplateForm({ template }: { readonly template: RuleTemplate }) {
-  const rules = useApi(rulesApi.list, { query: { limit: 1000 } });
-  const existing = rules.data.value?.items;
-  if (existing === undefined) return <LoadingPage error={rules.error.value} reload={rules.reload} />;
-  return <NewRulePage template={template} existingRules={existing} />;
+  const loaded = useResource(template.id, async (signal) => {
+    const { items: existingRules } = await callApi(rulesApi.list, { query: { limit: 1000 }, signal });
+    if (!hasOptionalParts(template.rules)) return { existingRules, unmatched: [] };
+    const body = { rules: initialDrafts({ template, existingRules }) };
+    const { items: checks } = await callApi(rulesApi.checkSet, { query: { devices: 'true' }, body, signal });
+    return { existingRules, unmatched: findUnmatchedParts(checks) };
+  });
+  const found = loaded.data.value;
+  if (found === undefined) return <LoadingPage error={loaded.error.value} reload={loaded.reload} />;
+  return <NewRulePage template={template} {...found} />;
 }
 
 function RuleList({ mayChange, picker }: { readonly mayChange: boolean; readonly picker: ComponentChildren }) {
@@ -136,6 +146,7 @@ function RuleTable({ rules, mayChange, reload }: RuleTableProps) {
             <td>
               {describeCondition(rule.definition)}
               {rule.devices !== undefined && ` · ${pickerTexts.value.devices(rule.devices)}`}
+              {rule.skipped_devices !== undefined && ` · ${ruleFormTexts.value.skips(rule.skipped_devices)}`}
             </td>
             <td>
               {!rule.enabled ? (

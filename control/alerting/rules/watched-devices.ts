@@ -1,5 +1,5 @@
 import type { Pool, PoolClient } from 'pg';
-import type { WatchedDevices } from '../../../contracts/api/rule-sets.ts';
+import type { SkippedDevice, WatchedDevices } from '../../../contracts/api/rule-sets.ts';
 import type { RuleResource } from '../../../contracts/api/zones-and-rules.ts';
 import { isDeviceInRuleScope, type RuleTargetDevice } from '../../../core/detection/engine/rule-index.ts';
 import type { InputReading } from '../../../core/detection/formula/input-reading.ts';
@@ -11,7 +11,8 @@ import { resolveDrafts, withExceptions, type Resolved } from '../../../core/dete
 import { hasEveryInput, needsEveryInput } from '../../../core/detection/rules/formula-inputs.ts';
 import { isOfflineSwitch } from '../../../core/detection/rules/rule-metrics.ts';
 import { hasTrait } from '../../../core/detection/rules/rule-kinds.ts';
-import { ruleSchema, type FormulaRule, type Rule } from '../../../core/detection/rules/rule.ts';
+import { ruleSchema, type DeviceRule, type FormulaRule, type Rule } from '../../../core/detection/rules/rule.ts';
+import { skipReasonOf } from '../../../core/detection/rules/skip-reason.ts';
 import { inputMetricsOf } from '../../../core/detection/signal/geophone.ts';
 import { ignoringUnknownFields } from '../../../core/unknown-fields.ts';
 import { readLatestReadings, type NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
@@ -26,7 +27,7 @@ const MAX_LISTED = 10;
 
 export interface TargetWithSeries extends RuleTargetDevice {
   readonly name: string | null;
-  readonly series: readonly (NamedSeries & { readonly isNumber: boolean })[];
+  readonly series: readonly (NamedSeries & { readonly isNumber: boolean; readonly isText?: boolean })[];
 }
 
 /** Loads the devices in some zones, or one of them, with all that a rule's scope selects by. Omits retired devices. */
@@ -45,17 +46,58 @@ export async function loadTargetsWithSeries(
   return rows;
 }
 
-/** The devices in a rule's scope that have sent one of its metrics, each with only those. A quorum has those of its triggers. */
-function selectWatched(
-  rule: Resolved,
-  all: readonly Resolved[],
-  fleet: readonly TargetWithSeries[],
-): TargetWithSeries[] {
+/**
+ * Marks the series that send texts, among those that the rules compare. Only a reading tells a text from a boolean, so
+ * at most `MAX_CHECKED` are looked up.
+ */
+async function withTextsMarked(database: Pool, fleet: readonly TargetWithSeries[], rules: readonly Rule[]) {
+  const compared = new Set(rules.filter((rule) => hasTrait(rule, 'hasLimit')).flatMap(inputMetricsOf));
+  const candidates = fleet
+    .flatMap(({ series }) => series.filter(({ name, isNumber }) => !isNumber && compared.has(name)))
+    .slice(0, MAX_CHECKED);
+  const latest = await readLatestReadings(database, candidates);
+  const texts = new Set(candidates.filter((_, index) => typeof latest[index]?.value === 'string'));
+  if (texts.size === 0) return fleet;
+  return fleet.map((target) => ({
+    ...target,
+    series: target.series.map((each) => ({ ...each, isText: texts.has(each) })),
+  }));
+}
+
+interface Selection {
+  /** Each has only the series that the rule reads. */
+  readonly watched: readonly TargetWithSeries[];
+  readonly skipped: readonly SkippedDevice[];
+}
+
+/** Separates the devices that a rule watches from those whose readings it cannot use. A quorum has those of its triggers. */
+function selectDevices(rule: Resolved, all: readonly Resolved[], fleet: readonly TargetWithSeries[]): Selection {
   if (rule.kind === 'quorum') {
     const triggers = all.filter(({ id, kind }) => kind !== 'quorum' && rule.triggers.includes(id));
-    const found = triggers.flatMap((trigger) => selectWatched(trigger, all, fleet));
-    return [...new Map(found.map((target) => [target.device, target])).values()];
+    const found = triggers.map((trigger) => selectDevices(trigger, all, fleet));
+    const watched = new Map(found.flatMap((each) => each.watched).map((target) => [target.device, target]));
+    const skipped = new Map(found.flatMap((each) => each.skipped).map((target) => [target.device, target]));
+    return {
+      watched: [...watched.values()],
+      skipped: [...skipped.values()].filter(({ device }) => !watched.has(device)),
+    };
   }
+  const watched: TargetWithSeries[] = [];
+  const skipped: SkippedDevice[] = [];
+  const needsEverySeries = rule.kind === 'formula' && needsEveryInput(rule);
+  for (const target of selectSending(rule, fleet)) {
+    const series = target.series.filter((each) => skipReasonOf(rule, each) === undefined);
+    const unusable = target.series.find((each) => !series.includes(each));
+    const reason = unusable && skipReasonOf(rule, unusable);
+    if (unusable && reason && (series.length === 0 || needsEverySeries)) {
+      skipped.push({ device: target.device, name: target.name, metric: unusable.name, unit: unusable.unit, reason });
+    } else watched.push({ ...target, series });
+  }
+  return { watched, skipped };
+}
+
+/** The devices in a rule's scope that have sent one of its metrics, each with only those. */
+function selectSending(rule: Resolved<DeviceRule>, fleet: readonly TargetWithSeries[]): TargetWithSeries[] {
   if (isOfflineSwitch(rule)) {
     const heard = fleet.filter((target) => target.series.length > 0 && isDeviceInRuleScope(rule, target));
     return heard.map((target) => ({ ...target, series: [] }));
@@ -75,30 +117,32 @@ function lacksRequiredInput(rule: Rule, { series }: TargetWithSeries): boolean {
 
 /** Adds to each rule the number of visible devices that it watches, or would if it were enabled. */
 export async function withDeviceCounts(database: Pool, { zones }: Actor, resources: readonly RuleResource[]) {
-  const fleet = await loadTargetsWithSeries(database, zones);
   const schema = ignoringUnknownFields(ruleSchema);
   const listed = resources.flatMap(
     ({ definition, version }) => schema.safeParse({ ...definition, version }).data ?? [],
   );
   const all = resolveDrafts(listed, await loadActiveRules(database));
+  const fleet = await withTextsMarked(database, await loadTargetsWithSeries(database, zones), all);
   const byId = new Map(all.map((rule) => [rule.id, rule]));
   return resources.map((resource) => {
     const rule = byId.get(resource.id);
     if (rule === undefined) return resource;
-    const devices = selectWatched(rule, all, fleet).filter((target) => !lacksRequiredInput(rule, target));
-    return { ...resource, devices: devices.length };
+    const { watched, skipped } = selectDevices(rule, all, fleet);
+    const devices = watched.filter((target) => !lacksRequiredInput(rule, target));
+    return { ...resource, devices: devices.length, ...(skipped.length > 0 && { skipped_devices: skipped.length }) };
   });
 }
 
 /** Lists the devices that each draft would watch, by rule id: first those that are outside its limits now. */
 export async function listWatchedDevices(database: Pool, { zones }: Actor, drafts: readonly Rule[]) {
-  const fleet = await loadTargetsWithSeries(database, zones);
+  const fleet = await withTextsMarked(database, await loadTargetsWithSeries(database, zones), drafts);
   const inForce = await loadActiveRules(database);
   const resolved = resolveDrafts(drafts, inForce);
   const all = [...withExceptions(inForce), ...resolved];
   const lists = new Map<string, WatchedDevices>();
   for (const rule of resolved) {
-    const watched = selectWatched(rule, all, fleet);
+    const { watched, skipped } = selectDevices(rule, all, fleet);
+    const incomplete = watched.filter((target) => lacksRequiredInput(rule, target)).length;
     const isCompared = hasTrait(rule, 'hasRange');
     const checked = watched.slice(0, isCompared ? MAX_CHECKED : MAX_LISTED);
     const series = checked.flatMap((target) => target.series);
@@ -120,6 +164,8 @@ export async function listWatchedDevices(database: Pool, { zones }: Actor, draft
       outside: items.filter((item) => item.is_outside).length,
       unchecked: isCompared ? watched.length - checked.length : 0,
       ...(rule.kind === 'formula' && { unknown: items.filter(isUnknown).length }),
+      ...(incomplete > 0 && { incomplete }),
+      ...(skipped.length > 0 && { skipped: { total: skipped.length, items: skipped.slice(0, MAX_LISTED) } }),
     });
   }
   return lists;

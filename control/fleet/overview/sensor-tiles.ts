@@ -121,14 +121,18 @@ export class SensorTileService {
 
   async #loadMetrics(devices: readonly RosterDevice[], corrected: boolean) {
     const { database } = this.#stores;
-    const { candidates: raw, counts, watched } = await this.#listCandidates(devices);
+    const { candidates: raw, counts, fenced } = await this.#listCandidates(devices);
     const candidates = corrected ? await withOffsets(database, raw) : raw;
     const latest = await readLatestReadings(database, candidates);
     const read = candidates.map((metric, index): KeyedMetric => {
       const reading = latest[index];
       if (reading === undefined) return metric;
-      return { ...metric, value: reading.value ?? reading.sum, at: new Date(reading.timeUs / 1000).toISOString() };
+      const at = new Date(reading.timeUs / 1000).toISOString();
+      // Rules skip texts.
+      const isWatched = metric.watched && typeof reading.value !== 'string';
+      return { ...metric, watched: isWatched, value: reading.value ?? reading.sum, at };
     });
+    const watched = new Set([...fenced, ...read.flatMap((metric) => (metric.watched ? metric.device : []))]);
     const isOutside = ({ value, band }: KeyedMetric): number => Number(sideOfBand(value, band) !== undefined);
     const byDevice = devices.map(({ id }) =>
       read
@@ -148,14 +152,14 @@ export class SensorTileService {
     return { shown, counts, watched };
   }
 
-  /** Lists each device's metrics without readings, in the order in which they are shown. */
+  /** Lists each device's metrics without readings, in the order in which they are shown, and the devices whose position is watched. */
   async #listCandidates(devices: readonly RosterDevice[]) {
     const { database, rules } = this.#stores;
     const ids = devices.map(({ id }) => id);
     const series = await listSeries(database, ids);
     const candidates: KeyedMetric[] = [];
     const counts = new Map<string, number>();
-    const watched = new Set<string>();
+    const fenced = new Set<string>();
     for (const target of await loadRuleTargets(database, ids)) {
       const own: KeyedMetric[] = [];
       for (const metric of series.filter(({ device }) => device === target.device)) {
@@ -165,7 +169,7 @@ export class SensorTileService {
           target,
           isPosition ? { name: POSITION_METRIC, unit: null } : metric,
         );
-        if (watch.watched) watched.add(target.device);
+        if (isPosition && watch.watched) fenced.add(target.device);
         if (!isPosition) own.push({ ...metric, ...watch, value: null, at: null, history: null });
       }
       counts.set(target.device, own.length);
@@ -173,7 +177,7 @@ export class SensorTileService {
       const selected = own.sort((a, b) => Number(b.watched) - Number(a.watched)).slice(0, MAX_CANDIDATES);
       candidates.push(...selected.sort((a, b) => Number(DIAGNOSTIC.test(a.name)) - Number(DIAGNOSTIC.test(b.name))));
     }
-    return { candidates, counts, watched };
+    return { candidates, counts, fenced };
   }
 }
 

@@ -83,10 +83,17 @@ const STAGE_BY_CODE: Partial<Record<FindingCode, PipelineStage>> = {
 };
 
 /** Reports the worst problem as a failing pipeline stage. Both fields are null until a notifier has probed. */
-export function toProbeStatus({ withSymptoms: findings, ruleNames, snapshot: { probe, pipeline } }: HealthReport): ProbeStatus {
+export function toProbeStatus({
+  withSymptoms: findings,
+  ruleNames,
+  snapshot: { probe, pipeline },
+}: HealthReport): ProbeStatus {
   const worst =
     probe === undefined && pipeline !== undefined ? undefined : findings.find(({ level }) => level === 'problem');
-  return { proved_at: toTimestamp(probe?.passedMs), broken: worst === undefined ? null : toFailingStage(worst, ruleNames) };
+  return {
+    proved_at: toTimestamp(probe?.passedMs),
+    broken: worst === undefined ? null : toFailingStage(worst, ruleNames),
+  };
 }
 
 function toFailingStage(finding: Finding, ruleNames: RuleNames): NonNullable<ProbeStatus['broken']> {

@@ -2,7 +2,12 @@
 import type { QuorumReadiness } from '../../../contracts/api/rule-sets.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { DeliverabilityChecker } from '../../../core/health/delivery.ts';
-import { describeFinding, ruleNamesOf, type HealthLanguage, type RuleNames } from '../../../core/health/describe-finding.ts';
+import {
+  describeFinding,
+  ruleNamesOf,
+  type HealthLanguage,
+  type RuleNames,
+} from '../../../core/health/describe-finding.ts';
 import type { Finding, FindingCode } from '../../../core/health/finding.ts';
 import { checkStationAvailability } from '../../../core/health/quorum-rule.ts';
 import { RuleCoverageAnalyser } from '../../../core/health/rule-coverage-analyser.ts';
@@ -71,7 +76,10 @@ export async function findRuleWarnings(
         !NAME_CODES.has(code),
     );
     if (cause !== undefined)
-      warnings.set(cause, [...(warnings.get(cause) ?? []), ...shown.map((finding) => toWarning(finding, ruleNames, language))]);
+      warnings.set(cause, [
+        ...(warnings.get(cause) ?? []),
+        ...shown.map((finding) => toWarning(finding, ruleNames, language)),
+      ]);
   }
   return warnings;
 }
@@ -98,7 +106,8 @@ export async function findQuorumReadiness(
       canReachQuorum && states
         ? checkStationAvailability(rule, network, states, nowMs).find(({ level }) => level === 'problem')
         : findings[0];
-    const described = finding && describeFinding({ ...finding, subject: { type: 'rule', id: rule.id } }, language, ruleNames);
+    const described =
+      finding && describeFinding({ ...finding, subject: { type: 'rule', id: rule.id } }, language, ruleNames);
     const obstacle = described ? `${described.cause}. ${fixLabel(language)}: ${described.fix}` : null;
     readiness.set(rule.id, { reachable: obstacle === null, stations: stations.length, required: rule.k, obstacle });
   }

@@ -3,6 +3,7 @@ import { programOf, type FormulaInput } from '../formula/program.ts';
 import { needsEveryInput } from './formula-inputs.ts';
 import { hasTrait } from './rule-kinds.ts';
 import { convertRuleLimits, ruleLimits } from './rule-limits.ts';
+import { canConvertToRuleUnit } from './rule-unit.ts';
 import type { Rule, ThresholdRule } from './rule.ts';
 
 /** A null bound is open. */
@@ -45,7 +46,7 @@ export function watchesValues(rule: Rule, unit: string | null, units: ReadonlyMa
       units.has(input.metric) && acceptsUnit(input, units.get(input.metric) ?? undefined);
     return !needsEveryInput(rule) || programOf(rule).inputs.every(isUsable);
   }
-  return rule.kind !== 'threshold' || allowedBand([rule], unit) !== null;
+  return canConvertToRuleUnit(rule, unit);
 }
 
 /** As in rules, a boolean counts as 0 or 1. */

@@ -80,6 +80,25 @@ export function temperatureRangeRule({ min, max }: TemperatureRange) {
 
 export const RULE_TEMPLATES: readonly RuleTemplate[] = [
   {
+    id: 'value',
+    name: 'A value is too high or too low',
+    about: 'Any measured value, such as a humidity, CO2 or a level: choose the metric and its limits.',
+    rules: [
+      {
+        kind: 'threshold',
+        id: 'value-out-of-range',
+        headline: 'Value out of range',
+        scope: { metrics: ['temperature'] },
+        unit: 'Cel',
+        severity: 'Severe',
+        when: 'above',
+        limit: 40,
+        clear_limit: 39.5,
+        or_below: { limit: 0, clear_limit: 0.5 },
+      },
+    ],
+  },
+  {
     id: 'earthquake',
     name: 'Earthquake',
     about: 'Accelerometers at any spacing: estimates the magnitude and warns the places that will shake.',

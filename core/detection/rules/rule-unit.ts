@@ -26,6 +26,12 @@ export function ruleUnitOf(rule: DeviceRule): string | undefined {
   }
 }
 
+/** @param unit the unit in which a metric is stored, or null for none */
+export function canConvertToRuleUnit(rule: DeviceRule, unit: string | null): boolean {
+  const ruleUnit = ruleUnitOf(rule);
+  return ruleUnit === undefined || unit === null || converterBetween(unit, ruleUnit) !== undefined;
+}
+
 /**
  * Converts a reading to the rule's unit. Undefined if the units are incompatible. A reading without a unit is assumed
  * to be in the rule's.

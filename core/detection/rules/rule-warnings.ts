@@ -189,8 +189,9 @@ function checkUnits(
     const fitting = compatibleUnits(stored ?? '')
       .slice(0, MAX_SUGGESTED_UNITS)
       .join(', ');
-    const senders = devices === 1 ? example : `${devices} devices, such as ${example},`;
-    return `${unit} does not fit ${metric}, which ${senders} ${devices === 1 ? 'has' : 'have'} in ${stored ?? ''}: use one of ${fitting}`;
+    const [senders, sends, them] =
+      devices === 1 ? [example, 'it sends', 'it'] : [`${devices} devices, such as ${example}`, 'they send', 'them'];
+    return `the rule skips ${senders}: ${sends} ${metric} in ${stored ?? ''}, which cannot be converted to ${unit}. To watch ${them}, use one of these units: ${fitting}`;
   });
   const matchesNoDevice = errors.length > 0 && errors.length === found.length;
   const plain = found

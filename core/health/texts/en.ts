@@ -81,14 +81,19 @@ const SKIPS = {
   missing_axis: 'one of its metrics is missing',
 } as const;
 
-function describeFeedOutage({ feed, stations, rules = [], stopsDetection }: FeedOutage, { subject: gateway, nameOfRule }: FindingTextContext) {
+function describeFeedOutage(
+  { feed, stations, rules = [], stopsDetection }: FeedOutage,
+  { subject: gateway, nameOfRule }: FindingTextContext,
+) {
   const silence = `nothing comes from ${count(stations, 'station')}`;
   const causes = [
     feed === null
       ? `it is connected, but ${silence}`
       : `the data centre at ${feed.address} does not answer as expected${feed.error === null ? '' : ` (${feed.error})`}`,
     ...(feed !== null && stations > 0 ? [silence] : []),
-    ...(rules.length > 0 ? [`rules that cannot fire: ${list(rules.map(nameOfRule), rules.length, MAX_LISTED_RULES)}`] : []),
+    ...(rules.length > 0
+      ? [`rules that cannot fire: ${list(rules.map(nameOfRule), rules.length, MAX_LISTED_RULES)}`]
+      : []),
   ];
   return [
     `${stopsDetection ? 'earthquakes cannot be detected now: ' : ''}gateway ${gateway} gets no data from a feed`,

@@ -86,14 +86,19 @@ const SKIPS = {
   missing_axis: 'falta una de sus métricas',
 } as const;
 
-function describeFeedOutage({ feed, stations, rules = [], stopsDetection }: FeedOutage, { subject: gateway, nameOfRule }: FindingTextContext) {
+function describeFeedOutage(
+  { feed, stations, rules = [], stopsDetection }: FeedOutage,
+  { subject: gateway, nameOfRule }: FindingTextContext,
+) {
   const silence = `no llega nada de ${stations === 1 ? '1 estación' : `${stations} estaciones`}`;
   const causes = [
     feed === null
       ? `está conectada, pero ${silence}`
       : `el centro de datos en ${feed.address} no responde como se espera${feed.error === null ? '' : ` (${feed.error})`}`,
     ...(feed !== null && stations > 0 ? [silence] : []),
-    ...(rules.length > 0 ? [`reglas que no pueden activarse: ${list(rules.map(nameOfRule), rules.length, MAX_LISTED_RULES)}`] : []),
+    ...(rules.length > 0
+      ? [`reglas que no pueden activarse: ${list(rules.map(nameOfRule), rules.length, MAX_LISTED_RULES)}`]
+      : []),
   ];
   return [
     `${stopsDetection ? 'ahora no se pueden detectar sismos: ' : ''}la pasarela ${gateway} no recibe datos de una fuente`,

@@ -117,7 +117,9 @@ export class AdminHealthNotifier {
 
   /** @param findings the problems or, for a recovery, the lesser findings that remain */
   #send(findings: readonly Finding[], ruleNames?: RuleNames): Promise<boolean> {
-    return sendToAdmins(this.#context, (language) => buildHealthNotice(findings, language, this.#context.publicUrl, ruleNames));
+    return sendToAdmins(this.#context, (language) =>
+      buildHealthNotice(findings, language, this.#context.publicUrl, ruleNames),
+    );
   }
 
   async #save(state: HealthNoticeState): Promise<void> {

@@ -31,7 +31,12 @@ const TEXTS = {
 const capitalise = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
 /** @param findings the problems or, for a recovery, the lesser findings that remain */
-export function buildHealthNotice(findings: readonly Finding[], language: Language, publicUrl: string, ruleNames?: RuleNames): SystemNotice {
+export function buildHealthNotice(
+  findings: readonly Finding[],
+  language: Language,
+  publicUrl: string,
+  ruleNames?: RuleNames,
+): SystemNotice {
   const texts = TEXTS[language];
   const action = { text: texts.open, url: publicUrl };
   const listed = findings.slice(0, MAX_LISTED).map((finding) => describeFinding(finding, language, ruleNames));

@@ -71,7 +71,7 @@ test('an offline gateway is one problem, which names its sensors and the rules t
   assert.equal((await findings()).filter((text) => text.includes('offline')).length, 3, 'two zones and the quorum');
   await lastSyncedLongAgo();
   assert.deepEqual(await findings(), [
-    'problem: gateway school is offline: nothing comes from its 10 sensors; rules that cannot fire: earthquake',
+    'problem: gateway school is offline: nothing comes from its 10 sensors; rules that cannot fire: "Earthquake"',
   ]);
 });
 
@@ -109,7 +109,7 @@ test('a lost feed is one problem, which says that earthquakes cannot be detected
   const inputs = [{ kind: 'seedlink', address: 'centre:18000', connected: false, error: 'refused' }];
   await gateway.sync({ status: { ...HEALTHY_STATUS, inputs }, inventory: { sensors, topics: [] } });
   assert.deepEqual(await findings(), [
-    'problem: earthquakes cannot be detected now: gateway school gets no data from a feed: the data centre at centre:18000 does not answer as expected (refused); nothing comes from 10 stations; rules that cannot fire: earthquake',
+    'problem: earthquakes cannot be detected now: gateway school gets no data from a feed: the data centre at centre:18000 does not answer as expected (refused); nothing comes from 10 stations; rules that cannot fire: "Earthquake"',
   ]);
 });
 
@@ -117,17 +117,17 @@ test('an offline gateway names every rule that it stops, also those whose sensor
   const alarms = ['co2', 'door', 'freezer', 'leak', 'smoke', 'window'];
   const scope = { metrics: ['alarm'], devices: ['shake-0'] };
   await new Registry(api.stores.database).applyRules(
-    alarms.map((id) => thresholdRule({ id, scope, status: 'Actual' })),
+    alarms.map((id) => thresholdRule({ id, headline: id.toUpperCase(), scope, status: 'Actual' })),
   );
   await region.project();
   await region.send({ device: 'shake-0', readings: [numberReading('alarm', Date.now() * 1000, 0)] });
   await gateway.sync();
-  assert.doesNotMatch((await findings()).join('\n'), /smoke/);
+  assert.doesNotMatch((await findings()).join('\n'), /smoke/i);
 
   // After its first report, a sensor is not overdue for an hour.
   t.mock.timers.enable({ apis: ['Date'], now: Date.now() + 120_000 });
   assert.deepEqual(await findings(), [
-    'problem: gateway school is offline: nothing comes from its 10 sensors; rules that cannot fire: co2, door, earthquake, freezer, leak, smoke, window',
+    'problem: gateway school is offline: nothing comes from its 10 sensors; rules that cannot fire: "CO2", "DOOR", "Earthquake", "FREEZER", "LEAK", "SMOKE", "WINDOW"',
   ]);
 });
 

@@ -46,7 +46,7 @@ test('a cancelled alert is a warning for as long as its condition holds', async 
   const alertId = (await readTransitions(stores.redis))[0]?.transition.alert_id ?? '';
   await new AlertLog(stores.redis).appendByOperator({ field: 'warm|north-1', alertId, kind: 'cancelled', name: 'ana' });
   await send('north-1', 25);
-  assert.deepEqual(await titlesOf('alert-suppressed'), ['rule warm raises no new alert for north-1']);
+  assert.deepEqual(await titlesOf('alert-suppressed'), ['rule "Strong motion" raises no new alert for north-1']);
   assert.deepEqual(await titlesOf('alert-suppressed', ['south']), []);
   await send('north-1', 1);
   assert.deepEqual(await titlesOf('alert-suppressed'), []);
@@ -81,12 +81,12 @@ test('a revoked signing key or API key is a finding at once', async () => {
     `SELECT key_id FROM device_keys WHERE device_id = 'south-1'`,
   );
   await registry.revokeKey('south-1', rows[0]?.key_id ?? '');
-  assert.deepEqual(await titlesOf('keys-invalid'), ['rule warm is impaired']);
+  assert.deepEqual(await titlesOf('keys-invalid'), ['rule "Strong motion" is impaired']);
   await registry.rotateApiKey('north-1', 0);
   assert.deepEqual(await titlesOf('keys-invalid', ['north']), []);
   const keys = await stores.database.query<{ id: string }>(`SELECT id FROM api_keys WHERE device_id = 'north-1'`);
   for (const { id } of keys.rows) await registry.revokeApiKey(id);
-  assert.deepEqual(await titlesOf('keys-invalid', ['north']), ['rule warm cannot fire']);
+  assert.deepEqual(await titlesOf('keys-invalid', ['north']), ['rule "Strong motion" cannot fire']);
 });
 
 test('a low battery is a warning for those who can see the device', async () => {

@@ -83,7 +83,7 @@ test('what cannot be is refused, with the place, the value and what is probably 
   await assertRefused({ ...RULE, for: '60s', limit: '10,5' }, /"for": .* write duration_s/, /write 10\.5, a number/);
   await assertRefused(
     { ...RULE, unit: 'Cel' },
-    /Cel does not fit pressure, which cellar-1 has in Pa: use one of Pa, hPa/,
+    /skips cellar-1: it sends pressure in Pa, which cannot be converted to Cel\. To watch it, .*: Pa, hPa/,
   );
   assert.equal((await stores.database.query('SELECT 1 FROM rules')).rowCount, 0);
 });

@@ -128,10 +128,16 @@ test("a formula's inputs are checked when it is saved, and health follows what d
     );
     return (await run('rules', 'apply', file)).stderr;
   };
-  assert.match(await apply('Cel'), /inputs\.c\.unit: Cel does not fit co2/);
-  assert.match(await apply('ppm'), /rule each cannot fire: room has never sent people \(input n\)/);
+  assert.match(
+    await apply('Cel'),
+    /inputs\.c\.unit: the rule skips room: it sends co2 in \/, which cannot be converted to Cel/,
+  );
+  assert.match(await apply('ppm'), /rule "Open the windows" cannot fire: room has never sent people \(input n\)/);
   assert.equal(await send('people', '0'), '202');
   await eventually(async () =>
-    assert.match((await run('doctor')).stdout, /rule each cannot fire: its formula has no result .*c = 1800, n = 0/),
+    assert.match(
+      (await run('doctor')).stdout,
+      /rule "Open the windows" \(each\) cannot fire: its formula has no result .*c = 1800, n = 0/,
+    ),
   );
 });

@@ -207,3 +207,26 @@ test('two colleagues are emailed about the fridges, acknowledge from the email, 
   );
   assert.equal((await acknowledge(ben)).status, 409);
 });
+
+test('another metric needs its own limits, the id comes from the title, and unmatched parts are unticked', async () => {
+  await query(`INSERT INTO metrics (device_id, metric_id, name, unit, is_number)
+    VALUES ('f1', 3, 'battery', '%', true), ('f2', 3, 'battery', 'V', true), ('oven', 3, 'battery', '%', true)`);
+  await browser.go(page, '/rules#new=value');
+  await clickOn(page, '[aria-label="Remove temperature"]');
+  await pick('Metrics', 'battery');
+  await says(page, 'The limits for temperature do not suit battery.');
+  await type(page, 'Lower limit', '10');
+  await type(page, 'Upper limit', '90');
+  await type(page, 'Alert title', 'Odd charge');
+  await says(page, 'Watches 2 devices. Skips 1 device.');
+  await says(page, 'Fridge 2 sends battery in V, which cannot be converted');
+  await press(page, 'Save and enable');
+  await says(page, 'Version 1 is active');
+  assert.equal((await definitionOf('odd-charge'))['unit'], '%');
+
+  await browser.go(page, '/rules#new=battery');
+  await says(page, 'No device sends what it needs.');
+  await press(page, 'Save and enable');
+  await says(page, 'Version 1 is active');
+  assert.deepEqual(await query(`SELECT id FROM rules WHERE id LIKE 'battery%'`), [{ id: 'battery-level' }]);
+});

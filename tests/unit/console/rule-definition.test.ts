@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { diffFields, getAtPath, mergeRuleDrafts, withValueAtPath } from '../../../console/pages/rule/definition.ts';
-import { withUniqueRuleIds } from '../../../console/pages/rules/unique-ids.ts';
+import { ruleIdOfTitle, withUniqueRuleIds } from '../../../console/pages/rules/unique-ids.ts';
+import { ruleIdSchema } from '../../../core/detection/rules/rule-parts.ts';
 import { createThresholdScale } from '../../../console/pages/rule/threshold-scale.ts';
 
 const RULE = { id: 'too-warm', limit: 8, scope: { metrics: ['t'], zones: ['a'] }, levels: [] };
@@ -50,4 +51,17 @@ test('rules of a template get ids that nobody has, and still belong together', (
     id: 'earthquake',
     triggers: ['shaking-3'],
   });
+});
+
+test('any title gives a valid id that no other rule has', () => {
+  const long = 'A very long title, '.repeat(8);
+  const titles = ['Too humid', 'Too humid!', 'Cámara fría', '高温', long, long];
+  const idsIn = (zone?: string) =>
+    withUniqueRuleIds(
+      titles.map((headline, id) => ({ id, headline })),
+      new Set(['camara-fria']),
+      ({ headline }) => ruleIdOfTitle(String(headline), zone),
+    ).map(({ id }) => ruleIdSchema.parse(id));
+  assert.deepEqual(idsIn().slice(0, 4), ['too-humid', 'too-humid-2', 'camara-fria-2', 'unnamed']);
+  assert.equal(new Set(idsIn('z'.repeat(64))).size, titles.length);
 });

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { formatDurationText, parseDurationText } from '../../../console/format/duration-text.ts';
 import { es } from '../../../console/i18n/rule-form/es.ts';
+import { adaptLimitsToMetric } from '../../../console/pages/rule/change-metric.ts';
 import { OPERATORS, operatorOf, withLimit, withOperator, withUnit } from '../../../console/pages/rule/condition.ts';
 import { explainFieldError } from '../../../console/pages/rule/field-errors.ts';
 import { parseFieldText } from '../../../console/pages/rule/fields.ts';
@@ -89,4 +90,19 @@ test('a new input gets a valid, unused name, and an input that is read keeps a u
   const plain = { ...level, unit: null, sent_unit: undefined };
   assert.deepEqual(inputsOf(withInputMetric(tank, 'd', 'level', plain)), { d: { metric: 'level', unit: 'm' } });
   assert.deepEqual(inputsOf(withInputMetric(tank, 'd', 'full', ratio)), { d: { metric: 'full', unit: '/100' } });
+});
+
+test('limits do not carry over to a metric of another quantity', () => {
+  const metric = (unit: string | null, name = 'x') => ({ name, unit, numeric: true, devices: 1 });
+  const adapt = (draft: typeof RANGE, from: string | null, to: ReturnType<typeof metric>, wasBoolean = false) => {
+    const { draft: next, limits } = adaptLimitsToMetric(draft, metric(from), to, wasBoolean);
+    return [limits, next['unit'], next['limit'], next['or_below']];
+  };
+  assert.deepEqual(adapt(RANGE, 'Cel', metric('%')), ['cleared', '%', undefined, {}]);
+  assert.deepEqual(adapt(RANGE, 'Cel', metric('/', 'co2')), ['cleared', 'ppm', undefined, {}]);
+  for (const unit of ['K', null])
+    assert.deepEqual(adapt(RANGE, 'Cel', metric(unit)), ['kept', 'Cel', 8, RANGE['or_below']]);
+  const plain = { kind: 'threshold', when: 'above', limit: 0.5, clear_limit: 0.5 };
+  assert.deepEqual(adapt(plain, 'Cel', metric('m')), ['cleared', 'm', undefined, undefined]);
+  assert.deepEqual(adapt(plain, null, metric(null), true), ['cleared', undefined, undefined, undefined]);
 });

@@ -73,7 +73,7 @@ function suggestName(draft: RuleDraft, metric: string): string {
 }
 
 /** The unit that devices send a metric in, as far as it is known: `cm`, although the values are stored in `m`. */
-function suggestUnit({ name, unit, sent_unit: sentUnit }: ScopeMetric): string | undefined {
+export function suggestUnit({ name, unit, sent_unit: sentUnit }: ScopeMetric): string | undefined {
   return unit === null ? undefined : (sentUnit ?? familiarUnitOf(unit, 1, name));
 }
 

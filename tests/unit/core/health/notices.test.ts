@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { ruleNamesOf } from '../../../../core/health/describe-finding.ts';
 import { findingKey, type Finding } from '../../../../core/health/finding.ts';
 import {
   INITIAL_HEALTH_NOTICE_STATE,
@@ -10,6 +11,7 @@ import {
   type HealthNoticeState,
 } from '../../../../core/health/notices.ts';
 import { buildHealthNotice } from '../../../../services/notifier/health/notice-text.ts';
+import { thresholdRule } from '../../../../testbed/registry/threshold-rule.ts';
 
 /** One character per check: `.` healthy, `?` unknown, `w` no worker, another letter for a problem, its capital for the same about another rule. Returns each notice with its check. */
 function noticesOf(checks: string, reachableFrom = 0): string[] {
@@ -127,4 +129,17 @@ test('a probe that fails while another is still faulty causes its own notice, an
     return count;
   });
   assert.deepEqual(sent, [1, 1, 0]);
+});
+
+test('a notice calls a rule by its title, and adds the id if two share one', () => {
+  const titles = { 'temperature-range': 'Too humid', fridge: 'Too warm', freezer: 'Too warm' };
+  const names = ruleNamesOf(Object.entries(titles).map(([id, headline]) => thresholdRule({ id, headline })));
+  const titleOf = (id: string, language: 'en' | 'es' = 'en') => {
+    const finding: Finding = { code: 'only-simulated', level: 'problem', facts: {}, subject: { type: 'rule', id } };
+    return buildHealthNotice([finding], language, '', names).title;
+  };
+  assert.equal(titleOf('temperature-range'), 'Telltale needs attention: rule "Too humid" cannot fire');
+  assert.match(titleOf('temperature-range', 'es'), /la regla "Too humid" no puede activarse$/);
+  assert.match(titleOf('freezer'), /rule "Too warm" \(freezer\) cannot fire$/);
+  assert.match(titleOf('unreadable'), /rule unreadable cannot fire$/);
 });

@@ -100,11 +100,12 @@ test('that nobody has sent a metric is no news where the devices are not there',
 
 test('a unit that fits none of the devices is refused, with those that would fit', () => {
   const inHpa = rule({ unit: 'hPa' });
-  const explained = 'hPa does not fit temperature, which boiler-1 has in Cel: use one of Cel, K, degF';
+  const explained =
+    'the rule skips boiler-1: it sends temperature in Cel, which cannot be converted to hPa. To watch it, use one of these units: Cel, K, degF';
   assert.deepEqual(checkRuleAgainstRegistry(inHpa, [inCelsius], KNOWN), { errors: [explained], warnings: [] });
   const many = { ...inCelsius, devices: 3 };
   assert.deepEqual(checkRuleAgainstRegistry(inHpa, [many], KNOWN).errors, [
-    'hPa does not fit temperature, which 3 devices, such as boiler-1, have in Cel: use one of Cel, K, degF',
+    'the rule skips 3 devices, such as boiler-1: they send temperature in Cel, which cannot be converted to hPa. To watch them, use one of these units: Cel, K, degF',
   ]);
   const inPascal = { ...inCelsius, unit: 'Pa', example: 'boiler-2' };
   assert.deepEqual(checkRuleAgainstRegistry(inHpa, [inCelsius, inPascal], KNOWN), {
@@ -180,7 +181,7 @@ test("a formula's inputs are checked one by one, and the unit of its result is n
   const t = { metric: 'temperature' };
   assert.deepEqual(check('t', { t }), { errors: [], warnings: [] });
   assert.deepEqual(check('t', { t: { ...t, unit: 'hPa' } }).errors, [
-    'inputs.t.unit: hPa does not fit temperature, which boiler-1 has in Cel: use one of Cel, K, degF',
+    'inputs.t.unit: the rule skips boiler-1: it sends temperature in Cel, which cannot be converted to hPa. To watch it, use one of these units: Cel, K, degF',
   ]);
   const inputs = { t: { ...t, unit: 'degF' }, h: { metric: 'humidity' }, p: { metric: 'pressure' }, spare: t };
   assert.deepEqual(
