@@ -65,7 +65,7 @@ function StatusIndicator() {
           )}
         </span>
       ) : (
-        <a href="/" title={capitalise(worst.title)}>
+        <a href="/" title={capitalise(worst.title, worst.device_names)}>
           {word}
         </a>
       )}

@@ -176,6 +176,7 @@ export const en = {
     continues: 'Continues an alert that maintenance interrupted',
     worsened: 'Follows a cancelled alert whose severity has risen',
     limits: (before: string, after: string) => `Threshold until then: ${before}. From then on: ${after}.`,
+    keptAcknowledgement: (user: string) => `Still acknowledged by ${user}, from the earlier alert`,
     wentOn: 'The incident went on in a later alert',
     stillActive: 'It is still active.',
     outcome: (end: string, time: string) => `${end}: ${time}.`,

@@ -184,6 +184,7 @@ export const es: Texts = {
     continues: 'Continúa una alerta que el mantenimiento interrumpió',
     worsened: 'Sigue a una alerta cancelada cuya gravedad ha aumentado',
     limits: (before, after) => `Umbral hasta entonces: ${before}. Desde entonces: ${after}.`,
+    keptAcknowledgement: (user) => `Sigue reconocida por ${user}, desde la alerta anterior`,
     wentOn: 'El incidente continuó en una alerta posterior',
     stillActive: 'Sigue activo.',
     outcome: (end, time) => `${end}: ${time}.`,

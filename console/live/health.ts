@@ -1,6 +1,7 @@
 import { signal } from '@preact/signals';
 import { platformApi } from '../../contracts/api/endpoints/platform.ts';
 import type { HealthResponse } from '../../contracts/api/health.ts';
+import { capitaliseClause } from '../../core/text/capitalise-clause.ts';
 import { callApi } from '../api/api.ts';
 import { language } from '../i18n/texts.ts';
 
@@ -20,4 +21,4 @@ export async function loadHealth(abort: AbortSignal): Promise<void> {
 export const refreshHealth = (): void => void loadHealth(new AbortController().signal).catch(() => undefined);
 
 /** Health findings from the API start in lower case. */
-export const capitalise = (clause: string): string => clause.charAt(0).toUpperCase() + clause.slice(1);
+export const capitalise = capitaliseClause;

@@ -306,6 +306,8 @@ export const alertTransitionSchema = z.object({
   note: z.string().nullable(),
   /** True if this `updated` transition is an operator's acknowledgement. */
   acknowledges: z.boolean(),
+  /** On a raise: whose acknowledgement the alert has kept from the one that it follows. */
+  inherited_acknowledgement: z.object({ by: z.string(), ...tokenNameField }).optional(),
   evidence: evidenceSchema,
 });
 export type AlertTransition = z.infer<typeof alertTransitionSchema>;

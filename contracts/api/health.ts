@@ -20,6 +20,8 @@ export const healthFindingSchema = z.object({
   title: z.string(),
   cause: z.string(),
   fix: z.string(),
+  /** The devices that the texts can name. A text that starts with one must not be capitalised. */
+  device_names: z.array(z.string()).optional(),
   since: timestampSchema.nullable(),
   /** For `rule-muted`: when the mute ends. */
   until: timestampSchema.optional(),

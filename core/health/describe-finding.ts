@@ -1,6 +1,6 @@
 import { distinctRuleTitles } from '../detection/rules/rule-titles.ts';
 import type { Rule } from '../detection/rules/rule.ts';
-import type { FindingCode, FindingOf } from './finding.ts';
+import type { Finding, FindingCode, FindingOf } from './finding.ts';
 import { englishFindingTexts } from './texts/en.ts';
 import { spanishFindingTexts } from './texts/es.ts';
 
@@ -40,4 +40,11 @@ export function describeFinding<Code extends FindingCode>(
   };
   const [title, cause, fix] = CATALOGUES[language][finding.code](finding.facts, context);
   return { title, cause, fix: finding.isOverloaded === true ? `${fix}. ${OVERLOADED[language]}` : fix };
+}
+
+/** The devices that a finding's texts can name. */
+export function deviceNamesIn({ facts }: Finding): readonly string[] {
+  if ('inputs' in facts) return [...new Set(facts.inputs.flatMap(({ names }) => names))];
+  if ('names' in facts) return facts.names;
+  return 'devices' in facts && typeof facts.devices === 'object' ? facts.devices.map(({ name }) => name) : [];
 }

@@ -24,6 +24,7 @@ export interface AlertChange {
   readonly acknowledged_by?: string | undefined;
   readonly acknowledged_until_us?: number | undefined;
   readonly note?: string | undefined;
+  readonly incident?: string | undefined;
   readonly follows?: string | undefined;
   readonly end_reason?: EndReason | undefined;
   readonly position: Position | null;
@@ -87,6 +88,8 @@ export interface TrackedAlert {
     readonly isRelease?: boolean;
   } | null;
   readonly end: AlertEndCause | null;
+  /** Id of the incident's first alert; undefined until the transition that raised this one is known. */
+  readonly incident?: string | undefined;
   /** These two are as the transitions record them, which those of releases before 0.7.0 do not. */
   readonly follows?: string | undefined;
   readonly endReason?: EndReason | undefined;
@@ -159,6 +162,7 @@ export function backfillEarlierChanges(known: TrackedAlert, changes: readonly Al
     peak,
     levelVersion,
     unacknowledged,
+    incident: complete.incident ?? known.incident,
     follows,
     ...(raiseEvidence && { raiseEvidence }),
   };
@@ -262,6 +266,7 @@ function startTracking(change: AlertChange): TrackedAlert {
     levelVersion: latest.version,
     unacknowledged: unacknowledgedOf(latest),
     end: endCauseOf(change),
+    incident: change.incident ?? (change.kind === 'raised' ? change.alert_id : undefined),
     follows: change.follows,
     ...endingOf(change),
     ...(change.kind === 'raised' && isLate && { detectionDelayMs: delayMs }),

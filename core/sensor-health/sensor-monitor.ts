@@ -29,6 +29,8 @@ export interface ObservedPack extends EnvelopeTimes {
   readonly derived?: DerivedAcceleration | undefined;
   /** The metrics that have a boolean value. */
   readonly switches?: readonly string[] | undefined;
+  /** The metrics that have a text, which is not among the readings. */
+  readonly nonNumeric?: readonly string[] | undefined;
 }
 
 /** The health state of one device. It is stored with the detection checkpoint. */
@@ -252,10 +254,18 @@ export class SensorHealthMonitor {
     return this.#cadence !== before;
   }
 
-  #trackMetrics({ readings }: ObservedPack, isNewReport: boolean, isWatched: (metric: string) => boolean): void {
+  #trackMetrics(
+    { readings, nonNumeric }: ObservedPack,
+    isNewReport: boolean,
+    isWatched: (metric: string) => boolean,
+  ): void {
     for (const [metric, each] of this.#reports) {
       if (!isWatched(metric)) this.#reports.delete(metric);
-      else if (isNewReport) this.#reports.set(metric, { ...each, missed: each.missed + 1 });
+      else if (nonNumeric?.includes(metric) === true) {
+        // A text is reported as skipped: the metric has not stopped.
+        this.#reports.set(metric, { ...each, missed: 0 });
+        if (this.#isOverdue(metric)) this.#isDue = true;
+      } else if (isNewReport) this.#reports.set(metric, { ...each, missed: each.missed + 1 });
     }
     const pending = readings.metrics.filter((metric) => !AXES.includes(metric) && isWatched(metric));
     // Backwards: only the newest reading of each metric counts.

@@ -1,4 +1,5 @@
 import { alertStartedAt, periodOf } from '../../../contracts/alerts/alert-period.ts';
+import type { Alert } from '../../../contracts/api/alerts.ts';
 import { listAlerts } from '../../../control/alerting/alerts/list-alerts.ts';
 import { END_REASON_WORDS } from '../../../core/text/end-reason-words.ts';
 import { localOperator } from '../../operator.ts';
@@ -19,7 +20,9 @@ export async function printAlertHistory(options: HistoryOptions): Promise<void> 
   const limit = parseLimit('--limit', options.limit, MAX_LIMIT);
   const query = { device: options.device, rule: options.rule, limit };
   const { items } = await withDatabaseAndRedis((stores) => listAlerts(stores, localOperator(), query));
-  const rows = items.map((alert) => [
+  // The JSON keeps the order of the API.
+  const byStart = items.toSorted((a, b) => Date.parse(alertStartedAt(b)) - Date.parse(alertStartedAt(a)));
+  const rows = byStart.map((alert) => [
     alertStartedAt(alert),
     periodOf(alert)?.ended_at ?? alert.ended_at ?? '',
     alert.past === true ? 'past' : alert.state,
@@ -28,7 +31,21 @@ export async function printAlertHistory(options: HistoryOptions): Promise<void> 
     alert.device?.id ?? '',
     alert.id,
     alert.end_reason === undefined ? '' : END_REASON_WORDS.en[alert.end_reason],
+    formatPeak(alert),
   ]);
-  const headers = ['began', 'ended', 'state', 'severity', 'alert', 'device', 'id', 'outcome'];
+  const headers = ['began', 'ended', 'state', 'severity', 'alert', 'device', 'id', 'outcome', 'peak'];
   printResult(options, { alerts: items }, rows.length === 0 ? ['no alerts'] : formatTable(headers, rows));
+}
+
+const PEAK_DIGITS = 7;
+
+/** Empty if it is unknown, or says nothing, as for a door. */
+function formatPeak({ excursion, formula }: Alert): string {
+  const format = (value: number, unit: string | null | undefined): string =>
+    `${Number(value.toPrecision(PEAK_DIGITS))} ${unit ?? ''}`.trimEnd();
+  if (formula?.peak && typeof formula.raised.value !== 'boolean')
+    return format(formula.peak.value, formula.raised.unit);
+  if (!excursion?.peak || excursion.measure === 'boolean') return '';
+  const { peak, measure, unit } = excursion;
+  return format(peak.value, measure === 'rate' ? `${unit ?? ''}/s` : unit);
 }

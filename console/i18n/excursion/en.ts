@@ -46,7 +46,7 @@ export const excursion = {
   inside: 'Reported a position inside the zone.',
   outside: 'Reported a position outside the zone.',
   lasted: (duration: string) => `Lasted ${duration}.`,
-  endedByRuleChange: 'Ended because the rule was changed; the value had not recovered.',
+  endedByRuleChange: 'Ended because the limits were changed; the value had not recovered.',
   endedBeyondOtherLimit: 'Ended because the value went beyond the other limit of the range.',
   atMost: (duration: string) => `at most ${duration}`,
   orEarlier: (since: string) => `or earlier: no readings since ${since}`,

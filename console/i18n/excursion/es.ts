@@ -46,7 +46,7 @@ export const excursion: typeof en = {
   inside: 'Indicó una posición dentro de la zona.',
   outside: 'Indicó una posición fuera de la zona.',
   lasted: (duration) => `Duró ${duration}.`,
-  endedByRuleChange: 'Terminó porque se modificó la regla; el valor no se había recuperado.',
+  endedByRuleChange: 'Terminó porque se modificaron los límites; el valor no se había recuperado.',
   endedBeyondOtherLimit: 'Terminó porque el valor rebasó el otro límite del rango.',
   atMost: (duration) => `como máximo ${duration}`,
   orEarlier: (since) => `o antes: sin lecturas desde ${since}`,

@@ -102,6 +102,8 @@ export function buildTimeline(
     const isPastRaise = alert.past === true && transition.kind === 'raised';
     const line = isPastRaise ? t.sensorHealth.pastAlertBegan(t.severity[transition.severity]) : text;
     if (line !== '') addEvent(at, line, isKey, transition.note ?? more ?? resultText ?? foreign);
+    const inherited = transition.inherited_acknowledgement;
+    if (inherited) addEvent(at, t.incident.keptAcknowledgement(inherited.token_name ?? inherited.by));
   });
   if (alert.past === true)
     addEvent(alert.raised_at, t.sensorHealth[alert.rule.kind === 'quorum' ? 'pastEventFound' : 'pastAlertFound']);

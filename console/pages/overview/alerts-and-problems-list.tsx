@@ -61,10 +61,10 @@ function FindingRow({ finding }: { readonly finding: HealthFinding }) {
     <li class="row finding" data-level={level} tabIndex={-1}>
       <Icon name={ICONS[level]} />
       <div>
-        <h3>{capitalise(title)}</h3>
+        <h3>{capitalise(title, finding.device_names)}</h3>
         <p>
           {until === undefined
-            ? capitalise(cause)
+            ? capitalise(cause, finding.device_names)
             : healthTexts.value.mutedUntil(formatDateTime(Date.parse(until), userLocale.value, now.value))}
           .
         </p>

@@ -10,7 +10,7 @@ export function ProblemSummary() {
     <button class="problem-summary" onClick={showProblems}>
       <Icon name="severe" />
       <span>
-        <b>{capitalise(worst.title)}</b>
+        <b>{capitalise(worst.title, worst.device_names)}</b>
         {others.length > 0 && healthTexts.value.andMore(others.length)}
       </span>
     </button>

@@ -61,6 +61,8 @@ interface StoredTransition extends Pick<AlertTransition, 'version' | 'kind' | 's
   readonly decided_ms: number;
   readonly actor: string;
   readonly token: string | null;
+  readonly acknowledged_by: string | null;
+  readonly acknowledged_token: string | null;
   readonly evidence: Evidence;
 }
 
@@ -70,7 +72,7 @@ const MAX_TRANSITIONS = 500;
 async function loadTransitions(database: Pool, { id }: StoredAlert): Promise<readonly StoredTransition[]> {
   const { rows } = await database.query<StoredTransition>(
     `SELECT t.version, t.kind, coalesce(t.severity, a.severity) AS severity, t.note, t.actor, t.evidence,
-       ${tokenNameSql('t.actor')} AS token,
+       ${tokenNameSql('t.actor')} AS token, t.acknowledged_by, ${tokenNameSql('t.acknowledged_by')} AS acknowledged_token,
        ${unixMsSql('t.at')} AS at_ms, ${unixMsSql('t.decided_at')} AS decided_ms,
        t.kind = 'updated' AND t.actor LIKE 'operator:%' AND (t.severity IS NULL OR t.acknowledged_by IS NOT NULL) AS acknowledges
      FROM alert_transitions t JOIN alerts a ON a.id = t.alert_id
@@ -89,6 +91,10 @@ function describeTransition(stored: StoredTransition, visible: VisibleDevices): 
     severity,
     note,
     acknowledges,
+    ...(kind === 'raised' &&
+      stored.acknowledged_by !== null && {
+        inherited_acknowledgement: { by: stored.acknowledged_by, ...optionalTokenName(stored.acknowledged_token) },
+      }),
     at: toIsoTimestamp(atMs),
     decided_at: toIsoTimestamp(decidedMs),
     actor: actor.startsWith('operator:')

@@ -2,7 +2,12 @@
 import type { HealthResponse } from '../../../contracts/api/health.ts';
 import type { SystemProblem } from '../../../contracts/api/platform.ts';
 import type { ProbeStatus, PipelineStage } from '../../../contracts/api/probe.ts';
-import { describeFinding, type HealthLanguage, type RuleNames } from '../../../core/health/describe-finding.ts';
+import {
+  describeFinding,
+  deviceNamesIn,
+  type HealthLanguage,
+  type RuleNames,
+} from '../../../core/health/describe-finding.ts';
 import type { Finding, FindingCode } from '../../../core/health/finding.ts';
 import type { HealthReport } from './report.ts';
 
@@ -23,6 +28,7 @@ export function toHealthResponse(
       level: finding.level,
       subject: finding.subject ?? null,
       ...describeFinding(finding, language, ruleNames),
+      ...(deviceNamesIn(finding).length > 0 && { device_names: [...deviceNamesIn(finding)] }),
       since: toTimestamp(finding.sinceMs),
       ...(finding.code === 'rule-muted' && { until: new Date(finding.facts.until).toISOString() }),
       details: toLegacyProblem(finding),

@@ -1,5 +1,6 @@
-import { describeFinding, type RuleNames } from '../../../core/health/describe-finding.ts';
+import { describeFinding, deviceNamesIn, type RuleNames } from '../../../core/health/describe-finding.ts';
 import type { Finding } from '../../../core/health/finding.ts';
+import { capitaliseClause } from '../../../core/text/capitalise-clause.ts';
 import type { SystemNotice } from '../messages/notice.ts';
 import type { Language } from '../messages/texts.ts';
 
@@ -28,8 +29,6 @@ const TEXTS = {
   },
 } satisfies Record<Language, unknown>;
 
-const capitalise = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
-
 /** @param findings the problems or, for a recovery, the lesser findings that remain */
 export function buildHealthNotice(
   findings: readonly Finding[],
@@ -39,10 +38,13 @@ export function buildHealthNotice(
 ): SystemNotice {
   const texts = TEXTS[language];
   const action = { text: texts.open, url: publicUrl };
-  const listed = findings.slice(0, MAX_LISTED).map((finding) => describeFinding(finding, language, ruleNames));
+  const listed = findings
+    .slice(0, MAX_LISTED)
+    .map((finding) => ({ ...describeFinding(finding, language, ruleNames), names: deviceNamesIn(finding) }));
   if (listed[0] === undefined) return { title: texts.recovered, text: texts.recoveredText, action };
   const paragraphs = listed.map(
-    ({ title, cause, fix }) => `${capitalise(title)}. ${capitalise(cause)}. ${texts.fix}: ${fix}.`,
+    ({ title, cause, fix, names }) =>
+      `${capitaliseClause(title, names)}. ${capitaliseClause(cause, names)}. ${texts.fix}: ${fix}.`,
   );
   if (findings.length > listed.length) paragraphs.push(texts.more(findings.length - listed.length));
   if (findings.some(({ level }) => level === 'problem'))

@@ -32,7 +32,7 @@ const SELECT_CHANGES = `
     'kind', t.kind, 'severity', coalesce(t.severity, a.severity), 'status', a.status, 'headline', a.headline, 'actor', t.actor,
     'at_us', ${usOf('t.at')}, 'decided_us', ${usOf('t.decided_at')}, 'acknowledged_by', t.acknowledged_by,
     'acknowledged_until_us', CASE WHEN t.acknowledged_by IS NOT NULL THEN ${usOf('a.acknowledged_until')} END,
-    'follows', a.follows, 'end_reason', CASE WHEN t.version = a.version THEN a.end_reason END,
+    'incident', a.incident_id, 'follows', a.follows, 'end_reason', CASE WHEN t.version = a.version THEN a.end_reason END,
     'past', nullif(a.past, false), 'note', t.note, 'zones', coalesce(a.zones, '{}'), 'evidence', t.evidence)) AS change,
     CASE WHEN a.position IS NOT NULL THEN json_build_object('lat', ST_Y(a.position::geometry), 'lon', ST_X(a.position::geometry)) END AS position
   FROM alerts a, LATERAL (

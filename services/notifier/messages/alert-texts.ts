@@ -19,7 +19,7 @@ const en = {
   past: 'These readings arrived after the condition had ended. They were checked against the rule as it was on their arrival.',
   pastEvent: 'This is not a warning. The event is past: its readings arrived late, or detection was down or behind.',
   limits_changed:
-    'This alert ended because its rule was changed. The value had not returned to normal under the previous limits.',
+    'This alert ended because the limits were changed. The value had not returned to normal under the previous limits.',
   calibrated:
     'This alert ended because the probe’s calibration offset changed. With the earlier offset, the value would not be back to normal: check the new one.',
   'other-limit':
@@ -33,11 +33,12 @@ const en = {
   unwatchedBecause: {
     'rule-deleted': 'the rule was deleted',
     // Deleting a rule disables it first.
-    'rule-disabled': 'the rule was disabled or deleted',
+    'rule-disabled': 'the rule is no longer in use',
     'device-disabled': 'the device was disabled',
     maintenance: 'the device was put in maintenance',
     changed: 'the configuration changed',
   },
+  maintenance: 'This alert is paused because the device was put in maintenance. The condition may still be present.',
   lost: 'Telltale lost track of this alert and does not know whether it is resolved. Check the situation.',
   worsened: (severity: string) => `This alert has worsened. Its severity is now: ${severity}.`,
   probe: (name: string) => `The probe ${name} raised it. Other probes may have their own alerts.`,
@@ -121,7 +122,7 @@ const es: typeof en = {
   pastEvent:
     'Esto no es un aviso. El evento ya ocurrió: sus lecturas llegaron tarde, o la detección estaba detenida o atrasada.',
   limits_changed:
-    'Esta alerta terminó porque se modificó su regla. El valor no se había normalizado según los límites anteriores.',
+    'Esta alerta terminó porque se modificaron los límites. El valor no se había normalizado según los límites anteriores.',
   calibrated:
     'Esta alerta terminó porque cambió la corrección de calibración de la sonda. Con la anterior, el valor no se habría normalizado: compruebe la nueva.',
   'other-limit':
@@ -134,11 +135,13 @@ const es: typeof en = {
   unwatched: (why) => `La supervisión terminó porque ${why}. Es posible que la situación continúe.`,
   unwatchedBecause: {
     'rule-deleted': 'se eliminó la regla',
-    'rule-disabled': 'se desactivó o eliminó la regla',
+    'rule-disabled': 'la regla ya no está en uso',
     'device-disabled': 'se desactivó el dispositivo',
     maintenance: 'se puso el dispositivo en mantenimiento',
     changed: 'cambió la configuración',
   },
+  maintenance:
+    'Esta alerta está en pausa porque se puso el dispositivo en mantenimiento. Es posible que la situación continúe.',
   lost: 'Telltale perdió el seguimiento de esta alerta y no sabe si ha terminado. Compruebe la situación.',
   worsened: (severity) => `Esta alerta ha empeorado. Su gravedad es ahora: ${severity}.`,
   probe: (name) => `La generó la sonda ${name}. Otras sondas pueden tener sus propias alertas.`,

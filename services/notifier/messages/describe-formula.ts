@@ -33,8 +33,10 @@ export function describeFormula(
   const time = (atMs: number): string => formatTimestamp(atMs, context, context.nowMs);
   const sentences: string[] = [];
   if (endingResult !== undefined) {
-    const tense = lateByMs > 0 ? 'was' : 'is';
-    sentences.push(`${describeFormulaResult({ ...endingResult, limit: null }, { tense, maxFormulaLength }, style)}.`);
+    const pastEnd = end?.isPast === true ? alert.ended_at : null;
+    const tense = lateByMs > 0 || pastEnd !== null ? 'was' : 'is';
+    const text = `${describeFormulaResult({ ...endingResult, limit: null }, { tense, maxFormulaLength }, style)}.`;
+    sentences.push(pastEnd === null ? text : texts.atTime(time(Date.parse(pastEnd)), text));
   }
   if (measurement?.latestResult !== undefined && isFollowUpReason(reason)) {
     const { result, atMs } = measurement.latestResult;

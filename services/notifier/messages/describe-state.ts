@@ -56,10 +56,12 @@ export const isFollowUpReason = (reason: NotificationReason): reason is 'escalat
 export function describeState(
   { severity }: RecipientAlert,
   { end, measurement, hiddenDevice, earlierPeak }: NotificationDetails,
-  { reason, language }: { readonly reason: NotificationReason; readonly language: Language },
+  { reason, language, isMachine }: Pick<AlertContentContext, 'reason' | 'language' | 'isMachine'>,
 ): string | undefined {
   const texts = ALERT_TEXTS[language];
   if (end?.isPast === true && !measurement && !hiddenDevice) return texts.pastEvent;
+  // The title for programs is "No longer monitored".
+  if (end?.reason === 'maintenance' && isMachine === true) return texts.unwatched(texts.unwatchedBecause.maintenance);
   if (end !== undefined) return describeAlertEnd(end, reason, language);
   if (isFollowUpReason(reason)) return texts[reason];
   // A severity that has fallen again is told as an earlier peak.
@@ -73,7 +75,6 @@ function describeAlertEnd(end: AlertEndDetails, reason: NotificationReason, lang
   const texts = ALERT_TEXTS[language];
   const outcome = alertEndOutcomeOf(end, reason);
   if (outcome === 'unwatched') return texts.unwatched(texts.unwatchedBecause[end.change]);
-  if (outcome === 'maintenance') return texts.unwatched(texts.unwatchedBecause.maintenance);
   if (outcome !== 'false_alarm') return texts[outcome];
   if (!end.isByOperator) return texts.cancelledByRecount;
   return joinNonEmpty(

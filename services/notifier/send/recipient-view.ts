@@ -68,7 +68,9 @@ export function toZoneRestrictedAlert(
   const device = around.devices.get(alert.subject);
   // The alert of a device that has moved out of the zones has the new position.
   const isCoarse = isLocatedAtDevice(alert.ruleKind) && device !== undefined && !overlapsZones(zones, device.zones);
-  return toAlertView(alert, snapshot, around, { zones, isCoarse, endedMs: snapshot.atMs });
+  const view = toAlertView(alert, snapshot, around, { zones, isCoarse, endedMs: snapshot.atMs });
+  const { incident, follows } = alert;
+  return { ...view, ...(incident !== undefined && { incident }), ...(follows !== undefined && { follows }) };
 }
 
 interface ViewOptions {

@@ -349,6 +349,8 @@ test('a leak that was acknowledged, put in maintenance and dried is one row, and
   await says(page, 'Paused for maintenance');
   await says(page, 'The incident went on in a later alert. Resolved:');
   assert.ok(await page.$(`.line a[href="/alerts/${second}"]`));
+  await browser.go(page, `/alerts/${second}`);
+  await says(page, 'Still acknowledged by ana, from the earlier alert');
 });
 
 test('the timeline of an alert that took over has the handover, and both limits', async () => {

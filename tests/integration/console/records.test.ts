@@ -118,7 +118,7 @@ test('a move to wider limits is not shown as the end of monitoring', async () =>
     await browser.load(page, path);
     if (path === ADDRESS) await press(page, 'Show report');
     else await says(page, 'Ended by a rule change');
-    await says(page, 'Ended because the rule was changed');
+    await says(page, 'Ended because the limits were changed');
     assert.doesNotMatch(await visibleText(), /No longer monitored|may have continued/);
   }
 });

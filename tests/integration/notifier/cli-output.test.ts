@@ -84,3 +84,13 @@ test('alerts history gives the current origin time of an earthquake', async () =
   const row = new RegExp(`^${new Date(origin.time_us / 1000).toISOString()} .*${id}`, 'm');
   await eventually(async () => assert.match(await run('alerts', 'history'), row));
 });
+
+test('the history is sorted by start, and has a column for the peak', async () => {
+  const later = await platform.tell('raised', quorumOf('earthquake', 'later'));
+  const second = quorumOf('earthquake', 'earlier');
+  assert.ok(second.evidence?.origin);
+  const origin = { ...second.evidence.origin, time_us: second.evidence.origin.time_us - 3600e6 };
+  const earlier = await platform.tell('raised', { ...second, evidence: { ...second.evidence, origin } });
+  const table = new RegExp(`^began .* peak$[^]*${later.alert_id}[^]*${earlier.alert_id}`, 'm');
+  await eventually(async () => assert.match(await run('alerts', 'history'), table));
+});

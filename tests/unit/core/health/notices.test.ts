@@ -143,3 +143,9 @@ test('a notice calls a rule by its title, and adds the id if two share one', () 
   assert.match(titleOf('freezer'), /rule "Too warm" \(freezer\) cannot fire$/);
   assert.match(titleOf('unreadable'), /rule unreadable cannot fire$/);
 });
+
+test("a sentence that starts with a device's id keeps its spelling", () => {
+  const facts = { names: ['cellar'], total: 1, metrics: ['level'] };
+  const finding: Finding = { code: 'metric-missing', level: 'problem', facts, subject: { type: 'rule', id: 'low' } };
+  assert.match(buildHealthNotice([finding], 'en', '').text, /^Rule low cannot fire\. cellar has never sent level/);
+});

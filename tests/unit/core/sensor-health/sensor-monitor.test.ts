@@ -166,18 +166,23 @@ test('a device with an on/off metric is expected once a day unless it has a hear
 });
 
 /** A battery reading each minute, with a reading of the probe where there is a value. Returns the overdue problems at the end. */
-function overdueAfter(values: readonly (number | undefined)[], isInterrupted = false): string[] {
+function overdueAfter(values: readonly (number | string | undefined)[], isInterrupted = false): string[] {
   const monitor = new SensorHealthMonitor();
   for (const [minute, value] of values.entries()) {
     if (isInterrupted && minute === values.length - 2) monitor.interrupt();
     const timeUs = (START_S + 60 * minute + (isInterrupted && minute >= values.length - 2 ? 3600 : 0)) * 1e6;
     const readings = [
       { metric: 'battery', timeUs, value: 90 },
-      ...(value === undefined ? [] : [{ metric: 'probe', timeUs, value }]),
+      ...(typeof value === 'number' ? [{ metric: 'probe', timeUs, value }] : []),
     ];
     if (
       monitor.observe(
-        { createdUs: timeUs, receivedUs: timeUs, readings: columnsOf(readings) },
+        {
+          createdUs: timeUs,
+          receivedUs: timeUs,
+          readings: columnsOf(readings),
+          nonNumeric: typeof value === 'string' ? ['probe'] : [],
+        },
         (metric) => metric === 'probe',
       )
     ) {
@@ -197,6 +202,10 @@ test('a metric is overdue after three of its intervals, until its next reading, 
   assert.deepEqual(overdueAfter([...steady, ...silence(4), 4]), []);
   assert.deepEqual(overdueAfter([...steady, ...silence(2)], true), []);
   assert.deepEqual(overdueAfter([4.1, 4.2, 4.1, 4.3, 4.2, 4.1, ...silence(4)]), ['240 60 false']);
+});
+
+test('a metric that sends texts instead of numbers has not stopped', () => {
+  assert.deepEqual(overdueAfter([4, 4, 5, 4, 4, 4, ...silence(4), 'error', 'error', 'error']), []);
 });
 
 test('a sensor that sends only changes is not overdue', () => {

@@ -217,7 +217,7 @@ test('an alert that new limits ended is no recovery, also if an earlier release 
     const { mail } = await assertSays(
       endedAt(205),
       setting,
-      /^Ended by a rule change: .+rule was changed.+Latest value: 205 V\./s,
+      /^Ended by a rule change: .+limits were changed.+Latest value: 205 V\./s,
       /^Terminada por un cambio de regla: .+Último valor: 205 V\./s,
     );
     assert.doesNotMatch(mail.subject + mail.text + mail.html, /recovered|resolved|lasted/i);
@@ -250,7 +250,12 @@ test('a reminder without the database does not give the peak at the raise as the
 test('maintenance has its own title, except for programs, which may match the earlier one', async () => {
   const alert = track(reading(205.2), { kind: 'cancelled', end_reason: 'maintenance' });
   const setting = { rule, reason: 'cancelled' } as const;
-  await assertSays(alert, setting, /^Paused for maintenance: .+put in maintenance/s, /^En pausa por mantenimiento: /);
+  await assertSays(
+    alert,
+    setting,
+    /^Paused for maintenance: .+is paused because the device was put in maintenance/s,
+    /^En pausa por mantenimiento: /,
+  );
   const { content } = await compose(alert, { ...setting, configuration: { kind: 'webhook', preset: 'standard' } });
   assert.match(content.title, /^No longer monitored: /);
 });
@@ -284,7 +289,7 @@ test('an end through a configuration change says why, and is no false alarm', as
   const alert = track(reading(205.2), { kind: 'cancelled' });
   for (const [setting, en, es] of [
     [{}, /rule was deleted/, /se eliminó la regla/],
-    [{ rule: { ...rule, enabled: false } }, /rule was disabled/, /se desactivó o eliminó la regla/],
+    [{ rule: { ...rule, enabled: false } }, /rule is no longer in use/, /la regla ya no está en uso/],
     [{ rule, isDeviceDisabled: true }, /device was disabled/, /se desactivó el dispositivo/],
     [{ rule }, /configuration changed/, /cambió la configuración/],
   ] as const) {
@@ -308,7 +313,7 @@ test('a device that moves to limits which allow its value is still monitored', a
   const evidence = { rule_version: 2, readings: [], allowed_by: 'wider' };
   const alert = track(reading(205.2), { kind: 'cancelled', evidence });
   const setting = { rule: { ...rule, enabled: false }, reason: 'cancelled' } as const;
-  assert.match((await compose(alert, setting)).mail.subject, /^Ended by a rule change: /);
+  assert.match((await compose(alert, setting)).mail.text, /^Ended by a rule change: .+limits were changed/s);
 });
 
 test('deleting a rule while no worker runs is no false alarm either', async () => {
@@ -394,4 +399,13 @@ test('urgency follows severity, and a summary names its worst real, active alert
   );
   assert.equal(summaryTitle(contents, 'en'), 'Smoke: Mains meter, and 3 more alerts');
   assert.equal(summaryTitle(contents, 'es'), 'Smoke: Mains meter, y 3 alertas más');
+});
+
+test('the alert that webhooks get names its incident and its predecessor', async () => {
+  const linksOf = async (links: object) => {
+    const { alert } = (await compose(track({ ...reading(205.2), ...links }), { rule })).content;
+    return 'incident' in alert ? [alert.incident, alert.follows] : [];
+  };
+  assert.deepEqual(await linksOf({}), ['a1', undefined]);
+  assert.deepEqual(await linksOf({ incident: 'first', follows: 'second' }), ['first', 'second']);
 });

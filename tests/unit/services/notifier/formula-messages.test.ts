@@ -132,3 +132,8 @@ test('maintenance ends the alert with a dated result', async () => {
     /^Paused for maintenance: .+ in maintenance\..+\nAt T: s - r was 23 K, above 20 K \([^)]+\)\.$/s,
   );
 });
+
+test('a past alert dates the result that ended it', async () => {
+  const text = await textOf([{ ...RAISED, past: true }, CLEARED], { rule, reason: 'missed' });
+  assert.match(text, /^Past alert: .+\nAt T: s - r was 17\.5 K /s);
+});
