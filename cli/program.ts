@@ -39,6 +39,7 @@ import { addAlertTokenCommands } from './identity/tokens/commands.ts';
 import { addGatewayAdminCommands } from './fleet/gateways/commands.ts';
 import { addDataCentreCommands } from './alerting/data-centres/commands.ts';
 import { addPlaceCommands } from './alerting/places/commands.ts';
+import { addSiteCommands } from './fleet/sites/commands.ts';
 import { addZoneCommands } from './fleet/zones/commands.ts';
 
 const AFTER_HELP = `
@@ -70,6 +71,7 @@ export function createProgram(openBackupStores?: StoreOpener): Command {
   addRolloutCommands(program);
   addGatewayCommands(program);
   addZoneCommands(program);
+  addSiteCommands(program);
   addPlaceCommands(program);
   addDataCentreCommands(program);
   addTrackRecordCommand(program);

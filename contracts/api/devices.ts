@@ -61,7 +61,7 @@ export const mapDevicesSchema = pageSchemaOf(mapDeviceSchema);
 export const devicesQuerySchema = pageQuerySchema.extend({
   zone: z.string().optional(),
   tag: z.string().optional(),
-  /** Substring of the device's name, id or a tag. */
+  /** Substring of the device's name, id, site or a tag. */
   text: z.string().max(100).optional(),
   state: deviceStateSchema.optional(),
   /** Only devices not seen since this time. */
@@ -79,6 +79,9 @@ export const deviceListItemSchema = z.object({
   /** Highest CAP status of alerts about this device. */
   status: capStatusSchema,
   zones: z.array(namedRefSchema),
+  site: z.string().nullable(),
+  /** The id of the site with that name; null if there is none, or if it is not among the caller's zones. */
+  site_id: z.string().nullable(),
   tags: z.array(z.string()),
   /** How far the device clock is behind the server; negative if ahead, null if unknown. */
   behind_ms: z.number().nullable(),
@@ -156,7 +159,6 @@ const validity = {
 /** Response of `GET /v1/devices/{id}`, sent with an `ETag`. */
 export const deviceSchema = deviceListItemSchema.extend({
   altitude_m: z.number().nullable(),
-  site: z.string().nullable(),
   owner: z.string().nullable(),
   /** The gateway that signs for the device; absent if the device signs for itself. */
   gateway: z.string().optional(),

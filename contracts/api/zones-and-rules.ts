@@ -7,6 +7,8 @@ import { timestampSchema, pageSchemaOf, geoJsonPointSchema } from './common.ts';
 export const zoneSchema = z.object({
   id: z.string(),
   name: z.string(),
+  /** A site has an empty area: its devices are those with its name as their `site`. */
+  is_site: z.boolean(),
   /** Number of devices in the zone, excluding retired ones. */
   devices: z.int(),
 });

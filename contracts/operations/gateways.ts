@@ -3,6 +3,7 @@ import { explainUnknownUnit, explainWrongTemperatureUnit } from '../../core/tele
 import { parseMetricName } from '../../core/telemetry/reading.ts';
 import { namesStateTexts, parseStateTexts, STATE_TEXTS_SYNTAX } from '../../core/telemetry/state-texts.ts';
 import { isKnownUnit } from '../../core/telemetry/unit-conversion.ts';
+import { singleLineSchema } from '../api/common.ts';
 import { fieldMappingSchema, GATEWAY_LIMITS } from '../protocol/gateway.ts';
 import {
   deviceIdInputSchema,
@@ -60,6 +61,8 @@ export const adoptSensorSchema = z
     device: deviceIdInputSchema.optional(),
     /** Defaults to the name that the sensor announces. */
     name: deviceNameSchema.nullable().optional(),
+    /** The name of its site; null removes it. A station defaults to its own id. */
+    site: singleLineSchema(100).nullable().optional(),
     ...positionFields,
     model: sourceTextSchema.optional(),
     fields: fieldsSchema.optional(),

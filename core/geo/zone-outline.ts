@@ -28,6 +28,11 @@ export class ZoneOutline {
     });
   }
 
+  /** True for a site. */
+  get isEmpty(): boolean {
+    return this.#parts.length === 0;
+  }
+
   /**
    * Distance to the nearest point of the zone; 0 inside it. May return Infinity instead of a distance above `limitM`.
    */

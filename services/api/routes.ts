@@ -30,6 +30,7 @@ import { addRecordRoutes } from './fleet/records/record-routes.ts';
 import { addScheduleRoutes } from './fleet/records/schedule-routes.ts';
 import type { RunningExports } from './fleet/records/running-exports.ts';
 import { addRolloutRoutes } from './fleet/rollout-routes.ts';
+import { addSiteRoutes } from './fleet/site-routes.ts';
 import { addZoneRoutes } from './fleet/zone-routes.ts';
 import type { HttpOnlyCookie } from './http/http-only-cookie.ts';
 import { OperationRouter, type RouterOptions } from './http/operation.ts';
@@ -116,6 +117,7 @@ export async function addApiRoutes(server: FastifyInstance, parts: ApiParts): Pr
   addGatewayRoutes(operations, fleet, config);
   addRolloutRoutes(operations, fleet);
   addZoneRoutes(operations, fleet);
+  addSiteRoutes(operations, fleet);
   addPlaceRoutes(operations, fleet, jobs);
   addDataCentreRoutes(server, operations, fleet, config);
   addRuleRoutes(operations, fleet, jobs);

@@ -102,6 +102,7 @@ export function addDeviceCommands(program: Command): void {
     description: 'put devices in maintenance: their readings are stored, but raise no alerts until it ends',
     examples: ['devices maintenance dev-101 --for 2h --note Defrosting', 'devices maintenance dev-101 --end'],
   })
+    .option('--zone <zone>', 'instead of ids: all devices in the site or zone with this id')
     .option('--for <duration>', 'how long from now, such as 30m, 2h or 7d; at most 30d')
     .option('--note <text>', 'the reason')
     .option('--end', 'end the maintenance now')

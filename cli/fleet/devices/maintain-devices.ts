@@ -21,7 +21,7 @@ export interface MaintenanceOptions extends OutputOptions, DeviceSelector {
 
 /** Implements `devices maintenance`. */
 export async function setMaintenance(ids: readonly string[], options: MaintenanceOptions): Promise<void> {
-  validateSelection(ids, options);
+  validateSelection(ids, options, '--zone, --tag or --prefix');
   if ((options.for === undefined) !== (options.end === true))
     throw new UsageFailure('give either --for, such as --for 2h, or --end');
   const period = options.for === undefined ? undefined : parsePeriod(options.for, options.note);

@@ -10,20 +10,23 @@ import { formatCountWithVerb } from '../../output/counted.ts';
 import { printConfirmation, type OutputOptions } from '../../output/print.ts';
 import { applyRegistryChange, waitForProjection, withCommandStores } from '../../stores/with-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
+import { findVisibleZone } from '../../../control/fleet/zones/visible-zones.ts';
 
 const PAGE_SIZE = 10_000;
 
 export interface DeviceSelector {
   readonly tag?: string;
   readonly prefix?: string;
+  /** Only `devices maintenance` has this option. */
+  readonly zone?: string;
 }
 
-function hasSelector({ tag, prefix }: DeviceSelector): boolean {
-  return tag !== undefined || prefix !== undefined;
+function hasSelector({ tag, prefix, zone }: DeviceSelector): boolean {
+  return tag !== undefined || prefix !== undefined || zone !== undefined;
 }
 
-export function validateSelection(ids: readonly string[], selector: DeviceSelector): void {
-  if (ids.length > 0 === hasSelector(selector)) throw new UsageFailure('give either device ids, or --tag or --prefix');
+export function validateSelection(ids: readonly string[], selector: DeviceSelector, flags = '--tag or --prefix'): void {
+  if (ids.length > 0 === hasSelector(selector)) throw new UsageFailure(`give either device ids, or ${flags}`);
   if (selector.prefix === '') throw new UsageFailure('--prefix must not be empty');
 }
 
@@ -31,8 +34,12 @@ export function validateSelection(ids: readonly string[], selector: DeviceSelect
 export async function selectDevices(
   stores: DatabaseStore,
   ids: readonly string[],
-  { tag, prefix }: DeviceSelector,
+  { tag, prefix, zone }: DeviceSelector,
 ): Promise<readonly DeviceListEntry[]> {
+  if (zone !== undefined && !(await findVisibleZone(stores, localOperator(), zone)).ok)
+    throw new UsageFailure(
+      `--zone must be the id of a site or zone, and there is no ${zone}: see "telltale zones list"`,
+    );
   const wanted = new Set(ids);
   const matches = ({ device }: DeviceListEntry): boolean =>
     wanted.size > 0 ? wanted.has(device) : device.startsWith(prefix ?? '');
@@ -40,7 +47,7 @@ export async function selectDevices(
   for (const retired of [false, true]) {
     let after: string | undefined;
     do {
-      const query = { tag, text: prefix, retired, after, limit: PAGE_SIZE };
+      const query = { tag, zone, text: prefix, retired, after, limit: PAGE_SIZE };
       const { devices } = await listDevices(stores, localOperator(), query);
       selected.push(...devices.filter(matches));
       after = devices[PAGE_SIZE - 1]?.device;

@@ -21,6 +21,7 @@ export interface ConfirmedOptions extends OutputOptions {
 export interface AdoptOptions extends PositionOptions, OutputOptions {
   readonly device?: string;
   readonly name?: string;
+  readonly site?: string;
   readonly model?: string;
   readonly field?: readonly string[];
   readonly resume?: boolean;
@@ -38,12 +39,12 @@ export async function runAddGateway(id: string, options: OutputOptions): Promise
 }
 
 export async function runAdoptSensor(gateway: string, sensor: string, options: AdoptOptions): Promise<void> {
-  const { device, name, model, resume, field } = options;
+  const { device, name, site, model, resume, field } = options;
   const { lat, lon } = parsePosition(options);
   const fields = field && Object.fromEntries(field.map(parseFieldOption));
   const names = { sensor: 'the sensor', fields: '--field' };
   const input = unwrapOutcome(
-    parseInput(adoptSensorSchema, { sensor, device, name, lat, lon, model, fields, resume }),
+    parseInput(adoptSensorSchema, { sensor, device, name, site, lat, lon, model, fields, resume }),
     names,
   );
   const [before, written] = await withGatewayStores(

@@ -32,6 +32,7 @@ export function addGatewayAdminCommands(program: Command): void {
   })
     .option('--device <id>', "device id; the sensor's id by default")
     .option('--name <name>', 'display name')
+    .option('--site <site>', 'site of the device')
     .option('--lat <degrees>', 'latitude')
     .option('--lon <degrees>', 'longitude')
     .option('--model <model>', 'model of a Raspberry Shake, such as RS4D')

@@ -16,7 +16,7 @@ export function addZoneCommands(program: Command): void {
     );
   addCommand(zones, {
     usage: 'delete <zone>',
-    description: 'delete a zone that no rule uses',
+    description: 'delete a zone that no rule uses, or a site that nothing names',
     examples: ['zones delete harbour'],
   }).action(async (zone: string, options: OutputOptions) => (await import('./zones.ts')).deleteZone(zone, options));
   addCommand(zones, {

@@ -42,13 +42,13 @@ export async function deleteZone(id: string, options: OutputOptions): Promise<vo
 
 export async function listZones(options: OutputOptions): Promise<void> {
   const zones = await withCommandStores((stores) => list(stores, localOperator()));
-  const rows = zones.map(({ zone, name, area_km2: area, positions, devices, bbox }) => [
+  const rows = zones.map(({ zone, name, is_site: isSite, area_km2: area, positions, devices, bbox }) => [
     zone,
     name,
-    `${area} km2`,
+    isSite ? 'site' : `${area} km2`,
     String(positions),
     String(devices),
-    bbox.map((degrees) => degrees.toFixed(3)).join(','),
+    bbox?.map((degrees) => degrees.toFixed(3)).join(',') ?? '-',
   ]);
   const headers = ['zone', 'name', 'area', 'positions', 'devices', 'west,south,east,north'];
   printResult(options, { zones }, zones.length === 0 ? ['no zones'] : formatTable(headers, rows));

@@ -24,6 +24,11 @@ export const ROLLBACK_BLOCKERS: readonly RollbackBlocker[] = [
           WHERE sites <> '{}' ORDER BY created_at`,
     remedy: 'choose devices or tags instead of its sites, or delete it, under Devices > Records',
   },
+  {
+    migration: '0083_sites',
+    sql: `SELECT 'site ' || id AS object FROM zones WHERE is_site ORDER BY id`,
+    remedy: 'delete it with "telltale zones delete"; its devices keep its name as a label',
+  },
 ];
 
 /** Data that a rollback drops with a warning. */

@@ -27,7 +27,10 @@ export const zonesApi = {
     reply: savedZoneSchema,
     versioned: true,
   }),
-  delete: admin('DELETE /v1/zones/:id', 'Delete a zone that no rule uses', { params, reply: deletedZoneSchema }),
+  delete: admin('DELETE /v1/zones/:id', 'Delete a zone that no rule uses, or a site that nothing names', {
+    params,
+    reply: deletedZoneSchema,
+  }),
   import: admin('POST /v1/zones/imports', 'Import zones from GeoJSON atomically; zones with the same id are replaced', {
     body: importZonesSchema,
     maxBodyBytes: MAX_BODY_BYTES,

@@ -53,7 +53,7 @@ export async function loadBacktestFleet({ database }: DatabaseStore, { zones: ow
     [own],
   );
   const zones = await database.query<{ id: string; area: unknown }>(
-    'SELECT id, ST_AsGeoJSON(area)::json AS area FROM zones',
+    'SELECT id, ST_AsGeoJSON(area)::json AS area FROM zones WHERE NOT is_site',
   );
   return {
     devices: devices.rows.map(({ id, lat, lon, calibrations, ...device }) => ({

@@ -11,7 +11,7 @@ const NEAREST_ZONES_SQL = `
   FROM unnest($1::text[], $2::float8[], $3::float8[]) e (alert, lat, lon), greatest(cosd(e.lat), 0.01) k, LATERAL (
     SELECT id, name, ST_ClosestPoint(ST_Scale(area, k, 1), ST_SetSRID(ST_MakePoint(k * unwrapped, e.lat), 4326)) AS point
     FROM zones, LATERAL (SELECT e.lon + 360 * round((ST_XMin(area) - e.lon) / 360)) u (unwrapped)
-    WHERE id = ANY($4) AND NOT EXISTS (SELECT FROM places p WHERE ST_Covers(area, p.position::geometry))
+    WHERE id = ANY($4) AND NOT is_site AND NOT EXISTS (SELECT FROM places p WHERE ST_Covers(area, p.position::geometry))
     ORDER BY area <-> ST_SetSRID(ST_MakePoint(unwrapped, e.lat), 4326), id LIMIT ${MAX_ZONES}
   ) z`;
 

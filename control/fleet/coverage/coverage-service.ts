@@ -51,7 +51,7 @@ async function loadCoverageGrid(
 ): Promise<CellGrid> {
   const zoneExtent = await database.query<Extent>(
     `SELECT ST_XMin(e) AS west, ST_YMin(e) AS south, ST_XMax(e) AS east, ST_YMax(e) AS north
-     FROM (SELECT ST_Extent(area) AS e FROM zones WHERE $1::text[] IS NULL OR id = ANY($1)) extent`,
+     FROM (SELECT ST_Extent(area) AS e FROM zones WHERE NOT is_site AND ($1::text[] IS NULL OR id = ANY($1))) extent`,
     [zones],
   );
   const [zoned] = zoneExtent.rows;

@@ -7,9 +7,10 @@ import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { runThrottled, type DatabaseBudget } from '../../alerting/backtest/database-budget.ts';
 import { diffFields } from '../../security/audit/audit-entry.ts';
 import { checkRegistration, mergeAttributes } from '../devices/register-devices.ts';
-import { loadStoredDevices, pickDeviceAttributes } from '../devices/stored-device.ts';
+import { loadStoredDevices, pickDeviceAttributes, type DeviceAttributes } from '../devices/stored-device.ts';
 import type { DeviceImportRow } from './device-table.ts';
 import { registrationOf } from './write-imported.ts';
+import { checkSiteMove, loadSiteIds } from '../zones/site-members.ts';
 
 export interface ImportPreview {
   /** The rows that add or change a device. */
@@ -39,22 +40,29 @@ export async function previewImport(
     const batch = rows.slice(from, from + BATCH_SIZE);
     const ids = batch.map(({ device }) => device.device);
     const known = await runThrottled(pace, () => loadStoredDevices(database, actor, ids));
-    const inside = await runThrottled(pace, () => findRowsInZones(database, actor, batch));
+    const merged = batch.map(({ device }) => ({
+      id: device.device,
+      ...mergeAttributes(registrationOf(device), known.get(device.device)),
+    }));
+    const inside = await runThrottled(pace, () => findDevicesInZones(database, actor, merged));
+    const sites = [...merged, ...known.values()].map(({ site }) => site);
+    const siteIdOf = await runThrottled(pace, () => loadSiteIds(database, sites));
     const newNames = batch.flatMap(({ device }) => (known.has(device.device) ? [] : (device.name ?? [])));
     const namesakes = await runThrottled(pace, () => findNamesakes(database, actor, newNames));
     for (const { line, device } of batch) {
       const registration = registrationOf(device);
       const { id, position } = registration;
       const stored = known.get(id);
-      const isInside = inside === undefined || inside.has(id) || (position === null && stored !== undefined);
+      const after = mergeAttributes(registration, stored);
+      const isInside = inside === undefined || inside.has(id);
       const refusal =
         checkRegistration(registration, stored, undefined)?.detail ??
+        checkSiteMove(actor, siteIdOf, { device: id, from: stored?.site, to: after.site })?.detail ??
         (isInside ? undefined : `${id} would be outside the zones of ${actor.name}`);
       if (refusal !== undefined) {
         errors.push({ line, column: null, detail: refusal });
         continue;
       }
-      const after = pickDeviceAttributes(mergeAttributes(registration, stored));
       for (const detail of checkCase(registration)) warnings.push({ line, detail: `${id} ${detail}` });
       const diff = stored === undefined ? { before: null, after } : diffFields(pickDeviceAttributes(stored), after);
       if (diff === undefined) continue;
@@ -128,17 +136,19 @@ async function findNamesakes(database: Pool, { zones }: Actor, names: readonly s
   return new Map(rows.map((row) => [row.name.toLowerCase(), row]));
 }
 
-/** Ids of the rows whose position is in the actor's zones; undefined if the actor has all zones. */
-async function findRowsInZones(
+/** Ids of the devices that would be in the actor's zones; undefined if the actor has all zones. */
+async function findDevicesInZones(
   database: Pool,
   { zones }: Actor,
-  batch: readonly DeviceImportRow[],
+  devices: readonly (DeviceAttributes & { readonly id: string })[],
 ): Promise<ReadonlySet<string> | undefined> {
   if (zones === null) return undefined;
   const { rows } = await database.query<{ id: string }>(
-    `SELECT given.id FROM json_to_recordset($1) AS given (id text, lat float8, lon float8) WHERE EXISTS (
-       SELECT FROM zones z WHERE z.id = ANY($2) AND ST_Covers(z.area, ST_SetSRID(ST_MakePoint(given.lon, given.lat), 4326)))`,
-    [JSON.stringify(batch.map(({ device: { device: id, lat, lon } }) => ({ id, lat, lon }))), zones],
+    `SELECT d.id FROM (
+       SELECT id, site, ST_SetSRID(ST_MakePoint(lon, lat), 4326) AS position
+       FROM json_to_recordset($1) AS given (id text, site text, lat float8, lon float8)) d
+     WHERE ${deviceVisibleSql('$2')}`,
+    [JSON.stringify(devices), zones],
   );
   return new Set(rows.map(({ id }) => id));
 }

@@ -15,7 +15,7 @@ import {
   type StoredDevice,
   rejectRetiredDevice,
 } from './stored-device.ts';
-import { checkDevicesInZones, updateDevices } from './write-devices.ts';
+import { updateDevices } from './write-devices.ts';
 
 interface UpdatedDevice extends DeviceAttributes {
   readonly device: string;
@@ -50,14 +50,10 @@ export async function updateDevice(
     const compared = diffFields(known, after);
     const result = { device: id, ...after, version: before.value.version + (compared === undefined ? 0 : 1) };
     if (compared === undefined) return successResult({ result, audit: [] });
-    await updateDevices(client, [{ device: id, ...after }], registryVersion);
+    const audit = await updateDevices(client, actor, [{ device: id, before: known, after }], registryVersion);
+    if (!audit.ok) return audit;
     await client.query('UPDATE devices SET report_interval_s = $2 WHERE id = $1', [id, after.report_interval_s]);
-    const outside = await checkDevicesInZones(client, actor, [id]);
-    if (outside !== undefined) return { ok: false, error: outside };
-    return successResult({
-      result,
-      audit: [{ action: 'device.change', subject: deviceAuditSubject(id), ...compared }],
-    });
+    return successResult({ result, audit: audit.value });
   });
 }
 

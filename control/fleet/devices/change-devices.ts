@@ -67,7 +67,7 @@ async function apply(
     case 'end-maintenance':
       return successResult(await endMaintenance(client, ids, version));
     case 'update':
-      return await update(client, devices, action, version);
+      return await update(client, actor, devices, action, version);
     case 'enable':
     case 'disable':
     case 'retire':
@@ -77,6 +77,7 @@ async function apply(
 
 async function update(
   client: PoolClient,
+  actor: Actor,
   devices: readonly StoredDevice[],
   { site, owner, add_tags: added = [], remove_tags: removed = [] }: Extract<DeviceAction, { action: 'update' }>,
   version: string,
@@ -87,24 +88,11 @@ async function update(
     const before = pickDeviceAttributes(stored);
     const tags = [...new Set([...before.tags.filter((tag) => !removed.includes(tag)), ...added])].sort();
     const after = { ...before, tags, ...(site !== undefined && { site }), ...(owner !== undefined && { owner }) };
-    const compared = diffFields(before, after);
-    return compared === undefined ? [] : [{ after: { device: stored.device, ...after }, compared }];
+    return diffFields(before, after) === undefined ? [] : [{ device: stored.device, before, after }];
   });
   const full = changes.find(({ after }) => added.length > 0 && after.tags.length > MAX_TAGS);
-  if (full !== undefined)
-    return fieldErrorOutcome('add_tags', `would give ${full.after.device} more than ${MAX_TAGS} tags`);
-  await updateDevices(
-    client,
-    changes.map(({ after }) => after),
-    version,
-  );
-  return successResult(
-    changes.map(({ after, compared }) => ({
-      action: 'device.change',
-      subject: deviceAuditSubject(after.device),
-      ...compared,
-    })),
-  );
+  if (full !== undefined) return fieldErrorOutcome('add_tags', `would give ${full.device} more than ${MAX_TAGS} tags`);
+  return await updateDevices(client, actor, changes, version);
 }
 
 async function setStatus(

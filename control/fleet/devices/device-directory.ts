@@ -9,7 +9,7 @@ import { formatTimestamptz } from '../../../platform/postgres/readings/series-qu
 import { CURRENT_MAINTENANCE_SQL, isoTimeSql as iso } from './maintenance-periods.ts';
 import { deviceNotFound } from './stored-device.ts';
 import { withOffsets } from '../calibrations/list-calibrations.ts';
-import { deviceInZoneSql } from '../zones/device-in-zone.ts';
+import { deviceInZoneSql, deviceAtSiteSql } from '../zones/device-in-zone.ts';
 
 /** A device as the CLI prints it, so the field names are public. Times are ISO 8601. */
 export interface DeviceListEntry {
@@ -22,6 +22,8 @@ export interface DeviceListEntry {
   readonly retired_at: string | null;
   readonly status: string;
   readonly site: string | null;
+  /** Null unless one of the actor's sites has that name. */
+  readonly site_id: string | null;
   readonly owner: string | null;
   readonly lat: number | null;
   readonly lon: number | null;
@@ -68,7 +70,7 @@ export interface DeviceFilter {
   readonly disabled?: boolean | undefined;
   /** List retired devices instead of active ones. */
   readonly retired?: boolean | undefined;
-  /** Case-insensitive substring of the device id or name. */
+  /** Case-insensitive substring of the device id, name or site. */
   readonly text?: string | undefined;
   /** Only devices not seen since this time (Unix milliseconds). */
   readonly silentSinceMs?: number | undefined;
@@ -83,6 +85,7 @@ const DEVICE = `
   ST_Y(d.position::geometry) AS lat, ST_X(d.position::geometry) AS lon,
   ARRAY(SELECT z.id FROM zones z WHERE ${deviceInZoneSql()} AND ($1::text[] IS NULL OR z.id = ANY($1))
         ORDER BY z.id) AS zones,
+  (SELECT z.id FROM zones z WHERE ${deviceAtSiteSql()} AND ($1::text[] IS NULL OR z.id = ANY($1))) AS site_id,
   ${iso('c.updated_at')} AS heard_at, c.offset_ms AS clock_offset_ms`;
 
 /** Lists matching devices by id. `total` counts all visible non-retired devices, regardless of the filter. */
@@ -98,7 +101,8 @@ export async function listDevices(
        AND ($2::text IS NULL OR EXISTS (SELECT 1 FROM zones z WHERE z.id = $2 AND ${deviceInZoneSql()}))
        AND ($3::text IS NULL OR $3 = ANY(d.tags)) AND ($4::boolean IS NULL OR d.disabled = $4)
        AND ($5::text IS NULL OR d.id > $5) AND (d.retired_at IS NOT NULL) = $6
-       AND ($7::text IS NULL OR strpos(lower(d.id), lower($7)) > 0 OR strpos(lower(d.name), lower($7)) > 0)
+       AND ($7::text IS NULL OR strpos(lower(d.id), lower($7)) > 0 OR strpos(lower(d.name), lower($7)) > 0
+            OR strpos(lower(d.site), lower($7)) > 0)
        AND ($8::float8 IS NULL OR c.updated_at IS NULL OR c.updated_at < to_timestamp($8 / 1000))
      ORDER BY d.id LIMIT $9`,
     [

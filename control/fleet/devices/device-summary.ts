@@ -22,13 +22,14 @@ export interface DeviceSummaryRow {
   readonly maintenance: Maintenance | null;
   readonly class: 'fixed' | 'mobile';
   readonly status: CapStatus;
+  readonly site: string | null;
   readonly tags: readonly string[];
   readonly offset_ms: number | null;
 }
 
 /** Columns of a device summary: those of `devices d`, and those of `device_clocks c`. */
 export const DEVICE_SUMMARY_COLUMNS = `d.id, d.name, d.disabled, ST_Y(d.position::geometry) AS lat, ST_X(d.position::geometry) AS lon,
-  d.class, d.status, d.tags, ${CURRENT_MAINTENANCE_SQL} AS maintenance`;
+  d.class, d.status, d.site, d.tags, ${CURRENT_MAINTENANCE_SQL} AS maintenance`;
 export const DEVICE_CLOCK_COLUMNS = 'floor(extract(epoch FROM c.updated_at) * 1000)::float8 AS heard_ms, c.offset_ms';
 
 export const toGeoJsonPoint = ({ lat, lon }: Pick<DeviceSummaryRow, 'lat' | 'lon'>): GeoJsonPoint | null =>
@@ -52,13 +53,13 @@ function lastSeenMs({ id, heard_ms: storedMs }: DeviceSummaryRow, fleet: FleetPr
 }
 
 export interface DeviceListRow extends DeviceSummaryRow {
-  readonly zones: readonly NamedRef[];
+  readonly zones: readonly (NamedRef & { readonly is_site: boolean })[];
 }
 
 /** The column that a device list row adds to a summary. $1 is the actor's zones; other zones are omitted. */
 export const DEVICE_ZONES_COLUMN = `
-  (SELECT coalesce(jsonb_agg(jsonb_build_object('id', z.id, 'name', z.name) ORDER BY z.name, z.id), '[]') FROM zones z
-   WHERE ${deviceInZoneSql()} AND ($1::text[] IS NULL OR z.id = ANY($1))) AS zones`;
+  (SELECT coalesce(json_agg(json_build_object('id', z.id, 'name', z.name, 'is_site', z.is_site) ORDER BY z.name, z.id), '[]')
+   FROM zones z WHERE ${deviceInZoneSql()} AND ($1::text[] IS NULL OR z.id = ANY($1))) AS zones`;
 
 /**
  * Converts rows to API list items, adding sensor problems and the latest rejection if it is newer than the last
@@ -88,7 +89,9 @@ export async function toDeviceListItems(
     return {
       class: row.class,
       status: row.status,
-      zones: [...row.zones],
+      zones: row.zones.map(({ id, name }) => ({ id, name })),
+      site: row.site,
+      site_id: row.zones.find((zone) => zone.is_site)?.id ?? null,
       tags: [...row.tags],
       behind_ms: row.offset_ms,
       refused: isRejected ? newest.code : null,

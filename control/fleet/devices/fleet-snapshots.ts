@@ -16,7 +16,7 @@ export interface SnapshotDevice extends Omit<DeviceSummaryRow, keyof Clock> {
   /** The position in the order of ids, which depends on the database's collation. */
   readonly place: number;
   readonly retired: boolean;
-  /** The id and tags in lower case, for the text search. */
+  /** The id, tags and site in lower case, for the text search. */
   readonly terms: readonly string[];
 }
 
@@ -33,7 +33,7 @@ export interface SnapshotStores extends DeviceStores {
 
 const SELECT_DEVICES = `
   SELECT ${DEVICE_SUMMARY_COLUMNS}, lower(coalesce(d.name, d.id)) COLLATE "C" AS sorted, (row_number() OVER (ORDER BY d.id))::int AS place,
-    d.retired_at IS NOT NULL AS retired, ARRAY(SELECT lower(term) FROM unnest(d.id || d.tags) term) AS terms
+    d.retired_at IS NOT NULL AS retired, ARRAY(SELECT lower(term) FROM unnest(d.id || d.tags || d.site) term WHERE term IS NOT NULL) AS terms
   FROM devices d WHERE ${deviceVisibleSql('$1')} ORDER BY sorted, d.id COLLATE "C"`;
 
 const SELECT_CLOCKS = `SELECT device_id AS id, ${DEVICE_CLOCK_COLUMNS} FROM device_clocks c`;

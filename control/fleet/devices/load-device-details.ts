@@ -75,16 +75,7 @@ export async function loadDeviceDetails(
   const learnedUs = periodUs !== undefined && isAssumedInterval(periodUs, sensor?.cadence) ? undefined : periodUs;
   const [details] = rows;
   if (listed === undefined || details === undefined) throw new Error('a device is never deleted');
-  const {
-    site,
-    owner,
-    keys,
-    api_keys: apiKeys,
-    metrics,
-    alt_m: altitude,
-    retired_at: retiredAt,
-    version,
-  } = known.value;
+  const { owner, keys, api_keys: apiKeys, metrics, alt_m: altitude, retired_at: retiredAt, version } = known.value;
   const applicable = await rules.applicableTo({ device: id, zones: details.all_zones, tags: details.tags }, [
     ...metrics.map(({ metric }) => metric),
     POSITION_METRIC,
@@ -103,7 +94,6 @@ export async function loadDeviceDetails(
         metrics.flatMap(({ time }) => time ?? []),
       ),
       altitude_m: altitude,
-      site,
       owner,
       station_code: known.value.station_code,
       ...(known.value.gateway !== null && { gateway: known.value.gateway }),

@@ -5,7 +5,7 @@ import { deriveDeviceId, RESERVED_DEVICE_IDS } from '../../../core/identity/deri
 import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import type { ApiKeyRegistration } from '../credentials/write-api-keys.ts';
-import { diffFields, deviceAuditSubject, type AuditEvent } from '../../security/audit/audit-entry.ts';
+import { diffFields } from '../../security/audit/audit-entry.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
 import type { AuditedChange } from '../../change-with-audit.ts';
 import type { DeviceKeyRegistration } from '../credentials/write-keys.ts';
@@ -22,13 +22,7 @@ import {
   type DeviceAttributes,
   type StoredDevice,
 } from './stored-device.ts';
-import {
-  insertDevices,
-  checkDevicesInZones,
-  touchDevices,
-  updateDevices,
-  type DeviceWithAttributes,
-} from './write-devices.ts';
+import { insertDevices, touchDevices, updateDevices } from './write-devices.ts';
 
 /** A device and its keys. For an existing device, undefined fields stay unchanged. */
 export interface DeviceRegistration {
@@ -90,44 +84,27 @@ export async function writeDeviceRegistrations(
 
   const described = devices.map((device) => ({ device: device.id, ...mergeAttributes(device, known.get(device.id)) }));
   const added = described.filter(({ device }) => !known.has(device));
-  const changes = described.flatMap((after) => {
-    const before = known.get(after.device);
-    const compared = before && diffFields(pickDeviceAttributes(before), pickDeviceAttributes(after));
-    return compared === undefined ? [] : [{ after, compared }];
+  const changes = described.flatMap(({ device, ...after }) => {
+    const stored = known.get(device);
+    if (stored === undefined) return [];
+    const before = pickDeviceAttributes(stored);
+    const compared = diffFields(before, after);
+    return compared === undefined ? [] : [{ device, before, after, members: Object.keys(compared.after) }];
   });
-  await insertDevices(client, added, registryVersion);
-  await updateDevices(
-    client,
-    changes.map(({ after }) => after),
-    registryVersion,
-  );
+  const inserted = await insertDevices(client, actor, added, registryVersion);
+  if (!inserted.ok) return inserted;
+  const updated = await updateDevices(client, actor, changes, registryVersion);
+  if (!updated.ok) return updated;
   await touchDevices(client, ids, registryVersion);
-  const outside = await checkDevicesInZones(client, actor, ids);
-  if (outside !== undefined) return { ok: false, error: outside };
 
   const keys = await registerDeviceKeys(client, devices, registryVersion);
   if (!keys.ok) return keys;
-  const changed = changes.map(({ after, compared }) => ({
-    device: after.device,
-    members: Object.keys(compared.after),
-  }));
-  const audit: readonly AuditEvent[] = [
-    ...added.map((device) => addedEvent(device)),
-    ...changes.map(({ after, compared }) => changedEvent(after.device, compared)),
-    ...keys.value,
-  ];
+  const changed = changes.map(({ device, members }) => ({ device, members }));
+  const audit = [...inserted.value, ...updated.value, ...keys.value];
   const placed = devices.filter(
     (device) => device.position !== null && keepsReportedPosition(device, known.get(device.id)),
   );
   return successResult({ result: { added: added.length, changed, placed: placed.map(({ id }) => id) }, audit });
-}
-
-function addedEvent({ device, ...audit }: DeviceWithAttributes): AuditEvent {
-  return { action: 'device.add', subject: deviceAuditSubject(device), before: null, after: audit };
-}
-
-function changedEvent(device: string, compared: Pick<AuditEvent, 'before' | 'after'>): AuditEvent {
-  return { action: 'device.change', subject: deviceAuditSubject(device), ...compared };
 }
 
 export function checkRegistration(

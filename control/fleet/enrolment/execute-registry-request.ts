@@ -102,8 +102,10 @@ async function enrol(client: PoolClient, request: QueuedEnrolment): Promise<Chan
 
   const version = await bumpRegistryVersion(client);
   const attributes = { ...described, name: null, status: 'Actual', tags: [], alt_m: null };
-  if (known.length === 0) await insertDevices(client, [{ device: request.device, ...attributes }], version);
-  else await touchDevices(client, [request.device], version);
+  const newDevices = known.length === 0 ? [{ device: request.device, ...attributes }] : [];
+  const added = await insertDevices(client, actorOf(request.device), newDevices, version);
+  if (!added.ok) return 'enrolment-token-invalid';
+  if (known.length > 0) await touchDevices(client, [request.device], version);
   await insertDeviceKeys(client, [key]);
   const { id, hash, broker_hash: brokerHash } = request.api_key;
   const apiKey = { id, hash: Buffer.from(hash, 'base64url'), brokerHash };
@@ -115,7 +117,7 @@ async function enrol(client: PoolClient, request: QueuedEnrolment): Promise<Chan
     [token, request.device, version],
   );
   const after = {
-    ...(known.length === 0 && attributes),
+    ...added.value[0]?.after,
     key: request.key.id,
     thumbprint: request.key.thumbprint,
     api_key_id: id,

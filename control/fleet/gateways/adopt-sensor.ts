@@ -23,6 +23,7 @@ import {
 } from './stored-gateway.ts';
 import { endCalibrations } from '../calibrations/record-calibration.ts';
 import { touchDevices } from '../devices/write-devices.ts';
+import { loadSiteIds } from '../zones/site-members.ts';
 
 interface SensorSettings {
   readonly model: string | null;
@@ -70,11 +71,12 @@ export async function adoptSensor(
     const id = device.value;
     const station = previous?.sensor === input.sensor ? undefined : heard?.station;
     const { lat = station?.lat, lon = station?.lon, alt_m: altM } = input;
+    const site = await chooseSite(client, id, input, station !== undefined);
+    if (!site.ok) return site;
     const registration = {
       id,
       name: input.name === undefined && previous === undefined ? announcedName(heard) : input.name,
-      // One site makes a station one vote, however many gateways send it.
-      site: station && input.sensor,
+      site: site.value,
       position: lat === undefined || lon === undefined ? null : { lat, lon, altM },
       keys: [],
       apiKeys: [],
@@ -172,6 +174,26 @@ async function chooseDevice(
   const isTaken = heard?.station && (await client.query('SELECT FROM devices WHERE id = $1', [sensor])).rowCount;
   const id = deviceIdInputSchema.safeParse(device ?? (isTaken ? `${sensor}-${gateway}` : sensor));
   return id.success ? successResult(id.data) : fieldErrorOutcome('device', `is needed: ${sensor} is not a device id`);
+}
+
+/**
+ * One `site` makes a station one vote, however many gateways send it, so it defaults to the station's id. The gateway
+ * supplies that id, which must therefore move no device into or out of a site.
+ * @returns undefined if the device's `site` stays as it is
+ */
+async function chooseSite(
+  client: PoolClient,
+  device: string,
+  { sensor, site }: AdoptSensor,
+  isNewStation: boolean,
+): Promise<Outcome<string | null | undefined>> {
+  if (site !== undefined || !isNewStation) return successResult(site);
+  const { rows } = await client.query<{ site: string | null }>('SELECT site FROM devices WHERE id = $1', [device]);
+  const current = rows[0]?.site;
+  const siteIdOf = await loadSiteIds(client, [current, sensor]);
+  if (siteIdOf(current) !== null) return successResult(undefined);
+  if (siteIdOf(sensor) === null) return successResult(sensor);
+  return fieldErrorOutcome('site', `is needed, because the station's id ${sensor} is also the name of a site`);
 }
 
 function checkSettings({ model, fields }: SensorSettings, heard: HeardSensor | undefined): Outcome<undefined> {

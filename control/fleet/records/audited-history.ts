@@ -1,7 +1,8 @@
-/** What only the audit log remembers: earlier tags and deleted rules. Both are read backwards from their last state. */
+/** What only the audit log remembers: earlier tags and sites, and deleted rules. All are read backwards from their last state. */
 import type { Pool } from 'pg';
 import { z } from 'zod';
 import { deviceAuditSubject, type AuditedFields, type AuditEvent } from '../../security/audit/audit-entry.ts';
+import { deviceAtSiteSql } from '../zones/device-in-zone.ts';
 
 /** Times are Unix milliseconds. */
 export interface RuleVersion {
@@ -10,8 +11,9 @@ export interface RuleVersion {
   readonly toMs: number;
 }
 
-export interface EarlierTags {
-  readonly tags: readonly string[];
+/** A value that a field of a device had until a time. */
+export interface Earlier<T> {
+  readonly value: T;
   readonly untilMs: number;
 }
 
@@ -20,9 +22,9 @@ interface EntryRow {
   readonly entry: string;
 }
 
-const TAG_CHANGES_SINCE = `
+const DEVICE_CHANGES_SINCE = `
   SELECT at, entry FROM audit_entries
-  WHERE subject = ANY($1) AND at > $2 AND action = 'device.change' AND entry LIKE '%"tags":%' ORDER BY seq`;
+  WHERE subject = ANY($1) AND at > $2 AND action = 'device.change' AND entry LIKE $3 ORDER BY seq`;
 
 /** Unlike LIKE, the range of subjects uses their index in every collation. */
 const DELETED_RULE_CHANGES_SINCE = `
@@ -35,26 +37,53 @@ const DELETED_RULE_CHANGES_SINCE = `
 const OLDEST_RETAINED = `
   SELECT at FROM audit_entries WHERE seq = (SELECT anchor_seq + 1 FROM audit_head WHERE anchor_seq > 0)`;
 
-const tagsSchema = z.array(z.string());
-
 const parseEntry = (entry: string) => JSON.parse(entry) as AuditEvent;
 
-/** Returns a function that lists the tags that a device has given up since a time, oldest first. */
-export async function loadEarlierTags(database: Pool, devices: readonly string[], sinceMs: number) {
-  const { rows } = await database.query<EntryRow>(TAG_CHANGES_SINCE, [
+async function loadEarlierValues<T>(
+  database: Pool,
+  devices: readonly string[],
+  sinceMs: number,
+  { field, schema }: { readonly field: string; readonly schema: z.ZodType<T> },
+) {
+  const { rows } = await database.query<EntryRow>(DEVICE_CHANGES_SINCE, [
     devices.map(deviceAuditSubject),
     new Date(sinceMs).toISOString(),
+    `%"${field}":%`,
   ]);
-  const bySubject = new Map<string, EarlierTags[]>();
+  const bySubject = new Map<string, Earlier<T>[]>();
   for (const { at, entry } of rows) {
     const { subject, before } = parseEntry(entry);
-    const tags = tagsSchema.safeParse(before?.['tags']).data;
-    if (tags === undefined) continue;
+    const parsed = schema.safeParse(before?.[field]);
+    if (!parsed.success) continue;
     const earlier = bySubject.get(subject) ?? [];
-    earlier.push({ tags, untilMs: at.getTime() });
+    earlier.push({ value: parsed.data, untilMs: at.getTime() });
     bySubject.set(subject, earlier);
   }
-  return (device: string): readonly EarlierTags[] => bySubject.get(deviceAuditSubject(device)) ?? [];
+  return (device: string): readonly Earlier<T>[] => bySubject.get(deviceAuditSubject(device)) ?? [];
+}
+
+/** Returns a function that lists the tags that a device has given up since a time, oldest first. */
+export const loadEarlierTags = (database: Pool, devices: readonly string[], sinceMs: number) =>
+  loadEarlierValues(database, devices, sinceMs, { field: 'tags', schema: z.array(z.string()) });
+
+/**
+ * Returns a function that lists a device's site ids since a time, oldest first; null for a time without a site. The last
+ * one is today's, and lasts until Infinity.
+ */
+export async function loadSiteHistory(database: Pool, devices: readonly string[], sinceMs: number) {
+  const earlierOf = await loadEarlierValues(database, devices, sinceMs, {
+    field: 'site_id',
+    schema: z.string().nullable(),
+  });
+  const { rows } = await database.query<{ device: string; site: string }>(
+    `SELECT d.id AS device, z.id AS site FROM devices d JOIN zones z ON ${deviceAtSiteSql()} WHERE d.id = ANY($1)`,
+    [devices],
+  );
+  const current = new Map(rows.map(({ device, site }) => [device, site]));
+  return (device: string): readonly Earlier<string | null>[] => [
+    ...earlierOf(device),
+    { value: current.get(device) ?? null, untilMs: Infinity },
+  ];
 }
 
 /** The versions that deleted rules have had since a time. */

@@ -6,7 +6,8 @@ import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
 import { ignoringUnknownFields } from '../../../core/unknown-fields.ts';
 import type { NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
 import { RULES_WITH_EXTENSIONS_SQL } from '../../alerting/rules/rule-extensions.ts';
-import { loadDeletedRuleVersions, loadEarlierTags, type RuleVersion } from './audited-history.ts';
+import { loadDeletedRuleVersions, type RuleVersion } from './audited-history.ts';
+import { loadTargetHistory } from './target-history.ts';
 
 const VERSIONS_SINCE = `
   SELECT definition || jsonb_build_object('version', version, 'enabled', enabled) AS definition, created_at, replaced_at
@@ -32,7 +33,7 @@ async function loadRuleVersions(database: Pool, sinceMs: number): Promise<RuleVe
   return [...stored, ...(await loadDeletedRuleVersions(database, sinceMs))];
 }
 
-/** Returns a function that lists a metric's limits in the period, from the rule versions and the tags of the time. */
+/** Returns a function that lists a metric's limits in the period, from the rule versions, tags and site of the time. */
 export async function loadLimitHistory(database: Pool, devices: readonly string[], { fromMs, toMs }: Period) {
   const schema = ignoringUnknownFields(ruleSchema);
   const lifetimes = new Map<Rule, Period>();
@@ -41,12 +42,12 @@ export async function loadLimitHistory(database: Pool, devices: readonly string[
     if (rule?.kind === 'threshold') lifetimes.set(rule, version);
   }
   const index = new RuleIndex([...lifetimes.keys()]);
-  const earlierTagsOf = await loadEarlierTags(database, devices, fromMs);
+  const historyOf = await loadTargetHistory(database, devices, fromMs);
 
   /** Each rule version, with the time for which it applied to the metric. */
   const versionsOf = (target: RuleTargetDevice, metric: string) =>
-    [...earlierTagsOf(target.device), { tags: target.tags, untilMs: Infinity }].flatMap(({ tags, untilMs }, at, all) =>
-      index.rulesFor(metric, { ...target, tags }).flatMap((rule) => {
+    historyOf(target).flatMap(({ value: device, untilMs }, at, all) =>
+      index.rulesFor(metric, device).flatMap((rule) => {
         const own = lifetimes.get(rule);
         if (own === undefined) return [];
         const lifetime = [Math.max(own.fromMs, all[at - 1]?.untilMs ?? fromMs), Math.min(own.toMs, untilMs)] as const;

@@ -76,6 +76,15 @@ export async function importZones(
     zones.map(({ area }) => JSON.stringify(area)),
   ];
   return await changeRegistry(stores, actor, { needs: 'admin' }, async (client, registryVersion) => {
+    const sites = await client.query<{ id: string }>(
+      'SELECT id FROM zones WHERE is_site AND id = ANY($1) ORDER BY id',
+      [drawn[0]],
+    );
+    const taken = sites.rows.map(({ id }) => ({
+      pointer: `/${id}`,
+      detail: `"${id}" is a site, which cannot have an area: give the zone another id`,
+    }));
+    if (taken.length > 0) return errorOutcome('schema-invalid', taken.map(({ detail }) => detail).join('; '), taken);
     const { rows } = await client.query<BoundaryCheck>(
       `SELECT id, reason, ST_X(location) AS lon, ST_Y(location) AS lat, ST_Area(drawn) AS drawn, ST_Area(mended) AS mended,
               ST_XMax(mended) > 180 AS crosses

@@ -7,7 +7,7 @@ import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { deviceInZoneSql } from './device-in-zone.ts';
 
-const ZONE = `z.id, z.name, (SELECT count(*)::int FROM devices d
+const ZONE = `z.id, z.name, z.is_site, (SELECT count(*)::int FROM devices d
   WHERE d.retired_at IS NULL AND ${deviceInZoneSql()}) AS devices`;
 
 export const zoneNotFound = (id: string): Outcome<never> => errorOutcome('not-found', `there is no zone ${id}`);
@@ -48,19 +48,21 @@ interface ZoneListEntry {
   /** Version to send with the next update (optimistic locking). */
   readonly version: number;
   readonly name: string;
+  readonly is_site: boolean;
   readonly area_km2: number;
   readonly positions: number;
   readonly devices: number;
-  /** West, south, east and north, in degrees. */
-  readonly bbox: readonly [number, number, number, number];
+  /** West, south, east and north, in degrees; null for a site. */
+  readonly bbox: readonly [number, number, number, number] | null;
 }
 
 export async function listZones({ database }: DatabaseStore, { zones }: Actor): Promise<readonly ZoneListEntry[]> {
   const { rows } = await database.query<ZoneListEntry>(
-    `SELECT z.id AS zone, z.version, z.name, round((ST_Area(z.area::geography) / 1e6)::numeric, 3)::float8 AS area_km2,
+    `SELECT z.id AS zone, z.version, z.name, z.is_site,
+            round((ST_Area(z.area::geography) / 1e6)::numeric, 3)::float8 AS area_km2,
             ST_NPoints(z.area) AS positions,
             (SELECT count(*)::int FROM devices d WHERE ${deviceInZoneSql()}) AS devices,
-            ARRAY[ST_XMin(z.area), ST_YMin(z.area), ST_XMax(z.area), ST_YMax(z.area)] AS bbox
+            CASE WHEN NOT z.is_site THEN ARRAY[ST_XMin(z.area), ST_YMin(z.area), ST_XMax(z.area), ST_YMax(z.area)] END AS bbox
      FROM zones z WHERE $1::text[] IS NULL OR z.id = ANY($1) ORDER BY z.id`,
     [zones],
   );

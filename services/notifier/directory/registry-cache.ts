@@ -116,7 +116,7 @@ export class NotifierRegistryCache {
     return new Map(ids.map((id) => [id, this.#zoneNames.get(id)]));
   }
 
-  /** Zone shapes by id, omitting unknown and unreadable zones. */
+  /** Zone shapes by id, omitting sites, which have none, and unknown and unreadable zones. */
   async readZoneShapes(ids: readonly string[]): Promise<ReadonlyMap<string, ZoneShape>> {
     const shapes = new Map([...new Set(ids)].map((id) => [id, this.#zoneShapes.get(id)]));
     const load = async (id: string): Promise<void> => {
@@ -128,14 +128,16 @@ export class NotifierRegistryCache {
       this.#zoneShapes.set(id, shape);
     };
     await Promise.all([...shapes].flatMap(([id, shape]) => (shape ? [] : [this.#orElse(load(id), undefined)])));
-    return new Map([...shapes].flatMap(([id, shape]) => (shape ? [[id, shape] as const] : [])));
+    return new Map(
+      [...shapes].flatMap(([id, shape]) => (shape?.outline.isEmpty === false ? [[id, shape] as const] : [])),
+    );
   }
 
   /** A zone's shape if it is cached. Otherwise starts loading it for the next call. */
   peekZoneShape(id: string): ZoneShape | undefined {
     const shape = this.#zoneShapes.get(id);
     if (shape === undefined) void this.readZoneShapes([id]);
-    return shape;
+    return shape?.outline.isEmpty === false ? shape : undefined;
   }
 
   async #orElse<T>(reading: Promise<T>, fallback: T): Promise<T> {

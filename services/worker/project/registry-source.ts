@@ -86,16 +86,16 @@ export async function loadRegistryRecordCounts(database: Pool): Promise<Registry
 }
 
 /**
- * Loads the records changed after a version (`0` for all). A zone change reloads every device, since zone membership
- * may differ.
+ * Loads the records changed after a version (`0` for all). A changed area reloads every device, since zone
+ * membership may differ. A change to a site marks its devices as changed instead.
  */
 export async function loadRegistryRows(database: Pool, afterVersion: string): Promise<RegistryRows> {
-  const zones = await database.query<{ record: ZoneRecord }>(
-    `SELECT json_build_object('id', id, 'name', name, 'area', ST_AsGeoJSON(area)::json) AS record
+  const zones = await database.query<{ record: ZoneRecord; is_site: boolean }>(
+    `SELECT json_build_object('id', id, 'name', name, 'area', ST_AsGeoJSON(area)::json) AS record, is_site
      FROM zones WHERE registry_version > $1`,
     [afterVersion],
   );
-  const devicesAfter = zones.rows.length > 0 ? '0' : afterVersion;
+  const devicesAfter = zones.rows.some((zone) => !zone.is_site) ? '0' : afterVersion;
   const devices = await database.query<{ record: DeviceRecordJson }>(DEVICES, [devicesAfter]);
   const apiKeys = await database.query<{ id: string; record: ApiKeyRecord }>(API_KEYS, [afterVersion]);
   const probeDevices = await database.query<ProbeDeviceRow>(PROBE_DEVICES, [afterVersion]);

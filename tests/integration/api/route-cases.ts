@@ -202,7 +202,8 @@ export const ROUTE_CASES: Readonly<Record<string, RouteCases>> = {
     needs: 'viewer',
     right: {
       path: '/v1/zones',
-      check: (body) => assert.deepEqual(body, { items: [{ id: 'north', name: 'The north', devices: 1 }], next: null }),
+      check: (body) =>
+        assert.deepEqual(body, { items: [{ id: 'north', name: 'The north', is_site: false, devices: 1 }], next: null }),
     },
     bad: { path: '/v1/zones?after=x', pointer: '/after' },
   },
@@ -487,6 +488,21 @@ export const ROUTE_CASES: Readonly<Record<string, RouteCases>> = {
         assert.deepEqual([name, version, changes], ['The north', 3, []]),
     },
     bad: { path: '/v1/zones/north', body: { name: '', area: SQUARE }, pointer: '/name' },
+  },
+  'GET /v1/sites': {
+    needs: 'viewer',
+    right: { path: '/v1/sites', check: (body) => assert.deepEqual(body, { items: [], next: null }) },
+    bad: { path: '/v1/sites?after=x', pointer: '/after' },
+  },
+  'PUT /v1/sites/{id}': {
+    needs: 'admin',
+    isGlobal: true,
+    right: {
+      path: '/v1/sites/depot',
+      body: { name: 'Depot' },
+      check: (body) => assert.deepEqual(body, { id: 'depot', name: 'Depot', version: 1, devices: [] }),
+    },
+    bad: { path: '/v1/sites/depot', body: { name: ' ' }, pointer: '/name' },
   },
   'DELETE /v1/zones/{id}': {
     needs: 'admin',

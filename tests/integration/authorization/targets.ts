@@ -78,6 +78,7 @@ export async function seedTargets(
     keys: { own: ['spare', '1'] },
     metrics: { own: ['x'] },
     zones: { own: ['north'], foreign: ['south'] },
+    sites: { own: ['north'], foreign: ['south'] },
     rules: { own: ['shaking'], shared: ['shared-rule', 'both-devices', 'quake'], foreign: ['canary-rule'] },
     accounts: { own: ['northerner'], foreign: ['canary-account', 'root', 'both-zones'] },
     channels: { own: ['north-spare'], shared: ['mail', 'siren'], foreign: ['canary-siren', 'canary-hook'] },

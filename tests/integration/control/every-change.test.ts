@@ -124,6 +124,7 @@ import { endSessions } from '../../../control/identity/sessions/manage-sessions.
 import { signInByTwoFactorCode, signInByLink, signInByPassword } from '../../../control/identity/sessions/sign-in.ts';
 import { readingsExportSchema } from '../../../contracts/api/records.ts';
 import { planReadingsExport, startReadingsExport } from '../../../control/fleet/records/export-readings.ts';
+import { saveSite } from '../../../control/fleet/zones/save-site.ts';
 import { deleteZone } from '../../../control/fleet/zones/delete-zone.ts';
 import {
   confirmSubscription,
@@ -321,6 +322,7 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
     const map = { url: 'https://tiles.example.org/{z}/{x}/{y}.png', attribution: 'Example', attribution_url: null };
     valueOf(await setStreetMap(stores, ADMIN, { kind: 'raster', max_zoom: 19, ...map }));
   },
+  saveSite: async () => resultOf(await saveSite(stores, ADMIN, { id: 'depot', name: 'Depot' })),
   deleteZone: async () => resultOf(await deleteZone(stores, ADMIN, 'harbour')),
   applyRules: async () => resultOf(await applyRules(stores, ADMIN, [thresholdRule()])),
   setRuleEnabled: async () => {

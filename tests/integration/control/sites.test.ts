@@ -1,0 +1,108 @@
+import assert from 'node:assert/strict';
+import { createHash, randomBytes, randomUUID } from 'node:crypto';
+import { test } from 'node:test';
+import { newEnrolmentTokenSchema } from '../../../contracts/operations/enrolment.ts';
+import { updateDevice } from '../../../control/fleet/devices/change-device.ts';
+import { changeDevices } from '../../../control/fleet/devices/change-devices.ts';
+import { listDevices } from '../../../control/fleet/devices/device-directory.ts';
+import { PresenceReader } from '../../../control/fleet/devices/presence.ts';
+import { registerDevices } from '../../../control/fleet/devices/register-devices.ts';
+import { issueEnrolmentToken } from '../../../control/fleet/enrolment/create-enrolment-token.ts';
+import { executeRegistryRequest } from '../../../control/fleet/enrolment/execute-registry-request.ts';
+import { loadTargetHistory } from '../../../control/fleet/records/target-history.ts';
+import { deleteZone } from '../../../control/fleet/zones/delete-zone.ts';
+import { listSites } from '../../../control/fleet/zones/list-sites.ts';
+import { saveSite } from '../../../control/fleet/zones/save-site.ts';
+import { loadRegistryRows, loadRegistryVersions } from '../../../services/worker/project/registry-source.ts';
+import { actorWith, ADMIN, refusalOf, resultOf, valueOf } from '../../../testbed/registry/control.ts';
+import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
+import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
+
+const OF_DEPOT = actorWith({ role: 'operator', zones: ['depot'] });
+
+async function addSites(stores: WorkerStores): Promise<void> {
+  const devices = [deviceRegistration('a', { site: 'Depot' }), deviceRegistration('b', { site: 'Shop' })];
+  resultOf(await registerDevices(stores, ADMIN, devices));
+  assert.deepEqual(resultOf(await saveSite(stores, ADMIN, { id: 'depot', name: 'Depot' })).devices, ['a']);
+  resultOf(await saveSite(stores, ADMIN, { id: 'shop', name: 'Shop' }));
+}
+
+test('a rename, a move and a deletion each reach the projection and the history of the affected device', async () => {
+  await using stores = await openWorkerStores();
+  const { database, redis } = stores;
+  await addSites(stores);
+  const projectedBy = async (change: () => Promise<unknown>) => {
+    const { version } = await loadRegistryVersions(database);
+    await change();
+    const { devices } = await loadRegistryRows(database, version);
+    return [...devices.values()].map(({ id, site, zones }) => [id, site, zones]);
+  };
+  const rename = () => saveSite(stores, ADMIN, { id: 'depot', name: 'Store' });
+  assert.deepEqual(await projectedBy(rename), [['a', 'Store', ['depot']]]);
+  const taken = refusalOf(await saveSite(stores, ADMIN, { id: 'depot', name: 'Shop' }));
+  assert.equal(taken.errors?.[0]?.pointer, '/name');
+  const found = await listDevices(stores, ADMIN, { text: 'stor', limit: 10 });
+  assert.deepEqual(
+    found.devices.map(({ device, site_id: site }) => [device, site]),
+    [['a', 'depot']],
+  );
+  const listed = await listSites({ database, redis, contacts: new PresenceReader(redis) }, OF_DEPOT, { limit: 10 });
+  assert.deepEqual(valueOf(listed).items, [{ id: 'depot', name: 'Store', devices: 1, offline: 1, alerts: 0 }]);
+
+  assert.deepEqual(await projectedBy(() => updateDevice(stores, ADMIN, 'b', { site: 'Store' })), [
+    ['b', 'Store', ['depot']],
+  ]);
+  resultOf(await updateDevice(stores, ADMIN, 'a', { site: 'Shop' }));
+  assert.deepEqual(await projectedBy(() => deleteZone(stores, ADMIN, 'depot')), [['b', 'Store', []]]);
+  const historyOf = await loadTargetHistory(database, ['b'], 0);
+  const zones = historyOf({ device: 'b', zones: [], tags: [] }).map(({ value }) => value.zones);
+  assert.deepEqual(zones, [[], ['shop'], ['depot'], []]);
+});
+
+test("an operator moves no device into or out of another's site, and claims none of its ids", async () => {
+  await using stores = await openWorkerStores();
+  await addSites(stores);
+  const issue = (input: object) => issueEnrolmentToken(stores, OF_DEPOT, newEnrolmentTokenSchema.parse(input));
+  await stores.database.query(
+    `INSERT INTO zones (id, name, area, registry_version)
+     VALUES ('world', 'World', ST_Multi(ST_MakeEnvelope(-180, -90, 180, 90, 4326)), 1)`,
+  );
+  for (const id of ['a', 'b']) resultOf(await updateDevice(stores, ADMIN, id, { lat: 1, lon: 1 }));
+  const seesAll = actorWith({ role: 'operator', zones: ['depot', 'world'] });
+  const refusals = [
+    refusalOf(await updateDevice(stores, seesAll, 'a', { site: 'Shop' })),
+    refusalOf(await updateDevice(stores, seesAll, 'b', { site: 'Depot' })),
+    refusalOf(await changeDevices(stores, seesAll, ['b'], { action: 'update', site: null })),
+    refusalOf(await changeDevices(stores, OF_DEPOT, ['a'], { action: 'update', site: null })),
+    refusalOf(
+      await registerDevices(stores, seesAll, [deviceRegistration('c', { site: 'Shop', position: { lat: 1, lon: 1 } })]),
+    ),
+    refusalOf(
+      await issueEnrolmentToken(stores, seesAll, newEnrolmentTokenSchema.parse({ site: 'Shop', lat: 1, lon: 1 })),
+    ),
+    refusalOf(await deleteZone(stores, actorWith({ role: 'admin', zones: ['depot'] }), 'depot')),
+  ];
+  assert.deepEqual(new Set(refusals.map(({ code }) => code)), new Set(['forbidden']));
+
+  const enrolAfterItIsAdded = async (device: string, site: string) => {
+    const { token } = resultOf(await issue({ device, site: 'Depot' }));
+    resultOf(
+      await registerDevices(stores, ADMIN, [{ ...deviceRegistration(device, { site }), keys: [], apiKeys: [] }]),
+    );
+    const random = () => randomBytes(32).toString('base64url');
+    const outcome = await executeRegistryRequest(stores, {
+      kind: 'enrolment',
+      id: randomUUID(),
+      device,
+      token: createHash('sha256').update(token).digest('base64url'),
+      received_ms: Date.now(),
+      key: { id: 'k1', public_key: random(), thumbprint: random() },
+      api_key: { id: randomBytes(6).toString('hex'), hash: random(), broker_hash: random() },
+    });
+    return outcome.state;
+  };
+  assert.deepEqual(
+    [await enrolAfterItIsAdded('theirs', 'Shop'), await enrolAfterItIsAdded('own', 'Depot')],
+    ['refused', 'done'],
+  );
+});
