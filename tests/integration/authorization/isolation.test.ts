@@ -147,6 +147,31 @@ test("operations on the caller's own account and sessions declare the scope self
   );
 });
 
+test('no read reveals anything outside a site', async (t) => {
+  const { database } = platform.api.stores;
+  const zones = await database.query('SELECT id, area FROM zones');
+  const devices = await database.query('SELECT id, site FROM devices');
+  await database.query(
+    `UPDATE devices d SET site = z.name FROM zones z WHERE ST_Covers(z.area, d.position::geometry);
+     UPDATE zones SET is_site = true, area = ST_GeomFromText('MULTIPOLYGON EMPTY', 4326);
+     UPDATE registry_state SET version = version + 1`,
+  );
+  t.after(async () => {
+    await database.query(
+      `WITH areas AS (UPDATE zones z SET is_site = false, area = old.area::geometry
+                      FROM json_to_recordset($1) old (id text, area text) WHERE old.id = z.id),
+         labels AS (UPDATE devices d SET site = old.site FROM json_to_recordset($2) old (id text, site text) WHERE old.id = d.id)
+       UPDATE registry_state SET version = version + 1`,
+      [JSON.stringify(zones.rows), JSON.stringify(devices.rows)],
+    );
+  });
+  const violations: string[] = [];
+  for (const operation of withMethod('GET')) {
+    if (operation['x-scope'] === 'zone') violations.push(...(await sweep(operation)));
+  }
+  assert.deepEqual([...new Set(violations)], []);
+});
+
 test('no operation reveals or changes anything outside the zone', async () => {
   const snapshot = async () => await snapshotOutside(platform.api.stores.database, targets);
   const original = await snapshot();

@@ -13,6 +13,7 @@ import { loadTargetHistory } from '../../../control/fleet/records/target-history
 import { deleteZone } from '../../../control/fleet/zones/delete-zone.ts';
 import { listSites } from '../../../control/fleet/zones/list-sites.ts';
 import { saveSite } from '../../../control/fleet/zones/save-site.ts';
+import type { DeviceId, DeviceKeyId } from '../../../core/identity/ids.ts';
 import { loadRegistryRows, loadRegistryVersions } from '../../../services/worker/project/registry-source.ts';
 import { actorWith, ADMIN, refusalOf, resultOf, valueOf } from '../../../testbed/registry/control.ts';
 import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
@@ -93,10 +94,10 @@ test("an operator moves no device into or out of another's site, and claims none
     const outcome = await executeRegistryRequest(stores, {
       kind: 'enrolment',
       id: randomUUID(),
-      device,
+      device: device as DeviceId,
       token: createHash('sha256').update(token).digest('base64url'),
       received_ms: Date.now(),
-      key: { id: 'k1', public_key: random(), thumbprint: random() },
+      key: { id: 'k1' as DeviceKeyId, public_key: randomBytes(65).toString('base64url'), thumbprint: random() },
       api_key: { id: randomBytes(6).toString('hex'), hash: random(), broker_hash: random() },
     });
     return outcome.state;

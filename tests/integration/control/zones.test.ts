@@ -29,7 +29,7 @@ test('of two who redraw one zone at once, upon the same version, one is refused;
   const codes = outcomes.map((outcome) => (outcome.ok ? 'written' : outcome.error.code)).sort();
   assert.deepEqual(codes, ['version-mismatch', 'written']);
   const [zone] = await listZones(stores, ADMIN);
-  assert.deepEqual([zone?.version, zone?.bbox[0]], [2, outcomes[0]?.ok === true ? 10 : 20]);
+  assert.deepEqual([zone?.version, zone?.bbox?.[0]], [2, outcomes[0]?.ok === true ? 10 : 20]);
   const [entry] = valueOf(await listAudit(stores, ADMIN, { subject: 'zone:harbour', limit: 1 }));
   assert.deepEqual(
     [Object.hasOwn(entry?.after ?? {}, 'bbox'), Object.hasOwn(entry?.after ?? {}, 'name')],
