@@ -14,8 +14,6 @@ const en = {
   devices: (count: number) => `${count} ${plural(count, 'device', 'devices')}`,
   tagCase: (tag: string, other: string) =>
     `Some devices have the tag “${other}”. Tags are case-sensitive: a rule or route for “${tag}” does not match “${other}”.`,
-  siteCase: (site: string, other: string) =>
-    `Some devices have the site “${other}”. “${site}” counts as a different site.`,
 };
 
 const es: typeof en = {
@@ -30,7 +28,6 @@ const es: typeof en = {
   devices: (count) => `${count} ${plural(count, 'dispositivo', 'dispositivos')}`,
   tagCase: (tag, other) =>
     `Hay dispositivos con la etiqueta «${other}». Las etiquetas distinguen mayúsculas: una regla o ruta para «${tag}» no incluye «${other}».`,
-  siteCase: (site, other) => `Hay dispositivos con el sitio «${other}». «${site}» cuenta como otro sitio.`,
 };
 
 export const pickerTexts = computed(() => ({ en, es })[language.value]);

@@ -273,7 +273,10 @@ test('a cold store is set up and run from the browser', async (t) => {
     .finally(() => database.end());
   calibrated.offset = 0.5;
   await click(page, 'Edit');
-  await fill(page, 'Site', 'Dispensary');
+  await click(page, 'New site');
+  await fill(page, 'Site name', 'Dispensary');
+  await click(page, 'Create site');
+  await shows(page, 'Dispensary', 'dialog select');
   await click(page, 'Save');
   await shows(page, 'Site Dispensary');
 

@@ -11,6 +11,7 @@ import {
   click,
   countColoursOfMap,
   enableMaps,
+  fill,
   openConsoleBrowser,
   press,
   textOf,
@@ -170,6 +171,7 @@ test('a table of devices says which line is wrong, and once it is mended each de
 
 test('whoever is invited for one zone sees that zone alone, in every page, search, export and in what is heard', async () => {
   await browser.go(ana, '/settings/people');
+  await fill(ana, 'Zones', 'Nor');
   await click(ana, 'North');
   await press(ana, 'Create invitation link');
   await ana.waitForSelector('[role=status] .command code');

@@ -56,7 +56,6 @@ export const management = {
       strongMotionIntensity: 'Minimum measured intensity (MMI)',
       headline: 'Alert title',
       metrics: 'Metrics',
-      zones: 'Only these zones',
       devices: 'Only these devices',
       tags: 'Only these tags',
       when: 'Operator',
@@ -166,7 +165,7 @@ export const management = {
   },
 
   zones: {
-    title: 'Zones',
+    title: 'Sites and zones',
     import: 'Import GeoJSON…',
     imported: (count: number) => `${count} ${plural(count, 'zone', 'zones')} imported`,
     draw: 'Draw a zone',

@@ -108,7 +108,6 @@ export const management: typeof english = {
       strongMotionIntensity: 'Intensidad medida mínima (MMI)',
       headline: 'Título de la alerta',
       metrics: 'Métricas',
-      zones: 'Solo en estas zonas',
       devices: 'Solo estos dispositivos',
       tags: 'Solo con estas etiquetas',
       when: 'Operador',
@@ -222,7 +221,7 @@ export const management: typeof english = {
   },
 
   zones: {
-    title: 'Zonas',
+    title: 'Sitios y zonas',
     import: 'Importar GeoJSON…',
     imported: (count) => `${count} ${plural(count, 'zona importada', 'zonas importadas')}`,
     draw: 'Dibujar una zona',

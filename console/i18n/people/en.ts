@@ -55,7 +55,6 @@ export const people = {
 
   invite: 'Invite a user',
   inviteRole: 'Role',
-  inviteZones: 'Zones',
   createInvitation: 'Create invitation link',
   sendLink: 'Send this link',
   linkHint: (day: string) => `Single use, valid until ${day}. Anyone with the link can create the account.`,

@@ -54,7 +54,6 @@ export const people: typeof english = {
 
   invite: 'Invitar a un usuario',
   inviteRole: 'Rol',
-  inviteZones: 'Zonas',
   createInvitation: 'Crear enlace de invitación',
   sendLink: 'Envíe este enlace',
   linkHint: (day) => `De un solo uso, válido hasta el ${day}. Cualquiera que tenga el enlace puede crear la cuenta.`,

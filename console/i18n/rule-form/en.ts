@@ -10,7 +10,6 @@ export const en = {
     isFalse: 'is false',
   },
   allDevices: 'All devices',
-  allZones: 'All zones',
   anyTag: 'Any tag',
   metricUnit: (symbol: string) => (symbol === '' ? 'As stored' : `As stored (${symbol})`),
   ratio: 'ratio (0 to 1)',

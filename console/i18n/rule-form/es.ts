@@ -11,7 +11,6 @@ export const es: RuleFormTexts = {
     isFalse: 'es falso',
   },
   allDevices: 'Todos los dispositivos',
-  allZones: 'Todas las zonas',
   anyTag: 'Cualquier etiqueta',
   metricUnit: (symbol) => (symbol === '' ? 'La guardada' : `La guardada (${symbol})`),
   ratio: 'proporción (0 a 1)',

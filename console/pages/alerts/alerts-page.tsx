@@ -21,7 +21,7 @@ import { PageLayout, Panel } from '../../components/layout.tsx';
 import { RuleFilter } from '../../components/rule-filter.tsx';
 import { SearchFilter } from '../../components/search.tsx';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
-import { ZoneFilter } from '../../components/zone-filter.tsx';
+import { ZoneFilter } from '../../components/zone-fields.tsx';
 import { toLocalDate, datesEndingAt, localMidnightMs } from '../../format/days.ts';
 import { formatLongDate } from '../../format/times.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';

@@ -3,7 +3,6 @@ import { accountsApi } from '../../../contracts/api/endpoints/accounts.ts';
 import { channelsApi } from '../../../contracts/api/endpoints/channels.ts';
 import { routesApi } from '../../../contracts/api/endpoints/routes.ts';
 import { rulesApi } from '../../../contracts/api/endpoints/rules.ts';
-import { zonesApi } from '../../../contracts/api/endpoints/zones.ts';
 import type { Channel } from '../../../contracts/api/notifications.ts';
 import { currentUser } from '../../api/session.ts';
 import { showSaved } from '../../api/show-saved.ts';
@@ -13,6 +12,7 @@ import { Dialog } from '../../components/dialog.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { EmptyState, AsyncContent, AsyncList } from '../../components/async-content.tsx';
 import { useDocumentTitle, Panel } from '../../components/layout.tsx';
+import { useZones } from '../../components/use-zones.ts';
 import { texts } from '../../i18n/texts.ts';
 import { ChannelDialog } from './channel-dialog.tsx';
 import { ChannelTable } from './channel-table.tsx';
@@ -36,7 +36,7 @@ export function ChannelsPage() {
   const isAdmin = currentUser.value?.role === 'admin';
   const channels = useApi(channelsApi.list, { query: { limit: 2000 }, intervalMs: REFRESH_INTERVAL_MS });
   const routes = useApi(routesApi.list, { query: { limit: 2000 } });
-  const zones = useApi(zonesApi.list, { query: { limit: 2000 } });
+  const zones = useZones();
   const rules = useApi(rulesApi.list, { query: { limit: 1000 } });
   const people = useApi(accountsApi.list, { query: { limit: 2000 }, enabled: isAdmin });
   /** The channel being edited: null for a new one, undefined while the dialog is closed. */
@@ -76,7 +76,7 @@ export function ChannelsPage() {
                 isLoadingPeople={people.data.value === undefined && people.error.value === undefined}
                 choices={{
                   channels: allChannels,
-                  zones: zones.data.value?.items ?? [],
+                  zones: zones.all,
                   rules: rules.data.value?.items ?? [],
                   people: people.data.value?.items ?? [],
                 }}

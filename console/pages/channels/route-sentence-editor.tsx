@@ -1,5 +1,6 @@
 import type { NotificationRoute } from '../../../contracts/operations/routes.ts';
 import { routeFormTexts } from '../../i18n/route-form.ts';
+import { zoneLabelOf } from '../../components/use-zones.ts';
 import { texts, type Texts } from '../../i18n/texts.ts';
 import { showsSeismic } from '../../live/overview.ts';
 import type { RouteEditorChoices } from './route-editor-choices.ts';
@@ -173,7 +174,7 @@ function standardOptions(
         ['', routes.every],
       ];
     case 'zone':
-      return [['', routes.allZones], ...zones.map(({ id, name }) => [id, name] as const)];
+      return [['', routes.allZones], ...zones.map((zone) => [zone.id, zoneLabelOf(zone)] as const)];
     case 'hours':
       return [
         ['', routes.anyHour],

@@ -8,6 +8,7 @@ import { now } from '../../api/clock.ts';
 import { currentUser } from '../../api/session.ts';
 import { useResource, type AsyncResource } from '../../api/use-resource.ts';
 import { showToast } from '../../app/toast.tsx';
+import { formatAreaNames } from '../../components/area-names.ts';
 import { pointToPosition } from '../../components/arrivals.ts';
 import { LoadingPage } from '../../components/async-content.tsx';
 import { Dialog } from '../../components/dialog.tsx';
@@ -194,15 +195,15 @@ function Actions({ current, loaded, dialog, open }: ActionsProps) {
 function DeviceDetailsPanel({ device }: { readonly device: Device }) {
   const t = texts.value.device;
   const { locale } = userLocale.value;
-  const { position, metrics, rules, zones, tags, availability } = device;
+  const { position, metrics, rules, tags, availability } = device;
   const perS = metrics.reduce((sum, { per_s: each }) => sum + (each ?? 0), 0);
   const isNew = now.value - Date.parse(device.created_at) < 30 * 86_400_000;
   const names = formatMetricNames(metrics.map(({ name }) => name));
   const facts: readonly (readonly [string, ComponentChildren])[] = [
-    [t.zone, zones.map(({ name }) => name).join(', ')],
+    [t.site, device.site],
+    [t.zone, formatAreaNames(device)],
     [t.location, position === null ? '' : placeOf(position, locale)],
     [t.stationCode, metrics.some(({ name }) => isMotion(name)) && (device.station_code ?? null)],
-    [t.site, device.site],
     [t.owner, device.owner],
     [gatewayTexts.value.signedBy, device.gateway !== undefined && <GatewayLink id={device.gateway} />],
     [t.alertMode, texts.value.status[device.status]],

@@ -9,6 +9,7 @@ import { showToast } from '../../app/toast.tsx';
 import { CaseWarnings } from '../../components/case-warnings.tsx';
 import { Dialog } from '../../components/dialog.tsx';
 import { SelectField, TextField } from '../../components/form.tsx';
+import { SiteField } from '../../components/site-field.tsx';
 import { getFormText } from '../../format/form-data.ts';
 import { texts } from '../../i18n/texts.ts';
 import { MAX_TEXT_LENGTH, parseTags, TAGS_PATTERN, toPoint, toPositionText } from '../devices/device-form.ts';
@@ -31,12 +32,13 @@ export function EditDeviceDialog({ current, loaded, onClose }: EditDialogProps) 
   const { id, name, site, owner, tags, status, report_interval_s: intervalS } = opened.data;
   const [initialPosition] = useState(toPositionText(opened.data.position));
   const [position, setPosition] = useState(initialPosition);
+  const [chosenSite, setChosenSite] = useState(site ?? '');
   const [etag, setEtag] = useState(opened.etag);
   const save = async (form: FormData): Promise<void> => {
     const text = (field: string): string | null => getFormText(form, field).trim() || null;
     const change = {
       name: text('name'),
-      site: text('site'),
+      site: chosenSite || null,
       owner: text('owner'),
       // Only if edited: a mobile device reports its own position.
       ...(position !== initialPosition && { position: toPoint(position) }),
@@ -60,21 +62,12 @@ export function EditDeviceDialog({ current, loaded, onClose }: EditDialogProps) 
       throw new Error(t.conflict, { cause: error });
     }
   };
-  const [typedSite, setTypedSite] = useState(site ?? '');
   const [typedTags, setTypedTags] = useState(tags.join(' '));
   return (
     <Dialog title={name ?? id} submitLabel={t.save} onSubmit={save} onClose={onClose}>
       <TextField label={t.name} name="name" maxLength={MAX_TEXT_LENGTH} defaultValue={name ?? ''} autofocus />
-      <div class="field-pair">
-        <TextField
-          label={t.site}
-          name="site"
-          maxLength={MAX_TEXT_LENGTH}
-          value={typedSite}
-          onValueChange={setTypedSite}
-        />
-        <TextField label={t.owner} name="owner" maxLength={MAX_TEXT_LENGTH} defaultValue={owner ?? ''} />
-      </div>
+      <SiteField value={chosenSite} onChange={setChosenSite} />
+      <TextField label={t.owner} name="owner" maxLength={MAX_TEXT_LENGTH} defaultValue={owner ?? ''} />
       <TextField
         label={t.tags}
         hint={t.tagsHint}
@@ -83,7 +76,7 @@ export function EditDeviceDialog({ current, loaded, onClose }: EditDialogProps) 
         value={typedTags}
         onValueChange={setTypedTags}
       />
-      <CaseWarnings tags={parseTags(typedTags)} site={typedSite} saved={{ tags, site }} />
+      <CaseWarnings tags={parseTags(typedTags)} saved={tags} />
       <PositionField device={id} value={position} onChange={setPosition} />
       <TextField
         label={texts.value.sensorHealth.intervalField}

@@ -10,6 +10,7 @@ import { CaseWarnings } from '../../components/case-warnings.tsx';
 import { Form, SelectField, TextField } from '../../components/form.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
+import { SiteField } from '../../components/site-field.tsx';
 import { useAction } from '../../components/use-action.ts';
 import { texts } from '../../i18n/texts.ts';
 import {
@@ -71,7 +72,7 @@ export function AddDeviceDrawer({ onAdded }: { readonly onAdded: () => void }) {
   const device: NewDevice = {
     id,
     name: name || null,
-    site: draft.site.trim() || null,
+    site: draft.site || null,
     owner: draft.owner.trim() || null,
     tags: parseTags(draft.tags),
     position: toPoint(draft.position),
@@ -155,20 +156,13 @@ export function AddDeviceDrawer({ onAdded }: { readonly onAdded: () => void }) {
               }}
             />
           )}
-          <div class="field-pair">
-            <TextField
-              label={labels.site}
-              maxLength={MAX_TEXT_LENGTH}
-              value={draft.site}
-              onValueChange={(site) => edit({ site })}
-            />
-            <TextField
-              label={labels.owner}
-              maxLength={MAX_TEXT_LENGTH}
-              value={draft.owner}
-              onValueChange={(owner) => edit({ owner })}
-            />
-          </div>
+          <SiteField value={draft.site} onChange={(site) => edit({ site })} />
+          <TextField
+            label={labels.owner}
+            maxLength={MAX_TEXT_LENGTH}
+            value={draft.owner}
+            onValueChange={(owner) => edit({ owner })}
+          />
           <TextField
             label={labels.tags}
             hint={labels.tagsHint}
@@ -176,7 +170,7 @@ export function AddDeviceDrawer({ onAdded }: { readonly onAdded: () => void }) {
             value={draft.tags}
             onValueChange={(tags) => edit({ tags })}
           />
-          <CaseWarnings tags={parseTags(draft.tags)} site={draft.site} />
+          <CaseWarnings tags={parseTags(draft.tags)} />
           <PositionField
             device={`#${tokens.length}`}
             hint={isMotion ? lifeCycle.needsPosition : undefined}

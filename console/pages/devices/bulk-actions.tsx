@@ -5,7 +5,9 @@ import { showToast, withErrorToast } from '../../app/toast.tsx';
 import { ConfirmButton, Dialog } from '../../components/dialog.tsx';
 import { CaseWarnings } from '../../components/case-warnings.tsx';
 import { Checkbox, TextField } from '../../components/form.tsx';
+import { SiteField } from '../../components/site-field.tsx';
 import { getFormText } from '../../format/form-data.ts';
+import { siteTexts } from '../../i18n/sites.ts';
 import { texts } from '../../i18n/texts.ts';
 import { showsSeismic } from '../../live/overview.ts';
 import { applyDeviceAction } from './device-actions.ts';
@@ -114,16 +116,14 @@ function BulkEditDialog({ subject, apply, onClose }: BulkEditDialogProps) {
       remove_tags: parseTags(getFormText(form, 'remove')),
     });
   };
-  const [typedSite, setTypedSite] = useState('');
+  const [site, setSite] = useState('');
   const [typedTags, setTypedTags] = useState('');
   return (
     <Dialog title={t.editTitle(subject)} hint={t.editHint} submitLabel={common.save} onSubmit={save} onClose={onClose}>
-      <div class="field-pair">
-        <TextField label={common.site} name="site" onValueChange={setTypedSite} maxLength={MAX_TEXT_LENGTH} />
-        <TextField label={common.owner} name="owner" maxLength={MAX_TEXT_LENGTH} />
-        <Checkbox label={t.clearSite} name="clear-site" />
-        <Checkbox label={t.clearOwner} name="clear-owner" />
-      </div>
+      <SiteField value={site} onChange={setSite} emptyLabel={siteTexts.value.unchanged} />
+      <Checkbox label={t.clearSite} name="clear-site" />
+      <TextField label={common.owner} name="owner" maxLength={MAX_TEXT_LENGTH} />
+      <Checkbox label={t.clearOwner} name="clear-owner" />
       {showsSeismic.value && <p class="soft">{t.oneVote}</p>}
       <TextField
         label={t.addTags}
@@ -132,7 +132,7 @@ function BulkEditDialog({ subject, apply, onClose }: BulkEditDialogProps) {
         pattern={TAGS_PATTERN}
         onValueChange={setTypedTags}
       />
-      <CaseWarnings tags={parseTags(typedTags)} site={typedSite} />
+      <CaseWarnings tags={parseTags(typedTags)} />
       <TextField label={t.removeTags} name="remove" pattern={TAGS_PATTERN} />
     </Dialog>
   );

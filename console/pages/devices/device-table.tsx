@@ -4,6 +4,7 @@ import { allSensorProblems, type SensorProblemView } from '../../../contracts/ap
 import { devicePathSegment } from '../../../core/identity/derive-device-id.ts';
 import { now } from '../../api/clock.ts';
 import { useApi } from '../../api/use-api.ts';
+import { formatAreaNames } from '../../components/area-names.ts';
 import { Table } from '../../components/layout.tsx';
 import { formatBoolean } from '../../format/booleans.ts';
 import { formatNumber, formatQuantity, formatReading } from '../../format/measures.ts';
@@ -40,13 +41,16 @@ export function DeviceTable({ devices, selected, onSelect }: DeviceTableProps) {
   const [first] = items;
   const length = first === undefined ? 60 : first.peaks.length * first.step_s;
   const hasFirmware = devices.some((device) => device.reported_status !== undefined);
+  const hasSites = devices.some(({ site }) => site !== null);
+  const hasZones = devices.some((device) => formatAreaNames(device) !== '');
   return (
     <Table
       class="cards fleet"
       columns={[
         t.device,
         t.state,
-        [t.zone, 'zone'],
+        ...(hasSites ? [texts.value.device.site] : []),
+        ...(hasZones ? [[t.zone, 'zone'] as const] : []),
         ...(hasFirmware ? [[texts.value.firmware.title, 'zone'] as const] : []),
         t.recentPeriod(texts.value.span(roundDuration(length))),
         [t.value, 'num'],
@@ -58,7 +62,7 @@ export function DeviceTable({ devices, selected, onSelect }: DeviceTableProps) {
           key={device.id}
           device={device}
           activity={byDevice.get(device.id)}
-          hasFirmware={hasFirmware}
+          {...{ hasSites, hasZones, hasFirmware }}
           isSelected={selected.has(device.id)}
           onSelect={onSelect}
         />
@@ -69,12 +73,14 @@ export function DeviceTable({ devices, selected, onSelect }: DeviceTableProps) {
 
 interface DeviceRowProps extends Pick<DeviceTableProps, 'onSelect'> {
   readonly isSelected: boolean;
+  readonly hasSites: boolean;
+  readonly hasZones: boolean;
   readonly hasFirmware: boolean;
   readonly device: DeviceOverview;
   readonly activity: DeviceActivity | undefined;
 }
 
-function DeviceRow({ device, activity, isSelected, hasFirmware, onSelect }: DeviceRowProps) {
+function DeviceRow({ device, activity, isSelected, hasSites, hasZones, hasFirmware, onSelect }: DeviceRowProps) {
   const t = texts.value;
   const problems = allSensorProblems(device);
   const stateDetail = describeState(device, now.value, t);
@@ -111,7 +117,8 @@ function DeviceRow({ device, activity, isSelected, hasFirmware, onSelect }: Devi
           </span>
         ))}
       </td>
-      <td class="zone soft">{device.zones.map(({ name }) => name).join(', ')}</td>
+      {hasSites && <td class="site soft">{device.site}</td>}
+      {hasZones && <td class="zone soft">{formatAreaNames(device)}</td>}
       {hasFirmware && <td class="zone soft">{device.reported_status?.firmware}</td>}
       <td class="trace-cell">{activity !== undefined && <Sparkline activity={activity} />}</td>
       <td class="num value">

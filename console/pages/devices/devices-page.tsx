@@ -16,7 +16,7 @@ import { Icon } from '../../components/icon.tsx';
 import { useDocumentTitle } from '../../components/layout.tsx';
 import { SearchFilter } from '../../components/search.tsx';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
-import { ZoneFilter } from '../../components/zone-filter.tsx';
+import { ZoneFilter } from '../../components/zone-fields.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { AddDeviceDrawer } from './add-device-drawer.tsx';
 import { BulkActions } from './bulk-actions.tsx';

@@ -1,7 +1,9 @@
 import { Fragment } from 'preact';
+import { useState } from 'preact/hooks';
 import { isPlainSender, type AdoptedSensor, type DiscoveredSensor } from '../../../contracts/api/gateways.ts';
 import { Dialog } from '../../components/dialog.tsx';
 import { SelectField, TextField } from '../../components/form.tsx';
+import { SiteField } from '../../components/site-field.tsx';
 import { degreesOf, getFormText } from '../../format/form-data.ts';
 import { gatewayTexts } from '../../i18n/gateways/texts.ts';
 import { texts } from '../../i18n/texts.ts';
@@ -17,6 +19,7 @@ export interface SensorRow {
 
 export interface AdoptSettings {
   readonly name?: string;
+  readonly site?: string;
   readonly resume?: boolean;
   readonly fields?: Readonly<Record<string, readonly [metric: string, unit: string | null]>>;
 }
@@ -44,6 +47,7 @@ export function AdoptDialog({ row: { sensor, name, heard, adoption }, onSubmit, 
   const t = gatewayTexts.value;
   const resumes = adoption === undefined ? (heard?.resumes ?? undefined) : undefined;
   const isNew = adoption === undefined && resumes === undefined;
+  const [site, setSite] = useState('');
   const mapped = new Map(Object.entries(adoption?.fields ?? {}));
   const canRename = heard?.suggested_names !== undefined;
   // The raw fields of such a sensor have a colon, which a metric name cannot.
@@ -68,6 +72,7 @@ export function AdoptDialog({ row: { sensor, name, heard, adoption }, onSubmit, 
     await onSubmit({
       ...(resumes === undefined ? { name: text('name') } : { device: resumes, resume: true }),
       ...(isNew && text('device') !== '' && { device: text('device') }),
+      ...(site !== '' && { site }),
       ...(text('model') !== '' && { model: text('model') }),
       ...(text('lat') + text('lon') !== '' && { lat: degreesOf(text('lat')), lon: degreesOf(text('lon')) }),
       ...(fields.length > 0 && { fields: Object.fromEntries(mapping) }),
@@ -106,6 +111,7 @@ export function AdoptDialog({ row: { sensor, name, heard, adoption }, onSubmit, 
           placeholder={sensor}
         />
       )}
+      {isNew && <SiteField value={site} onChange={setSite} />}
       {heard?.models !== undefined && (
         <SelectField
           label={t.model}

@@ -1,13 +1,10 @@
 import { useState } from 'preact/hooks';
 import { accountsApi } from '../../../contracts/api/endpoints/accounts.ts';
-import { zonesApi } from '../../../contracts/api/endpoints/zones.ts';
 import { roleSchema, type Account, type Role } from '../../../contracts/api/sessions.ts';
 import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
-import { hasGlobalRole } from '../../api/permissions.ts';
 import type { BodyOf } from '../../api/request.ts';
 import { currentUser } from '../../api/session.ts';
-import { useApi } from '../../api/use-api.ts';
 import type { AsyncResource } from '../../api/use-resource.ts';
 import { showErrorToast } from '../../app/toast.tsx';
 import { EmptyState } from '../../components/async-content.tsx';
@@ -18,9 +15,11 @@ import { Icon } from '../../components/icon.tsx';
 import { Table } from '../../components/layout.tsx';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
 import { useAction } from '../../components/use-action.ts';
+import { useZones } from '../../components/use-zones.ts';
 import { getFormText } from '../../format/form-data.ts';
 import { roundDuration } from '../../format/times.ts';
 import { languages, texts } from '../../i18n/texts.ts';
+import { ZoneAccessField } from './zone-access-field.tsx';
 
 type Accounts = readonly Account[];
 
@@ -269,26 +268,11 @@ interface ZonesDialogProps {
 
 function AccountZonesDialog({ account, change, onClose }: ZonesDialogProps) {
   const t = texts.value.people;
-  const zones = useApi(zonesApi.list, { query: { limit: 1000 } });
-  const [chosen, setChosen] = useState(account.zones?.map(({ id }) => id) ?? null);
-  const toggle = (id: string): void => {
-    const known = chosen ?? [];
-    setChosen(known.includes(id) ? known.filter((each) => each !== id) : [...known, id]);
-  };
+  const zones = useZones();
+  const [chosen, setChosen] = useState<readonly string[] | null>(account.zones?.map(({ id }) => id) ?? null);
   return (
     <Dialog title={t.zonesOf(account.name)} submitLabel={t.save} onSubmit={() => change(chosen)} onClose={onClose}>
-      <div class="zones">
-        {hasGlobalRole('admin') && (
-          <Checkbox
-            label={t.allZones}
-            checked={chosen === null}
-            onToggle={() => setChosen(chosen === null ? [] : null)}
-          />
-        )}
-        {zones.data.value?.items.map(({ id, name }) => (
-          <Checkbox key={id} label={name} checked={chosen?.includes(id) === true} onToggle={() => toggle(id)} />
-        ))}
-      </div>
+      <ZoneAccessField zones={zones} value={chosen} onChange={setChosen} />
     </Dialog>
   );
 }

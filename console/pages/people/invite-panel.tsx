@@ -1,30 +1,31 @@
 import { useState } from 'preact/hooks';
 import { invitationsApi } from '../../../contracts/api/endpoints/invitations.ts';
-import { zonesApi } from '../../../contracts/api/endpoints/zones.ts';
 import { roleSchema, type Invitation, type Role } from '../../../contracts/api/sessions.ts';
 import { callApi } from '../../api/api.ts';
 import { useApi } from '../../api/use-api.ts';
 import { showErrorToast } from '../../app/toast.tsx';
-import { Form, Checkbox } from '../../components/form.tsx';
+import { Form } from '../../components/form.tsx';
 import { Panel, ListRow } from '../../components/layout.tsx';
 import { formatLongDate } from '../../format/times.ts';
 import { CopyableCode } from '../../components/copyable-code.tsx';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
+import { useZones } from '../../components/use-zones.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
 import { formatZoneAccess } from './account-panel.tsx';
+import { ZoneAccessField } from './zone-access-field.tsx';
 
 const REFRESH_INTERVAL_MS = 15_000;
 
 export function InvitePanel() {
   const t = texts.value.people;
   const sent = useApi(invitationsApi.list, { query: { limit: 100 }, intervalMs: REFRESH_INTERVAL_MS });
-  const zones = useApi(zonesApi.list, { query: { limit: 1000 } });
+  const zones = useZones();
   const [role, setRole] = useState<Role>('viewer');
-  const [chosen, setChosen] = useState<readonly string[]>([]);
+  const [chosen, setChosen] = useState<readonly string[] | null>([]);
   const [created, setCreated] = useState<{ readonly link: string; readonly until: string } | undefined>(undefined);
   const invite = async (): Promise<void> => {
     // If no zones exist, the invitation grants access to all zones.
-    const body = { role, zones: (await zones.getOrLoad()).items.length === 0 ? null : chosen };
+    const body = { role, zones: (await zones.resource.getOrLoad()).items.length === 0 ? null : chosen };
     const added = await callApi(invitationsApi.add, { body });
     setCreated({ link: `${location.origin}/#join=${added.code}`, until: added.invitation.expires_at });
     sent.reload();
@@ -48,23 +49,7 @@ export function InvitePanel() {
           />
           <small>{t.roleDescriptions[role]}</small>
         </div>
-        {(zones.data.value?.items.length ?? 0) > 0 && (
-          <div class="field" role="group" aria-label={t.zones}>
-            {t.inviteZones}
-            <div class="zones">
-              {zones.data.value?.items.map(({ id, name }) => (
-                <Checkbox
-                  key={id}
-                  label={name}
-                  checked={chosen.includes(id)}
-                  onToggle={() =>
-                    choose(setChosen)(chosen.includes(id) ? chosen.filter((each) => each !== id) : [...chosen, id])
-                  }
-                />
-              ))}
-            </div>
-          </div>
-        )}
+        {zones.all.length > 0 && <ZoneAccessField zones={zones} value={chosen} onChange={choose(setChosen)} />}
         {created === undefined ? (
           <button class="btn main">{t.createInvitation}</button>
         ) : (

@@ -14,6 +14,8 @@ import { formatLongDate, roundDuration } from '../../format/times.ts';
 import { CopyableCode } from '../../components/copyable-code.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { AsyncList } from '../../components/async-content.tsx';
+import { useZones } from '../../components/use-zones.ts';
+import { ZonePicker } from '../../components/zone-fields.tsx';
 import { userLocale, texts } from '../../i18n/texts.ts';
 import { formatZoneAccess } from './account-panel.tsx';
 
@@ -102,11 +104,14 @@ function TokenRow({ token, revoke }: { readonly token: ApiToken; readonly revoke
 function NewToken({ close }: { readonly close: () => void }) {
   const t = texts.value.people;
   const [secret, setSecret] = useState<string | undefined>(undefined);
+  const zones = useZones();
+  const [chosen, setChosen] = useState<readonly string[]>([]);
   const add = async (form: FormData): Promise<void> => {
     const days = Number(form.get('days'));
     const body = {
       name: getFormText(form, 'name'),
       scopes: API_TOKEN_SCOPES.filter((scope) => scope === form.get('scope')),
+      zones: chosen.length === 0 ? null : chosen,
       expires_at: days === 0 ? null : new Date(now.value + days * DAY_MS).toISOString(),
     };
     setSecret((await callApi(tokensApi.add, { body })).secret);
@@ -132,6 +137,7 @@ function NewToken({ close }: { readonly close: () => void }) {
         name="scope"
         options={API_TOKEN_SCOPES.map((scope) => [scope, t.scope[scope]])}
       />
+      <ZonePicker zones={zones} placeholder={zones.words.all} values={chosen} onChange={setChosen} />
       <SelectField
         label={t.expires}
         name="days"

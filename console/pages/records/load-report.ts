@@ -10,11 +10,12 @@ import type { RecordSelection } from './selection.ts';
  * Includes retired devices, which may have been in service during the period. Returns more than `MAX_REPORT_DEVICES`
  * ids if the fleet is too large for a report.
  */
-export async function listAllDeviceIds(signal: AbortSignal): Promise<readonly string[]> {
+export async function listAllDeviceIds(zone: string | undefined, signal: AbortSignal): Promise<readonly string[]> {
   const ids = new Set<string>();
   for (const retired of [false, true]) {
-    for (const { id } of (await callApi(devicesApi.list, { query: { retired, limit: MAX_REPORT_DEVICES + 1 }, signal }))
-      .items)
+    for (const { id } of (
+      await callApi(devicesApi.list, { query: { retired, zone, limit: MAX_REPORT_DEVICES + 1 }, signal })
+    ).items)
       ids.add(id);
   }
   return [...ids];

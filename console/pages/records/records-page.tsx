@@ -10,6 +10,8 @@ import { downloadUrl } from '../../components/files.ts';
 import { Form, SelectField, TextField } from '../../components/form.tsx';
 import { PageLayout, Panel } from '../../components/layout.tsx';
 import { useAction } from '../../components/use-action.ts';
+import { useZones } from '../../components/use-zones.ts';
+import { zoneOptionsOf } from '../../components/zone-fields.tsx';
 import { listTimeZones, toLocalDate } from '../../format/days.ts';
 import { formatNumber } from '../../format/measures.ts';
 import { recordTexts } from '../../i18n/records.ts';
@@ -46,13 +48,14 @@ export function RecordsPage() {
 
   const download = async (): Promise<void> => {
     checkPeriod(selection);
-    const { devices, metrics, from, to, timeZone } = selection;
+    const { devices, zone, metrics, from, to, timeZone } = selection;
     const body = {
       from,
       to,
       time_zone: timeZone,
       separator: separator === 'semicolon' ? 'semicolon' : 'comma',
       ...(devices.length > 0 && { device: devices }),
+      ...(zone !== undefined && { zone }),
       ...(metrics.length > 0 && { metric: metrics }),
     } as const;
     const link = await callApi(recordsApi.createLink, { body });
@@ -68,7 +71,7 @@ export function RecordsPage() {
     const { signal } = (loading.current = new AbortController());
     setReport(undefined);
     try {
-      const devices = selection.devices.length > 0 ? selection.devices : await listAllDeviceIds(signal);
+      const devices = selection.devices.length > 0 ? selection.devices : await listAllDeviceIds(selection.zone, signal);
       if (devices.length === 0) throw new SelectionError(t.noDevices);
       if (devices.length > MAX_REPORT_DEVICES) throw new SelectionError(t.tooMany(MAX_REPORT_DEVICES));
       const onProgress = (done: number): void => setStatus(t.progress(done, devices.length));
@@ -119,7 +122,7 @@ export function RecordsPage() {
           <ReportActions report={report} selection={selection} onChange={() => void run(showReport)} />
         </ReportDocument>
       )}
-      <SchedulePanel devices={selection.devices} />
+      <SchedulePanel selection={selection} />
     </PageLayout>
   );
 }
@@ -132,7 +135,8 @@ function checkPeriod({ from, to, timeZone }: RecordSelection): void {
 function SelectionFields({ selection }: { readonly selection: RecordSelection }) {
   const t = recordTexts.value;
   const { devices, metrics, timeZone } = selection;
-  const zones = useMemo(() => listTimeZones(timeZone), [timeZone]);
+  const zones = useZones();
+  const timeZones = useMemo(() => listTimeZones(timeZone), [timeZone]);
   const dateField = (name: 'from' | 'to') => (
     <TextField
       label={t[name]}
@@ -145,19 +149,32 @@ function SelectionFields({ selection }: { readonly selection: RecordSelection })
   );
   return (
     <>
+      {(zones.all.length > 0 || selection.zone !== undefined) && (
+        <div class="whole">
+          <SelectField
+            label={zones.words.one}
+            options={zoneOptionsOf(zones)}
+            value={selection.zone ?? ''}
+            onValueChange={(zone) => updateQueryParams({ zone, devices: undefined })}
+          />
+        </div>
+      )}
       <div class="wide">
         <DevicePicker
           label={t.devices}
           placeholder={devices.length === 0 ? t.allDevices : undefined}
           values={devices}
-          onChange={(ids) => updateQueryParams({ devices: ids.join(',') })}
+          onChange={(ids) => updateQueryParams({ devices: ids.join(','), zone: undefined })}
         />
       </div>
       <div class="wide">
         <MetricPicker
           label={t.metrics}
           placeholder={metrics.length === 0 ? t.defaultMetrics : undefined}
-          scope={devices.length === 0 ? {} : { devices }}
+          scope={{
+            devices: devices.length === 0 ? undefined : devices,
+            zones: selection.zone === undefined ? undefined : [selection.zone],
+          }}
           values={metrics}
           onChange={(names) => updateQueryParams({ metrics: names.join(',') })}
         />
@@ -178,7 +195,7 @@ function SelectionFields({ selection }: { readonly selection: RecordSelection })
       {dateField('to')}
       <SelectField
         label={t.timeZone}
-        options={zones.map((zone) => [zone, zone.replaceAll('_', ' ')])}
+        options={timeZones.map((zone) => [zone, zone.replaceAll('_', ' ')])}
         value={timeZone}
         onValueChange={(zone) => updateQueryParams({ time_zone: zone })}
       />

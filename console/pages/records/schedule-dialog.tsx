@@ -1,4 +1,5 @@
 import { useState } from 'preact/hooks';
+import type { NamedRef } from '../../../contracts/api/common.ts';
 import { channelsApi } from '../../../contracts/api/endpoints/channels.ts';
 import { reportSchedulesApi } from '../../../contracts/api/endpoints/report-schedules.ts';
 import type { ReportSchedule } from '../../../contracts/api/report-schedules.ts';
@@ -7,14 +8,19 @@ import { useApi } from '../../api/use-api.ts';
 import { Dialog } from '../../components/dialog.tsx';
 import { DevicePicker, TagPicker } from '../../components/fleet-pickers.tsx';
 import { SelectField, TextField } from '../../components/form.tsx';
+import { Picker } from '../../components/picker.tsx';
 import { listTimeZones } from '../../format/days.ts';
 import { getFormText } from '../../format/form-data.ts';
 import { recordTexts } from '../../i18n/records.ts';
 import { scheduleTexts } from '../../i18n/report-schedules.ts';
+import { siteTexts } from '../../i18n/sites.ts';
 import { language, languageOptions, userLocale } from '../../i18n/texts.ts';
 
 interface ScheduleDialogProps {
   readonly edited?: ReportSchedule;
+  /** The sites on offer, and the ids of the chosen ones. */
+  readonly sites: readonly NamedRef[];
+  readonly siteIds: readonly string[];
   readonly devices: readonly string[];
   /** The installation's, where `UTC` stands for no choice. */
   readonly timeZone: string;
@@ -22,9 +28,10 @@ interface ScheduleDialogProps {
   readonly onClose: () => void;
 }
 
-export function ScheduleDialog({ edited, onSaved, onClose, ...initial }: ScheduleDialogProps) {
+export function ScheduleDialog({ edited, sites, onSaved, onClose, ...initial }: ScheduleDialogProps) {
   const t = { ...recordTexts.value, ...scheduleTexts.value };
   const [devices, setDevices] = useState(initial.devices);
+  const [siteIds, setSiteIds] = useState(initial.siteIds);
   const [tags, setTags] = useState<readonly string[]>(edited?.tags ?? []);
   const [timeZone, setTimeZone] = useState(
     initial.timeZone === 'UTC' && !edited ? userLocale.value.timeZone : initial.timeZone,
@@ -36,6 +43,7 @@ export function ScheduleDialog({ edited, onSaved, onClose, ...initial }: Schedul
     const body = {
       devices,
       tags,
+      sites: siteIds,
       time_zone: timeZone,
       channel: getFormText(form, 'channel'),
       period: form.get('period') === 'weekly' ? 'weekly' : 'monthly',
@@ -47,7 +55,7 @@ export function ScheduleDialog({ edited, onSaved, onClose, ...initial }: Schedul
       : callApi(reportSchedulesApi.add, { body }));
     onSaved(saved);
   };
-  const placeholder = devices.length + tags.length === 0 ? t.allDevices : undefined;
+  const placeholder = devices.length + tags.length + siteIds.length === 0 ? t.allDevices : undefined;
   return (
     <Dialog
       title={edited ? t.editTitle : t.add}
@@ -67,6 +75,14 @@ export function ScheduleDialog({ edited, onSaved, onClose, ...initial }: Schedul
         required
       />
       <SelectField label={t.period} name="period" options={Object.entries(t.periods)} defaultValue={edited?.period} />
+      {sites.length + siteIds.length > 0 && (
+        <Picker
+          label={siteTexts.value.kinds.sites.many}
+          options={sites.map(({ id, name }) => ({ value: id, label: name }))}
+          values={siteIds}
+          onChange={setSiteIds}
+        />
+      )}
       <DevicePicker label={t.devices} placeholder={placeholder} values={devices} onChange={setDevices} />
       <TagPicker label={t.tags} values={tags} onChange={setTags} />
       <SelectField

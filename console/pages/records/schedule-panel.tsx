@@ -1,4 +1,5 @@
 import { useState } from 'preact/hooks';
+import type { NamedRef } from '../../../contracts/api/common.ts';
 import { reportSchedulesApi } from '../../../contracts/api/endpoints/report-schedules.ts';
 import type { ReportSchedule } from '../../../contracts/api/report-schedules.ts';
 import { callApi } from '../../api/api.ts';
@@ -11,17 +12,20 @@ import { ConfirmButton } from '../../components/dialog.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { Panel } from '../../components/layout.tsx';
 import { useAction } from '../../components/use-action.ts';
+import { useZones } from '../../components/use-zones.ts';
 import { recordTexts } from '../../i18n/records.ts';
 import { scheduleTexts } from '../../i18n/report-schedules.ts';
 import { REPORT_TIMEOUT_MS } from './load-report.ts';
 import { createReportClock } from './report-format.ts';
 import { ScheduleDialog } from './schedule-dialog.tsx';
+import type { RecordSelection } from './selection.ts';
 import './schedule-panel.css';
 
-/** @param devices the devices that are preselected in a new schedule */
-export function SchedulePanel({ devices }: { readonly devices: readonly string[] }) {
+/** @param selection its devices or site are preselected in a new schedule */
+export function SchedulePanel({ selection }: { readonly selection: RecordSelection }) {
   const t = scheduleTexts.value;
   const [isAdding, setAdding] = useState(false);
+  const { sites } = useZones();
   const schedules = useApi(reportSchedulesApi.list, {
     enabled: hasRole('admin'),
     intervalMs: (data) => (data?.items.some(({ waiting }) => waiting > 0) === true ? 2000 : 60_000),
@@ -40,9 +44,16 @@ export function SchedulePanel({ devices }: { readonly devices: readonly string[]
         {({ items, default_time_zone: timeZone }) => (
           <>
             {items.map((schedule) => (
-              <ScheduleRow key={schedule.id} schedule={schedule} reload={reload} onSaved={onSaved} />
+              <ScheduleRow key={schedule.id} schedule={schedule} sites={sites} reload={reload} onSaved={onSaved} />
             ))}
-            {isAdding && <ScheduleDialog {...{ devices, timeZone, onSaved }} onClose={() => setAdding(false)} />}
+            {isAdding && (
+              <ScheduleDialog
+                {...{ sites, timeZone, onSaved }}
+                devices={selection.devices}
+                siteIds={sites.map(({ id }) => id).filter((id) => id === selection.zone)}
+                onClose={() => setAdding(false)}
+              />
+            )}
           </>
         )}
       </AsyncContent>
@@ -52,11 +63,12 @@ export function SchedulePanel({ devices }: { readonly devices: readonly string[]
 
 interface ScheduleRowProps {
   readonly schedule: ReportSchedule;
+  readonly sites: readonly NamedRef[];
   readonly reload: () => void;
   readonly onSaved: (schedule: ReportSchedule) => void;
 }
 
-function ScheduleRow({ schedule, reload, onSaved }: ScheduleRowProps) {
+function ScheduleRow({ schedule, sites, reload, onSaved }: ScheduleRowProps) {
   const t = scheduleTexts.value;
   const { id, devices, tags, last_sent_at: sentAt, waiting, failure } = schedule;
   const clock = createReportClock(schedule.time_zone);
@@ -71,7 +83,8 @@ function ScheduleRow({ schedule, reload, onSaved }: ScheduleRowProps) {
     await callApi(reportSchedulesApi.delete, { params: { id } });
     reload();
   };
-  const title = `${t.periods[schedule.period]}: ${[...devices, ...tags].join(', ') || recordTexts.value.allDevices}`;
+  const siteNames = schedule.sites.map((site) => sites.find((each) => each.id === site)?.name ?? site);
+  const title = `${t.periods[schedule.period]}: ${[...siteNames, ...devices, ...tags].join(', ') || recordTexts.value.allDevices}`;
   // The stored error names a recipient by position, because addresses are encrypted.
   const address = (all: string, position: string): string => schedule.recipients[Number(position) - 1] ?? all;
   const problem = error ?? failure?.replace(/^recipient (\d+) of \d+/, address) ?? null;
@@ -100,6 +113,8 @@ function ScheduleRow({ schedule, reload, onSaved }: ScheduleRowProps) {
       {isEditing && (
         <ScheduleDialog
           edited={schedule}
+          sites={sites}
+          siteIds={schedule.sites}
           devices={devices}
           timeZone={schedule.time_zone}
           onSaved={onSaved}

@@ -5,6 +5,8 @@ import { toLocalDate } from '../../format/days.ts';
 /** What to export or report on. Empty lists select everything. */
 export interface RecordSelection {
   readonly devices: readonly string[];
+  /** The id of a site or zone, whose devices are meant if none are chosen. */
+  readonly zone: string | undefined;
   readonly metrics: readonly string[];
   /** ISO dates, both inclusive. */
   readonly from: string;
@@ -31,6 +33,7 @@ export function readSelection(query: URLSearchParams, defaultTimeZone: string, n
   const week = presetPeriod('week', toLocalDate(nowMs, timeZone));
   return {
     devices: list('devices'),
+    zone: list('devices').length === 0 ? list('zone')[0] : undefined,
     metrics: list('metrics'),
     timeZone,
     from: date('from') ?? week.from,

@@ -3,6 +3,7 @@ import { SelectField } from '../../components/form.tsx';
 import { unitSymbol } from '../../format/measures.ts';
 import { ruleFormTexts } from '../../i18n/rule-form/texts.ts';
 import { texts } from '../../i18n/texts.ts';
+import { AreaPicker } from './area-picker.tsx';
 import { withLimit } from './condition.ts';
 import { getAtPath, isJsonEqual, withValueAtPath, type RuleDraft } from './definition.ts';
 import { formatFieldText, type RuleFormField } from './fields.ts';
@@ -34,6 +35,13 @@ export function FormRow({ field, form }: { readonly field: RuleFormField; readon
   const movesRecovery = kindHas(String(draft['kind']), 'hasRange') && /(^|\/)limit$/.test(path);
   const set = (next: unknown): void =>
     change(movesRecovery ? withLimit(draft, path, next, stored) : withValueAtPath(draft, path, next));
+  if (path === 'zone') {
+    return (
+      <div class={className}>
+        <AreaPicker label={t.fields.zone} value={value} error={errorAt(path)} set={set} />
+      </div>
+    );
+  }
   if (choices !== undefined) {
     return (
       <div class={className}>

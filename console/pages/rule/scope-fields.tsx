@@ -1,12 +1,13 @@
 import type { DeviceScopeSummary } from '../../../contracts/api/device-scope.ts';
 import { rulesApi } from '../../../contracts/api/endpoints/rules.ts';
-import { zonesApi } from '../../../contracts/api/endpoints/zones.ts';
 import type { WatchedDevices } from '../../../contracts/api/rule-sets.ts';
 import { useApi } from '../../api/use-api.ts';
 import { CaseWarnings } from '../../components/case-warnings.tsx';
 import { DevicePicker, TagPicker, type DeviceScope } from '../../components/fleet-pickers.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { Picker } from '../../components/picker.tsx';
+import { useZones } from '../../components/use-zones.ts';
+import { ZonePicker } from '../../components/zone-fields.tsx';
 import { formulaTexts } from '../../i18n/formula.ts';
 import { ruleFormTexts } from '../../i18n/rule-form/texts.ts';
 import { texts } from '../../i18n/texts.ts';
@@ -46,22 +47,14 @@ interface ScopeFieldsProps {
 export function ScopeFields({ form, summary, watched }: ScopeFieldsProps) {
   const t = ruleFormTexts.value;
   const { fields } = texts.value.rule;
-  const zones = useApi(zonesApi.list, { query: { limit: 2000 } }).data.value?.items ?? [];
-  const chosenZones = bindList(form, 'scope/zones');
+  const zones = useZones();
   const reach = summary && describeReach(form.draft, summary, watched);
   return (
     <>
       <TagPicker label={fields.tags} placeholder={t.anyTag} allowsNew {...bindList(form, 'scope/tags')} />
       <CaseWarnings tags={scopeOf(form.draft).tags ?? []} />
       <DevicePicker label={fields.devices} placeholder={t.allDevices} {...bindList(form, 'scope/devices')} />
-      {zones.length + chosenZones.values.length > 0 && (
-        <Picker
-          label={fields.zones}
-          placeholder={t.allZones}
-          options={zones.map(({ id, name }) => ({ value: id, label: name }))}
-          {...chosenZones}
-        />
-      )}
+      <ZonePicker zones={zones} placeholder={zones.words.all} {...bindList(form, 'scope/zones')} />
       <p class={reach?.isWarning ? 'notice warning' : 'notice'} role="status">
         {reach !== undefined && (
           <>

@@ -1,4 +1,4 @@
-import { useMemo, useState } from 'preact/hooks';
+import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { MapDevice } from '../../../contracts/api/devices.ts';
 import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
 import { placesApi } from '../../../contracts/api/endpoints/places.ts';
@@ -55,7 +55,10 @@ export function ZonePage({ id }: { readonly id: string }) {
   );
   const devices = useApi(devicesApi.listOnMap, { query: { limit: 2000 } });
   const current = zone.data.value;
-  if (devices.data.value !== undefined && (isNew || current !== undefined)) {
+  // A site has no area to edit.
+  const isSite = current?.data.is_site === true;
+  useEffect(() => (isSite ? navigate('/settings/zones', 'replace') : undefined), [isSite]);
+  if (devices.data.value !== undefined && !isSite && (isNew || current !== undefined)) {
     return <ZoneEditor current={current} devices={devices.data.value.items} />;
   }
   return <LoadingPage error={zone.error.value} reload={zone.reload} />;

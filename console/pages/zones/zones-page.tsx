@@ -3,18 +3,20 @@ import { zonesApi } from '../../../contracts/api/endpoints/zones.ts';
 import { callApi } from '../../api/api.ts';
 import { ApiError } from '../../api/api-error.ts';
 import { currentUser } from '../../api/session.ts';
-import { useApi } from '../../api/use-api.ts';
 import { showToast, showErrorToast } from '../../app/toast.tsx';
 import { FileButton } from '../../components/file-button.tsx';
 import { readFileAsBase64 } from '../../components/files.ts';
-import { EmptyState, AsyncList } from '../../components/async-content.tsx';
-import { PageLayout, Table } from '../../components/layout.tsx';
+import { AsyncContent, EmptyState } from '../../components/async-content.tsx';
+import { PageLayout, Panel, Table } from '../../components/layout.tsx';
+import { useZones } from '../../components/use-zones.ts';
+import { siteTexts } from '../../i18n/sites.ts';
 import { texts } from '../../i18n/texts.ts';
 import { hasGlobalRole } from '../../api/permissions.ts';
+import { SitesPanel } from './sites-panel.tsx';
 
 export function ZonesPage() {
   const t = texts.value.zones;
-  const zones = useApi(zonesApi.list, { query: { limit: 2000 } });
+  const { resource: zones, areas } = useZones();
   /** Changes or validation errors reported for the last imported file. */
   const [notes, setNotes] = useState<readonly string[]>([]);
   const mayChange = currentUser.value?.role === 'admin';
@@ -31,27 +33,19 @@ export function ZonesPage() {
       else setNotes(errors.map(({ detail }) => detail));
     }
   };
+  const actions = (
+    <span class="toolbar">
+      <FileButton text={t.import} accept=".geojson,.json" onSelect={(file) => void load(file).catch(showErrorToast)} />
+      {hasGlobalRole('admin') && (
+        <a class="btn" href="/settings/zones/new">
+          {t.draw}
+        </a>
+      )}
+    </span>
+  );
   return (
-    <PageLayout
-      class="zones"
-      title={t.title}
-      header={
-        mayChange && (
-          <div class="end">
-            <FileButton
-              text={t.import}
-              accept=".geojson,.json"
-              onSelect={(file) => void load(file).catch(showErrorToast)}
-            />
-            {hasGlobalRole('admin') && (
-              <a class="btn main" href="/settings/zones/new">
-                {t.draw}
-              </a>
-            )}
-          </div>
-        )
-      }
-    >
+    <PageLayout class="zones" title={t.title}>
+      <SitesPanel />
       {notes.length > 0 && (
         <ul class="panel body" role="alert">
           {notes.map((note) => (
@@ -59,25 +53,29 @@ export function ZonesPage() {
           ))}
         </ul>
       )}
-      <section class="panel" aria-label={t.title}>
-        <AsyncList from={zones} empty={<EmptyState title={t.none} hint={t.noneHint} />}>
-          {(found) => (
-            <Table class="cards" columns={[t.zone, [t.devices, 'num']]}>
-              {found.map(({ id, name, devices }) => (
-                <tr key={id}>
-                  <td>
-                    <a class="name" href={`/settings/zones/${id}`}>
-                      {name}
-                    </a>{' '}
-                    <span class="mono quiet">{id}</span>
-                  </td>
-                  <td class="num">{devices}</td>
-                </tr>
-              ))}
-            </Table>
-          )}
-        </AsyncList>
-      </section>
+      <Panel title={siteTexts.value.kinds.zones.many} aside={mayChange && actions}>
+        <AsyncContent from={zones}>
+          {() =>
+            areas.length === 0 ? (
+              <EmptyState title={t.none} hint={t.noneHint} />
+            ) : (
+              <Table class="cards" columns={[t.zone, [t.devices, 'num']]}>
+                {areas.map(({ id, name, devices }) => (
+                  <tr key={id}>
+                    <td>
+                      <a class="name" href={`/settings/zones/${id}`}>
+                        {name}
+                      </a>{' '}
+                      <span class="mono quiet">{id}</span>
+                    </td>
+                    <td class="num">{devices}</td>
+                  </tr>
+                ))}
+              </Table>
+            )
+          }
+        </AsyncContent>
+      </Panel>
     </PageLayout>
   );
 }

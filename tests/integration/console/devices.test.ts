@@ -10,6 +10,7 @@ import { numberReading } from '../../../testbed/readings/packs.ts';
 import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
 import {
   assertForEverybody,
+  choose,
   click,
   clickOn,
   enableMaps,
@@ -22,6 +23,7 @@ import {
   type,
 } from '../../support/console-browser.ts';
 import { eventually } from '../../support/eventually.ts';
+import { insertSite } from '../../support/insert-site.ts';
 import { ObservedRegion } from '../../support/observed-region.ts';
 import { startRegistryWorker } from '../../support/registry-worker.ts';
 import { expectOk, openApi, operator, type RunningApi } from '../../support/running-api.ts';
@@ -118,7 +120,9 @@ test('devices are added by name in a row, with a position only if one is picked'
   await page.evaluate(`document.querySelector('.add [aria-invalid=true]').select()`);
   await page.keyboard.press('Backspace');
   await type(page, 'Name', 'Cámara 1');
-  await type(page, 'Site', 'Cellar');
+  await press(page, 'New site');
+  await type(page, 'Site name', 'Cellar');
+  await press(page, 'Create site');
   await type(page, 'Tags', 'cold');
   await press(page, 'Add device');
   await says(page, 'Cámara 1 added');
@@ -150,6 +154,34 @@ test('devices are added by name in a row, with a position only if one is picked'
       { id: 'camara-2', name: 'Cámara 2', site: 'Cellar', tags: ['cold'], placed: true },
     ],
   );
+});
+
+test('a site is renamed, given to selected devices and used as a filter, and its deletion keeps them', async () => {
+  await using _worker = startRegistryWorker(api.stores);
+  await insertSite(api.stores.database, 'shed', 'Shed');
+  await browser.go(page, '/settings/zones/shed');
+  await click(page, 'Rename Shed');
+  await fill(page, 'Site name', 'Barn');
+  await submitDialog();
+  await says(page, 'Barn saved');
+  await assertForEverybody(page);
+
+  await browser.go(page, '/devices?text=nowhere-1');
+  await clickOn(page, '.select-all input');
+  await press(page, 'Edit');
+  await choose(page, 'Site', 'Barn');
+  await submitDialog();
+  await shows(page, 'Barn', 'td.site');
+  await browser.go(page, '/devices');
+  await choose(page, 'Site or zone', 'Barn (site)');
+  await eventually(async () => assert.deepEqual(await visibleTexts(page, 'td.site'), ['Barn']));
+  assert.doesNotMatch(await textOf(page, '.fleet thead'), /Zone/);
+
+  await browser.go(page, '/settings/zones');
+  await click(page, 'Delete Barn');
+  await submitDialog();
+  await eventually(async () => assert.deepEqual(await query(`SELECT id FROM zones WHERE id = 'shed'`), []));
+  assert.equal((await query(`SELECT FROM devices WHERE id = 'nowhere-1'`)).length, 1);
 });
 
 test('selected devices go into maintenance, which the device page shows and ends', async () => {

@@ -1,0 +1,63 @@
+import { computed } from '@preact/signals';
+import { language } from './texts.ts';
+
+const en = {
+  /** The words of a field, by what the installation has. */
+  kinds: {
+    sites: { one: 'Site', many: 'Sites', all: 'All sites' },
+    zones: { one: 'Zone', many: 'Zones', all: 'All zones' },
+    both: { one: 'Site or zone', many: 'Sites and zones', all: 'All sites and zones' },
+  },
+  labelled: (name: string) => `${name} (site)`,
+  labelOnly: (name: string) => `${name} (label only)`,
+  noSite: 'No site',
+  unchanged: 'Unchanged',
+  add: 'New site',
+  create: 'Create site',
+  name: 'Site name',
+  addHint: 'Devices that already have this name as their site join it.',
+  none: 'No sites yet',
+  noneHint:
+    'A site is a named place, such as a building. Rules, notifications, users and reports can be limited to it.',
+  offline: 'Offline',
+  alerts: 'Active alerts',
+  actions: 'Actions',
+  rename: 'Rename',
+  renameTitle: (name: string) => `Rename ${name}`,
+  save: 'Save',
+  saved: (name: string) => `${name} saved`,
+  delete: 'Delete',
+  deleteTitle: (name: string) => `Delete ${name}`,
+  deleteHint: 'Its devices and their readings stay. The devices keep its name as a label.',
+};
+
+const es: typeof en = {
+  kinds: {
+    sites: { one: 'Sitio', many: 'Sitios', all: 'Todos los sitios' },
+    zones: { one: 'Zona', many: 'Zonas', all: 'Todas las zonas' },
+    both: { one: 'Sitio o zona', many: 'Sitios y zonas', all: 'Todos los sitios y zonas' },
+  },
+  labelled: (name) => `${name} (sitio)`,
+  labelOnly: (name) => `${name} (solo texto)`,
+  noSite: 'Sin sitio',
+  unchanged: 'Sin cambios',
+  add: 'Nuevo sitio',
+  create: 'Crear sitio',
+  name: 'Nombre del sitio',
+  addHint: 'Los dispositivos que ya tienen este nombre como sitio pasan a formar parte de él.',
+  none: 'Aún no hay sitios',
+  noneHint:
+    'Un sitio es un lugar con nombre, como un edificio. Las reglas, las notificaciones, los usuarios y los informes pueden limitarse a él.',
+  offline: 'Sin conexión',
+  alerts: 'Alertas activas',
+  actions: 'Acciones',
+  rename: 'Renombrar',
+  renameTitle: (name) => `Renombrar ${name}`,
+  save: 'Guardar',
+  saved: (name) => `Se guardó ${name}`,
+  delete: 'Eliminar',
+  deleteTitle: (name) => `Eliminar ${name}`,
+  deleteHint: 'Sus dispositivos y sus lecturas se conservan. Los dispositivos mantienen su nombre como texto.',
+};
+
+export const siteTexts = computed(() => ({ en, es })[language.value]);
