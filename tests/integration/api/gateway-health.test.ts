@@ -11,12 +11,14 @@ import { RULE_TEMPLATES } from '../../../core/detection/rules/rule-templates.ts'
 import { ruleSchema } from '../../../core/detection/rules/rule.ts';
 import { numberReading } from '../../../testbed/readings/packs.ts';
 import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
-import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
+import { ADMIN, refusalOf, valueOf } from '../../../testbed/registry/control.ts';
 import { Registry } from '../../../testbed/registry/registry.ts';
 import { GatewayClient, HEALTHY_STATUS, heardSensor } from '../../support/gateway-client.ts';
 import { ObservedRegion, PLACES } from '../../support/observed-region.ts';
 import { openApi, type RunningApi } from '../../support/running-api.ts';
 import { SHARD_COUNT } from '../../support/worker-stores.ts';
+import { saveSite } from '../../../control/fleet/zones/save-site.ts';
+import { adoptSensorSchema } from '../../../contracts/operations/gateways.ts';
 
 let api: RunningApi;
 let region: ObservedRegion;
@@ -139,4 +141,21 @@ test('a device of a revoked gateway that is only enabled again is a problem', as
     (await findings()).join('\n'),
     /problem: 1 sensor of the revoked gateway school cannot send: no gateway signs for shake-0/,
   );
+});
+
+test("a station's id, which its gateway supplies, moves no device into or out of a site", async () => {
+  for (const site of [
+    { id: 'lab', name: 'NC.A' },
+    { id: 'depot', name: 'Depot' },
+  ])
+    valueOf(await saveSite(api.stores, ADMIN, site));
+  const feed = await GatewayClient.enrol(api, 'stations');
+  const station = { lat: 38, lon: -122, delay_s: null, timing_quality: null, stalled: [], suspended: null };
+  await feed.announce(...['NC.A', 'NC.B'].map((sensor) => heardSensor(sensor, { source: 'seedlink', station })));
+  const adopt = (input: object) => adoptSensor(api.stores, ADMIN, 'stations', adoptSensorSchema.parse(input));
+  assert.equal(refusalOf(await adopt({ sensor: 'NC.A' })).errors?.[0]?.pointer, '/site');
+  valueOf(await adopt({ sensor: 'NC.A', site: 'Depot' }));
+  valueOf(await adopt({ sensor: 'NC.B', device: 'NC.A', resume: true }));
+  const { rows } = await api.stores.database.query(`SELECT site FROM devices WHERE id = 'NC.A'`);
+  assert.deepEqual(rows, [{ site: 'Depot' }]);
 });

@@ -98,7 +98,11 @@ test("an operator moves no device into or out of another's site, and claims none
       token: createHash('sha256').update(token).digest('base64url'),
       received_ms: Date.now(),
       key: { id: 'k1' as DeviceKeyId, public_key: randomBytes(65).toString('base64url'), thumbprint: random() },
-      api_key: { id: randomBytes(6).toString('hex'), hash: random(), broker_hash: random() },
+      api_key: {
+        id: randomBytes(6).toString('hex'),
+        hash: random(),
+        broker_hash: `$7$101$${'A'.repeat(16)}$${'A'.repeat(86)}==`,
+      },
     });
     return outcome.state;
   };

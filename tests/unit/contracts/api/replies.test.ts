@@ -141,6 +141,8 @@ const device = {
   tags: ['river'],
   behind_ms: 5,
   refused: 'key-expired',
+  site: 'Depot',
+  site_id: 'depot',
   late_by_s: 90,
 };
 const validity = { not_before: AT, not_after: AT, revoked_at: AT, created_at: AT };
