@@ -1,5 +1,4 @@
 import { updateQueryParams } from '../app/router.ts';
-import { siteTexts } from '../i18n/sites.ts';
 import { Select, type SelectOption } from './form.tsx';
 import { Picker, type PickerFieldProps } from './picker.tsx';
 import { useZones, zoneLabelOf, type Zones } from './use-zones.ts';
@@ -31,11 +30,6 @@ interface ZonePickerProps extends Omit<PickerFieldProps, 'label'> {
 /** Chooses the ids of sites and zones. Hidden if there is nothing to choose or remove. */
 export function ZonePicker({ zones: { all, words }, ...props }: ZonePickerProps) {
   if (all.length + props.values.length === 0) return null;
-  const { kinds } = siteTexts.value;
-  const options = all.map(({ id, name, is_site: isSite }) => ({
-    value: id,
-    label: name,
-    detail: isSite ? kinds.sites.one : undefined,
-  }));
+  const options = all.map((zone) => ({ value: zone.id, label: zoneLabelOf(zone) }));
   return <Picker {...props} label={words.many} options={options} />;
 }

@@ -67,15 +67,17 @@ export function EditDeviceDialog({ current, loaded, onClose }: EditDialogProps) 
     <Dialog title={name ?? id} submitLabel={t.save} onSubmit={save} onClose={onClose}>
       <TextField label={t.name} name="name" maxLength={MAX_TEXT_LENGTH} defaultValue={name ?? ''} autofocus />
       <SiteField value={chosenSite} onChange={setChosenSite} />
-      <TextField label={t.owner} name="owner" maxLength={MAX_TEXT_LENGTH} defaultValue={owner ?? ''} />
-      <TextField
-        label={t.tags}
-        hint={t.tagsHint}
-        name="tags"
-        pattern={TAGS_PATTERN}
-        value={typedTags}
-        onValueChange={setTypedTags}
-      />
+      <div class="field-pair">
+        <TextField label={t.owner} name="owner" maxLength={MAX_TEXT_LENGTH} defaultValue={owner ?? ''} />
+        <TextField
+          label={t.tags}
+          hint={t.tagsHint}
+          name="tags"
+          pattern={TAGS_PATTERN}
+          value={typedTags}
+          onValueChange={setTypedTags}
+        />
+      </div>
       <CaseWarnings tags={parseTags(typedTags)} saved={tags} />
       <PositionField device={id} value={position} onChange={setPosition} />
       <TextField
