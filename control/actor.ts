@@ -1,6 +1,6 @@
 import { ROLES, type Role } from '../core/roles.ts';
 import { errorOutcome, type OperationError } from './outcome.ts';
-import { deviceInZoneSql } from './fleet/zones/device-in-zone.ts';
+import { deviceInAnyZoneSql } from './fleet/zones/device-in-zone.ts';
 
 export type { Role };
 
@@ -44,6 +44,5 @@ export function checkAllZonesAccess({ name, zones }: Pick<Actor, 'name' | 'zones
  * @param device alias of the `devices` table, or of any row with a `position` and a `site`
  */
 export function deviceVisibleSql(parameter: string, device = 'd'): string {
-  return `(${parameter}::text[] IS NULL OR EXISTS (
-    SELECT 1 FROM zones own WHERE own.id = ANY(${parameter}::text[]) AND ${deviceInZoneSql('own', device)}))`;
+  return `(${parameter}::text[] IS NULL OR ${deviceInAnyZoneSql(parameter, device)})`;
 }

@@ -2998,6 +2998,12 @@ CREATE INDEX track_record_at ON public.track_record USING btree (at);
 CREATE INDEX zones_area ON public.zones USING gist (area);
 
 --
+-- Name: zones_drawn_area; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX zones_drawn_area ON public.zones USING gist (area) WHERE (NOT is_site);
+
+--
 -- Name: zones_site_name; Type: INDEX; Schema: public; Owner: -
 --
 

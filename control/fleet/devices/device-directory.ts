@@ -79,13 +79,16 @@ export interface DeviceFilter {
   readonly limit: number;
 }
 
+const DEVICE_TABLES = `devices d LEFT JOIN device_clocks c ON c.device_id = d.id
+  LEFT JOIN zones site ON ${deviceAtSiteSql('site')} AND ($1::text[] IS NULL OR site.id = ANY($1))`;
+
 /** Device columns. $1 is the actor's zones; other zones are omitted. */
 const DEVICE = `
   d.id AS device, d.version, d.name, d.class, d.disabled, ${iso('d.retired_at')} AS retired_at, d.status, d.site, d.owner, d.altitude_m AS alt_m, d.tags,
   ST_Y(d.position::geometry) AS lat, ST_X(d.position::geometry) AS lon,
   ARRAY(SELECT z.id FROM zones z WHERE ${deviceInZoneSql()} AND ($1::text[] IS NULL OR z.id = ANY($1))
         ORDER BY z.id) AS zones,
-  (SELECT z.id FROM zones z WHERE ${deviceAtSiteSql()} AND ($1::text[] IS NULL OR z.id = ANY($1))) AS site_id,
+  site.id AS site_id,
   ${iso('c.updated_at')} AS heard_at, c.offset_ms AS clock_offset_ms`;
 
 /** Lists matching devices by id. `total` counts all visible non-retired devices, regardless of the filter. */
@@ -96,7 +99,7 @@ export async function listDevices(
 ): Promise<{ readonly total: number; readonly devices: readonly DeviceListEntry[] }> {
   const { zone, tag, text, disabled, retired = false, silentSinceMs, after, limit } = filter;
   const { rows: devices } = await database.query<DeviceListEntry>(
-    `SELECT ${DEVICE} FROM devices d LEFT JOIN device_clocks c ON c.device_id = d.id
+    `SELECT ${DEVICE} FROM ${DEVICE_TABLES}
      WHERE ${deviceVisibleSql('$1')}
        AND ($2::text IS NULL OR EXISTS (SELECT 1 FROM zones z WHERE z.id = $2 AND ${deviceInZoneSql()}))
        AND ($3::text IS NULL OR $3 = ANY(d.tags)) AND ($4::boolean IS NULL OR d.disabled = $4)
@@ -130,7 +133,7 @@ export async function findDeviceRecord(
     `SELECT ${DEVICE}, d.report_interval_s, ${CURRENT_MAINTENANCE_SQL} AS maintenance,
        (SELECT code FROM station_codes WHERE device_id = d.id) AS station_code,
        (SELECT gateway_id FROM gateway_devices WHERE device_id = d.id) AS gateway
-     FROM devices d LEFT JOIN device_clocks c ON c.device_id = d.id WHERE d.id = $2 AND ${deviceVisibleSql('$1')}`,
+     FROM ${DEVICE_TABLES} WHERE d.id = $2 AND ${deviceVisibleSql('$1')}`,
     [actor.zones, id],
   );
   if (devices.rows[0] === undefined) return deviceNotFound(id);

@@ -4,9 +4,21 @@
 export const deviceAtSiteSql = (zone = 'z', device = 'd'): string =>
   `(${zone}.is_site AND ${zone}.name = ${device}.site)`;
 
+/** Excluding sites lets PostgreSQL use the index that omits their empty areas. */
+const deviceInAreaSql = (zone: string, device: string): string =>
+  `(NOT ${zone}.is_site AND ST_Covers(${zone}.area, ${device}.position::geometry))`;
+
 /** SQL condition: the zone's area covers the device, or the zone is its site. */
 export const deviceInZoneSql = (zone = 'z', device = 'd'): string =>
-  `(ST_Covers(${zone}.area, ${device}.position::geometry) OR ${deviceAtSiteSql(zone, device)})`;
+  `(${deviceInAreaSql(zone, device)} OR ${deviceAtSiteSql(zone, device)})`;
+
+/**
+ * SQL condition: the device is in one of the zones. Unlike `deviceInZoneSql`, it lets PostgreSQL hash the sites' names.
+ * @param ids placeholder of the zones' ids, such as `$1`
+ */
+export const deviceInAnyZoneSql = (ids: string, device = 'd'): string => `(
+  EXISTS (SELECT FROM zones own WHERE own.id = ANY(${ids}::text[]) AND ${deviceAtSiteSql('own', device)})
+  OR EXISTS (SELECT FROM zones own WHERE own.id = ANY(${ids}::text[]) AND ${deviceInAreaSql('own', device)}))`;
 
 /** SQL expression: the ids of the device's zones, including its site, in the order of their bytes. */
 export const deviceZonesSql = (device = 'd'): string =>
