@@ -678,12 +678,13 @@ const REPLIES: readonly (readonly [string, z.ZodType, object, (readonly string[]
   ],
   ['tokens', apiTokensSchema, page(token)],
   ['a new token', createdApiTokenSchema, { token, secret: 'ta_a_b' }],
-  ['zones', zonesSchema, page({ ...harbour, devices: 9 })],
+  ['zones', zonesSchema, page({ ...harbour, is_site: false, devices: 9 })],
   [
     'a zone',
     savedZoneSchema,
     {
       ...harbour,
+      is_site: false,
       devices: 9,
       version: 2,
       changes: ['cut in two'],
