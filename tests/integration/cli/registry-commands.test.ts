@@ -367,3 +367,37 @@ test('a place is named, moved, listed and deleted, and the services know each ch
   assert.equal(await stores.redis.exists(redisKeys.places), 0);
   await assertRefused(1, /no named place has the id norcia/, 'places', 'change', 'norcia', '--name', 'Nursia');
 });
+
+test('a site is added, renamed, put in maintenance and deleted; it never gets an area', async () => {
+  await json('devices', 'add', 'at-site', '--new-key', 'at-site.pem', '--site', 'North building');
+  assert.deepEqual((await json('sites', 'add', 'North building'))['devices'], ['at-site']);
+  await json('sites', 'rename', 'north-building', 'Main building');
+  await assertRefused(1, /already exists, as "Main building"/, 'sites', 'add', 'North building');
+  assert.deepEqual((await readDevice(stores, 'at-site'))?.zones, ['north-building']);
+  assert.match((await telltale('sites', 'list')).stdout, /north-building +Main building +1 +1 +0/);
+  assert.match((await telltale('zones', 'list')).stdout, /north-building +Main building +site/);
+  const maintained = await json('devices', 'maintenance', '--zone', 'north-building', '--for', '1h');
+  assert.deepEqual(maintained['devices'], ['at-site']);
+
+  const geometry = {
+    type: 'Polygon',
+    coordinates: [
+      [
+        [0, 0],
+        [1, 0],
+        [1, 1],
+        [0, 0],
+      ],
+    ],
+  };
+  await writeFile('site.geojson', JSON.stringify({ type: 'Feature', id: 'north-building', properties: {}, geometry }));
+  await assertRefused(1, /is a site, which cannot have an area/, 'zones', 'import', 'site.geojson');
+  assert.match((await telltale('migrate', '--to', '0.6.0', '--dry-run')).stdout, /site north-building/);
+  await stores.database.query(
+    `INSERT INTO accounts (id, handle, name, role, zones) VALUES (gen_random_uuid(), 'caretaker', 'Caretaker', 'viewer', '{north-building}')`,
+  );
+  await assertRefused(1, /change the account caretaker first/, 'zones', 'delete', 'north-building');
+  await stores.database.query(`UPDATE accounts SET zones = '{}' WHERE handle = 'caretaker'`);
+  await json('zones', 'delete', 'north-building');
+  assert.deepEqual((await readDevice(stores, 'at-site'))?.zones, []);
+});
