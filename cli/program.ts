@@ -29,6 +29,7 @@ import { addReadingCommands } from './fleet/readings/commands.ts';
 import { addArchiveCommands } from './system/archive/commands.ts';
 import { addChunkCommands } from './system/chunks/commands.ts';
 import { addRetentionCommands } from './system/retention/commands.ts';
+import { addLimitCommands } from './alerting/limits/commands.ts';
 import { addRuleCommands } from './alerting/rules/commands.ts';
 import { addFirmwareCommands, addRolloutCommands } from './fleet/rollouts/commands.ts';
 import { addSecretCommands } from './security/secrets/commands.ts';
@@ -76,6 +77,7 @@ export function createProgram(openBackupStores?: StoreOpener): Command {
   addDataCentreCommands(program);
   addTrackRecordCommand(program);
   addGatewayAdminCommands(program);
+  addLimitCommands(program);
   addRuleCommands(program);
   addAlertCommands(program);
   addNotificationCommands(program);

@@ -14,3 +14,9 @@ export function parseDurationMs(text: string): number {
   if (unitMs === undefined) throw new UsageFailure(`${text} is not a duration such as 90s, 30m, 1h or 7d`);
   return Number(count) * unitMs;
 }
+
+/** The shortest text that `parseDurationMs` reads as this duration. */
+export function formatDuration(ms: number): string {
+  const [unit = 's', unitMs = 1000] = [...UNIT_MS].findLast(([, each]) => ms % each === 0) ?? [];
+  return `${ms / unitMs}${unit}`;
+}

@@ -22,8 +22,7 @@ const en = {
     `A board cannot reach ${host}. Enter this computer’s network address above and copy the code, then turn on LAN access. That needs a restart, after which the token still works.`,
   lanAccess: 'How to turn on LAN access',
   seismicNode: 'For an accelerometer, build the seismic node',
-  tryAlert:
-    'To try an alert, set limits that exclude this value, and tick “Alert at once”. Set the real limits afterwards.',
+  tryAlert: 'To try an alert, set limits that exclude this value, with a delay of 0. Set the real limits afterwards.',
   ownCode: {
     title: 'Already have a script or sketch? Put this token in it.',
     steps:
@@ -58,7 +57,7 @@ const es: typeof en = {
   lanAccess: 'Cómo activar el acceso por LAN',
   seismicNode: 'Para un acelerómetro, construya el nodo sísmico',
   tryAlert:
-    'Para probar una alerta, fije límites que excluyan este valor y marque «Avisar de inmediato». Después, fije los límites reales.',
+    'Para probar una alerta, fije límites que excluyan este valor, con una espera de 0. Después, fije los límites reales.',
   ownCode: {
     title: '¿Ya tiene un script o un sketch? Ponga en él este token.',
     steps:

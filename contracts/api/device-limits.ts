@@ -1,11 +1,12 @@
 import { z } from 'zod';
+import { limitSchema } from './limits.ts';
 
 const celsius = z.number().min(-273).max(2000);
 
 /** Body of `PUT /v1/devices/{id}/limits` and of its check. */
 export const setLimitsSchema = z.strictObject({
   metric: z.string().max(64),
-  /** The allowed temperatures in °C; null removes the device from its range rules. */
+  /** The allowed temperatures in °C; null exempts the device from limits and range rules. */
   range: z
     .strictObject({ min: celsius, max: celsius })
     .refine(({ min, max }) => min < max, { path: ['min'], error: 'must be less than max' })
@@ -14,18 +15,15 @@ export const setLimitsSchema = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      'Whether the rule must alert on the first reading outside the range, or must wait. If omitted, an existing rule may do either, and a new one waits 10 minutes.',
+      'Whether the rule must alert on the first reading outside the range, or must wait. If omitted, it keeps the delay of the rule that it replaces, or else waits 10 minutes.',
     ),
-  /** The alert title, if a rule has to be created. */
+  /** The alert title. */
   headline: z.string().min(1).max(160).optional(),
 });
 export type SetLimits = z.infer<typeof setLimitsSchema>;
 
 export const limitChangesSchema = z.object({
-  /**
-   * `narrowed`: the rule selected devices by tag or zone, or all of them, and now lists the others by id. `disabled`: it
-   * had no other device.
-   */
+  /** `created`: the device gets a limit of its own. `joined`: that limit changes. Only earlier releases report the others. */
   changes: z.array(
     z.object({
       rule: z.string(),
@@ -50,7 +48,9 @@ export const deviceLimitsSchema = z.object({
       band: z.object({ min: z.number().nullable(), max: z.number().nullable() }).nullable(),
       at_once: z.literal(true).optional().describe('Present if a rule with both limits alerts without a delay.'),
       detects_silence: z.boolean(),
+      limit: limitSchema.nullable().describe('The nearest limit. Ordinary rules may narrow the band further.'),
     }),
   ),
+  offline: limitSchema.nullable().describe('The nearest offline switch.'),
 });
 export type DeviceLimits = z.infer<typeof deviceLimitsSchema>;

@@ -1,4 +1,5 @@
 import { leastSeriousStatus, type CapStatus } from '../alerts/alert.ts';
+import { isLimit } from '../detection/rules/exceptions.ts';
 import { ruleUnitOf } from '../detection/rules/rule-unit.ts';
 import type { DeviceRule } from '../detection/rules/rule.ts';
 import type { RuleDevicesByEligibility } from './coverage.ts';
@@ -52,6 +53,8 @@ export function checkDeviceRuleHealth(rule: DeviceRule, input: DeviceRuleHealthI
     if (disabled.length > 0)
       return [{ code: 'devices-disabled', level: 'problem', facts: truncateDeviceList(disabled) }];
     if (unsent.length > 0) return [...unsent, ...checkUnmonitoredDevices(rule, input.leftOut)];
+    // A limit also waits for future devices, and those of today may all have a nearer one.
+    if (usable.length === 0 && isLimit(rule) && rule.limit_for !== 'device') return [];
     const missing = input.isNewInstallation ? 'setup' : 'problem';
     return [
       usable.length > 0

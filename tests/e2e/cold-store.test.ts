@@ -248,7 +248,7 @@ test('a cold store is set up and run from the browser', async (t) => {
   await openFridge(freezer);
   await click(page, 'Set limits');
   await choose(page, 'Limits', 'Freezer');
-  await shows(page, `Removes this device from the rule “${HEADLINE}”`);
+  await shows(page, `For this device it replaces “${HEADLINE}”`);
   await click(page, 'Save');
   await shows(page, 'Limits saved');
   await freezer.send(-19);

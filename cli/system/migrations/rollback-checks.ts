@@ -19,6 +19,11 @@ export const ROLLBACK_BLOCKERS: readonly RollbackBlocker[] = [
     remedy: 'write mod(x, y) in its formula as (x % y + y) % y, or delete the rule',
   },
   {
+    sql: `SELECT 'limit ' || id AS object FROM (SELECT DISTINCT ON (id) id, definition FROM rules ORDER BY id, version DESC) newest
+          WHERE definition ? 'limit_for' OR definition->'scope'->'metrics' ? '*' ORDER BY id`,
+    remedy: 'add an ordinary rule that watches its devices, then delete it with "telltale rules delete"',
+  },
+  {
     migration: '0084_report_schedule_sites',
     sql: `SELECT 'the report schedule for ' || array_to_string(sites, ', ') AS object FROM report_schedules
           WHERE sites <> '{}' ORDER BY created_at`,

@@ -1,49 +1,35 @@
 import { useState } from 'preact/hooks';
-import { rulesApi } from '../../../contracts/api/endpoints/rules.ts';
-import { sideOfBand, type AllowedBand } from '../../../core/detection/rules/allowed-band.ts';
+import type { DeviceLimits } from '../../../contracts/api/device-limits.ts';
+import { limitsApi, rulesApi } from '../../../contracts/api/endpoints/rules.ts';
+import { sideOfBand } from '../../../core/detection/rules/allowed-band.ts';
 import { TEMPERATURE_RANGES } from '../../../core/detection/rules/rule-templates.ts';
 import { devicePathParam } from '../../../core/identity/derive-device-id.ts';
-import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
 import { ApiError } from '../../api/api-error.ts';
 import { callApi } from '../../api/api.ts';
 import { useApi } from '../../api/use-api.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { describeError, showToast } from '../../app/toast.tsx';
 import { Dialog } from '../../components/dialog.tsx';
-import { Checkbox, SelectField, TextField } from '../../components/form.tsx';
+import { SelectField, TextField, type SelectOption } from '../../components/form.tsx';
 import { Icon } from '../../components/icon.tsx';
-import { formatReading } from '../../format/measures.ts';
+import { formatBoolean } from '../../format/booleans.ts';
+import { formatDurationText } from '../../format/duration-text.ts';
+import { withUnit } from '../../format/measures.ts';
 import { limitTexts } from '../../i18n/limits.ts';
-import { TEMPLATE_HEADLINES_ES } from '../../i18n/rule-form/es.ts';
-import { language, texts, userLocale } from '../../i18n/texts.ts';
+import { language, texts } from '../../i18n/texts.ts';
+import { formatValue } from '../gateways/gateway-status.tsx';
 import { formatRange } from '../rule/describe-rule.ts';
-import { parseFieldText } from '../rule/fields.ts';
+import { conditionOf, convertTo, initialForm, isTemperature, PRESETS, withChoice, type Probe } from './limit-form.ts';
 import '../devices/device-forms.css';
-
-export interface Probe {
-  readonly metric: string;
-  readonly unit: string | null;
-  readonly value: unknown;
-}
-
-/** A number without a unit counts by its name. A device's own temperature does not. */
-export const isThermometer = ({ metric, unit, value }: Probe): boolean =>
-  typeof value === 'number' &&
-  metric !== 'device_temperature' &&
-  (unit === null ? /temp/i.test(metric) : converterBetween(unit, 'Cel') !== undefined);
 
 interface Props {
   readonly device: string;
   readonly name: string;
   readonly probe: Probe;
-  /** The present limits, in the probe's unit; undefined for a sensor that was just adopted. */
-  readonly band?: AllowedBand | null | undefined;
-  /** Whether the present limits alert without a delay. */
-  readonly wasAtOnce?: boolean | undefined;
+  /** Undefined for a sensor that was just adopted. */
+  readonly present?: DeviceLimits['items'][number] | undefined;
   readonly onClose: () => void;
 }
-
-const PRESETS = ['fridge', 'freezer'] as const;
 
 /** Opens `LimitsDialog` with the probe's present limits. */
 export function SetLimitsButton(props: Pick<Props, 'device' | 'name' | 'probe'>) {
@@ -61,101 +47,106 @@ export function SetLimitsButton(props: Pick<Props, 'device' | 'name' | 'probe'>)
       <button type="button" class="btn" onClick={() => setOpen(true)}>
         {limitTexts.value.set}
       </button>
-      {isOpen && isLoaded && (
-        <LimitsDialog {...props} band={present?.band} wasAtOnce={present?.at_once} onClose={close} />
-      )}
+      {isOpen && isLoaded && <LimitsDialog {...props} present={present} onClose={close} />}
     </>
   );
 }
 
-/** Chooses a probe's temperature range, and shows beforehand which rules that changes. */
-export function LimitsDialog({ device, name, probe, band, wasAtOnce = false, onClose }: Props) {
+function choicesFor(probe: Probe): readonly SelectOption[] {
+  const { choices } = limitTexts.value;
+  const none = ['none', choices.none] as const;
+  if (typeof probe.value === 'boolean') {
+    const alertWhen = (isOn: boolean): string => choices.state(formatBoolean(isOn, probe.metric, texts.value));
+    return [['on', alertWhen(true)], ['off', alertWhen(false)], none];
+  }
+  const presets = (isTemperature(probe) ? PRESETS : []).map(
+    (id) => [id, `${choices[id]}, ${formatRange(TEMPERATURE_RANGES[id], 'Cel')}`] as const,
+  );
+  return [['numbers', choices.numbers], ...presets, none];
+}
+
+/** Sets a device's own limit on one value, and shows beforehand what that replaces. */
+export function LimitsDialog({ device, name, probe, present, onClose }: Props) {
   const t = limitTexts.value;
   const { fields } = texts.value.rule;
-  const toCelsius = (value: number): number =>
-    Number((converterBetween(probe.unit ?? 'Cel', 'Cel')?.convert(value) ?? value).toFixed(6));
-  const celsius = toCelsius(Number(probe.value));
-  const [[low, high], setTyped] = useState(() =>
-    [band?.min, band?.max].map((end) => (typeof end === 'number' ? String(toCelsius(end)) : '')),
-  );
-  const [min, max] = [low, high].map((text = '') => parseFieldText('number', text));
-  const typed = typeof min === 'number' && typeof max === 'number' && min < max ? { min, max } : undefined;
-  const [choice, setChoice] = useState<string>(() => {
-    if (typed === undefined) return celsius < -5 ? 'freezer' : 'fridge';
-    return PRESETS.find((id) => TEMPERATURE_RANGES[id].min === min && TEMPERATURE_RANGES[id].max === max) ?? 'other';
-  });
-  const [isAtOnce, setAtOnce] = useState(wasAtOnce);
-  const preset = PRESETS.find((id) => id === choice);
-  const range = choice === 'none' ? null : preset === undefined ? typed : TEMPERATURE_RANGES[preset];
-  const headline = language.value === 'es' ? TEMPLATE_HEADLINES_ES['temperature-range'] : undefined;
+  const [form, setForm] = useState(() => initialForm(probe, present));
+  const condition = conditionOf(form);
   const request = {
-    params: { id: devicePathParam(device) },
-    body: { metric: probe.metric, range: range ?? null, at_once: isAtOnce, headline },
+    query: { language: language.value },
+    body: { metric: probe.metric, device, override_rules: true, ...condition },
   };
-  const key = range === undefined ? undefined : JSON.stringify(request);
+  const key = condition && JSON.stringify(request);
   const checked = useResource(key, async (signal) => ({
     key,
-    ...(await callApi(rulesApi.checkLimits, { ...request, query: { language: language.value }, signal })),
+    ...(await callApi(limitsApi.check, { ...request, signal })),
   }));
-  const check = checked.data.value?.key === key ? checked.data.value : undefined;
-  const error = checked.error.value;
+  const check = key !== undefined && checked.data.value?.key === key ? checked.data.value : undefined;
+  const error = condition && checked.error.value;
+  const band = { min: condition?.below ?? null, max: condition?.above ?? null };
+  const isOutside =
+    typeof probe.value === 'boolean'
+      ? condition?.state === (probe.value ? 'on' : 'off')
+      : sideOfBand(convertTo(form.unit, probe.unit, Number(probe.value)), band) !== undefined;
+  const isForbidden = error instanceof ApiError && error.status === 403;
   const warnings = [
-    ...(error === undefined
-      ? []
-      : [error instanceof ApiError && error.status === 403 ? t.otherZones : describeError(error)]),
-    ...(range && sideOfBand(celsius, range) ? [t.outside] : []),
+    ...(error === undefined ? [] : [isForbidden ? t.otherZones : describeError(error)]),
+    ...(isOutside ? [t.outside] : []),
     ...(check?.warnings ?? []),
-    ...(range && check?.detects_silence === false && band === undefined ? [t.noSilenceRule] : []),
+    ...(present === undefined && check?.detects_silence === false && !check.limit.exempt ? [t.noSilenceRule] : []),
   ];
   const save = async (): Promise<void> => {
-    await callApi(rulesApi.setLimits, request);
+    await callApi(limitsApi.set, request);
     showToast(t.saved);
   };
+  const own = present?.limit?.limit_for === 'device' ? present.limit : undefined;
+  const remove = async (id: string): Promise<void> => {
+    await callApi(rulesApi.delete, { params: { id } });
+    showToast(t.removed);
+  };
+  const labelOf = (label: string): string =>
+    form.unit === null ? label : `${label} (${withUnit('', form.unit).trim()})`;
+  const setBound = (bound: 'low' | 'high') => (text: string) => setForm({ ...form, choice: 'numbers', [bound]: text });
   return (
     <Dialog
       title={t.title(name)}
-      hint={`${t.now(formatReading(celsius, 'Cel', userLocale.value.locale))} (${probe.metric})`}
+      hint={`${t.now(formatValue(probe.value, probe.unit, probe.metric))} (${probe.metric})`}
       submitLabel={texts.value.device.save}
-      {...(band === undefined && { cancelLabel: t.notNow })}
-      isSubmitDisabled={check === undefined && (error === undefined || range === undefined)}
+      {...(present === undefined && { cancelLabel: t.notNow })}
+      secondaryAction={own && !own.shared ? { text: t.remove, onSubmit: () => remove(own.rule) } : undefined}
+      isSubmitDisabled={check === undefined && error === undefined}
       onSubmit={save}
       onClose={onClose}
     >
       <SelectField
         label={t.limits}
-        value={choice}
-        onValueChange={setChoice}
-        options={[
-          ...PRESETS.map((id) => [id, `${t.choices[id]}, ${formatRange(TEMPERATURE_RANGES[id], 'Cel')}`] as const),
-          ['other', t.choices.other],
-          ['none', t.choices.none],
-        ]}
+        value={form.choice}
+        onValueChange={(choice) => setForm(withChoice(form, choice))}
+        options={choicesFor(probe)}
       />
-      {choice === 'other' && (
+      {form.choice !== 'none' && typeof probe.value !== 'boolean' && (
         <div class="field-pair">
-          <TextField
-            label={`${fields.lowerLimit} (°C)`}
-            value={low}
-            onValueChange={(text) => setTyped([text, high ?? ''])}
-          />
-          <TextField
-            label={`${fields.upperLimit} (°C)`}
-            value={high}
-            onValueChange={(text) => setTyped([low ?? '', text])}
-          />
+          <TextField label={labelOf(fields.lowerLimit)} value={form.low} onValueChange={setBound('low')} />
+          <TextField label={labelOf(fields.upperLimit)} value={form.high} onValueChange={setBound('high')} />
         </div>
       )}
-      {range !== null && <Checkbox label={t.atOnce} checked={isAtOnce} onToggle={setAtOnce} />}
+      {form.choice !== 'none' && (
+        <TextField
+          label={t.delay}
+          hint={t.delayHint}
+          value={form.delay}
+          placeholder={check && formatDurationText(check.limit.duration_s)}
+          onValueChange={(delay) => setForm({ ...form, delay })}
+        />
+      )}
       <div class="field" role="status">
         {warnings.map((warning) => (
           <p key={warning} class="flagged">
             <Icon name="moderate" /> {warning}
           </p>
         ))}
-        {range === undefined && <small>{t.invalid}</small>}
-        {check?.changes.length === 0 && <small>{t.unchanged}</small>}
-        {check?.changes.map(({ rule, headline: title, change }) => (
-          <small key={rule}>{t.changes[change](`“${title}” (${rule})`, isAtOnce)}</small>
+        {condition === undefined && <small>{typeof probe.value === 'boolean' ? t.invalidDelay : t.invalid}</small>}
+        {check?.replaces.map(({ rule, headline }) => (
+          <small key={rule}>{t.replaces(headline)}</small>
         ))}
       </div>
     </Dialog>

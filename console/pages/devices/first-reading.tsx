@@ -8,7 +8,8 @@ import { useResource } from '../../api/use-resource.ts';
 import { Icon } from '../../components/icon.tsx';
 import { deviceCodeTexts } from '../../i18n/device-code.ts';
 import { texts } from '../../i18n/texts.ts';
-import { isThermometer, SetLimitsButton } from '../device/limits-dialog.tsx';
+import { canHaveLimits, isTemperature } from '../device/limit-form.ts';
+import { SetLimitsButton } from '../device/limits-dialog.tsx';
 import { isMotion, ValueList } from '../gateways/gateway-status.tsx';
 import { ActiveAlertLink } from './device-table.tsx';
 import { searchDevices } from './search-devices.ts';
@@ -35,7 +36,8 @@ export function FirstReading({ id, isRegistered }: FirstReadingProps) {
   const { name, values = [], alert } = useResource(id, load, REFRESH_INTERVAL_MS).current() ?? {};
   const hasReported = values.length > 0;
   const devicePage = `/devices/${devicePathSegment(id)}`;
-  const probe = values.find(isThermometer);
+  const hasMotion = values.some(({ metric }) => isMotion(metric));
+  const probe = values.find(isTemperature) ?? (hasMotion ? undefined : values.find(canHaveLimits));
   const limits = useApi(rulesApi.listLimits, {
     params: { id: devicePathParam(id) },
     enabled: probe !== undefined,
@@ -55,7 +57,7 @@ export function FirstReading({ id, isRegistered }: FirstReadingProps) {
           <p role="status">{alert ? <ActiveAlertLink alert={alert} /> : hasNoLimits && next.tryAlert}</p>
           <div class="next">
             {probe && <SetLimitsButton device={id} name={name ?? id} probe={probe} />}
-            {!probe && !values.some(({ metric }) => isMotion(metric)) && <a href="/rules#add">{next.addRule}</a>}
+            {!probe && !hasMotion && <a href="/rules#add">{next.addRule}</a>}
             {location.pathname !== devicePage && <a href={devicePage}>{t.view}</a>}
           </div>
         </>

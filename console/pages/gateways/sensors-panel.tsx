@@ -6,7 +6,8 @@ import { showToast, withErrorToast } from '../../app/toast.tsx';
 import { EmptyState } from '../../components/async-content.tsx';
 import { Panel, Table } from '../../components/layout.tsx';
 import { gatewayTexts } from '../../i18n/gateways/texts.ts';
-import { isThermometer, LimitsDialog, type Probe } from '../device/limits-dialog.tsx';
+import { isTemperature, type Probe } from '../device/limit-form.ts';
+import { LimitsDialog } from '../device/limits-dialog.tsx';
 import { AdoptDialog, type AdoptSettings, type SensorRow } from './adopt-dialog.tsx';
 import { formatValue, hasOnlyFeeds, TimeAgo, ValueList } from './gateway-status.tsx';
 import { AdoptStations, StationStatus } from './stations.tsx';
@@ -36,7 +37,7 @@ function findProbe({ heard }: SensorRow, { fields = {} }: AdoptSettings): Probe 
     return metric === undefined ? [] : { metric, unit, value };
   });
   const renamed = (heard?.values ?? []).map((each) => ({ ...each, metric: fields[each.metric]?.[0] ?? each.metric }));
-  const probes = [...renamed, ...raw].filter(isThermometer);
+  const probes = [...renamed, ...raw].filter(isTemperature);
   return probes.find(({ metric }) => metric === 'temperature') ?? probes[0];
 }
 

@@ -1,12 +1,10 @@
 /** Edits of a threshold rule's condition that touch several fields at once. This module must not use the DOM. */
 import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
+import { BOOLEAN_LIMIT } from '../../../core/detection/rules/plan-limits.ts';
 import { getAtPath, withValueAtPath, type RuleDraft } from './definition.ts';
 
 export const OPERATORS = ['range', 'above', 'below', 'beyond', 'isTrue', 'isFalse'] as const;
 export type Operator = (typeof OPERATORS)[number];
-
-/** Rules evaluate true and false as 1 and 0. */
-export const BOOLEAN_LIMIT = 0.5;
 
 export const isBooleanOperator = (operator: Operator): boolean => operator === 'isTrue' || operator === 'isFalse';
 

@@ -22,6 +22,7 @@ export function formatRange({ min, max }: { readonly min: number; readonly max: 
 /** `Outside 2 to 8 °C for 10 min`. A kind from a newer server is only named. */
 export function describeCondition(rule: RuleDraft): string {
   const t = limitTexts.value.conditions;
+  if (rule['exempt'] === true) return capitalise(t.exempt);
   const { locale } = userLocale.value;
   const number = (path: string): number => Number(getAtPath(rule, path) ?? 0);
   const duration = (path: string): string => formatDurationText(number(path));

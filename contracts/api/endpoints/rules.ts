@@ -5,6 +5,7 @@ import { deviceLimitsSchema, limitChangesSchema, limitsCheckSchema, setLimitsSch
 import { declareEndpoints } from '../endpoint.ts';
 import { healthQuerySchema } from '../health.ts';
 import { jobSchema, startBacktestSchema } from '../jobs.ts';
+import { limitInputSchema, limitsQuerySchema, limitsSchema, savedLimitSchema } from '../limits.ts';
 import { addedRuleSetSchema, ruleSetCheckSchema, ruleSetSchema } from '../rule-sets.ts';
 import {
   deletedRuleSchema,
@@ -71,7 +72,7 @@ export const rulesApi = {
     params: deviceParams,
     reply: deviceLimitsSchema,
   }),
-  setLimits: operator('PUT /v1/devices/:id/limits', 'Change the rules so that one temperature range watches a device', {
+  setLimits: operator('PUT /v1/devices/:id/limits', 'Set the temperature range of a device', {
     params: deviceParams,
     body: setLimitsSchema,
     reply: limitChangesSchema,
@@ -87,4 +88,12 @@ export const rulesApi = {
     reply: jobSchema,
     status: 202,
   }),
+};
+
+const limit = { query: healthQuerySchema, body: limitInputSchema, reply: savedLimitSchema } as const;
+
+export const limitsApi = {
+  list: viewer('GET /v1/limits', 'List limits', { query: limitsQuerySchema, reply: limitsSchema, shared: true }),
+  set: operator('PUT /v1/limits', 'Set a limit, or the offline switch, for all devices, a site or one device', limit),
+  check: operator('POST /v1/limits/checks', 'Preview a limit without saving it', limit),
 };

@@ -1,3 +1,5 @@
+import { isLimit } from '../../../core/detection/rules/exceptions.ts';
+import { isOfflineSwitch } from '../../../core/detection/rules/rule-metrics.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { successResult } from '../../../core/result.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
@@ -20,7 +22,12 @@ export interface AppliedRules {
 /** Remove in 0.8.0, with its check: only release 0.6.0 and earlier cannot read such a rule. */
 const MOD_CALL = /\bmod\s*\(/;
 
-const usesMod = (rule: Rule): boolean => rule.kind === 'formula' && MOD_CALL.test(rule.formula);
+/** Names what release 0.6.0 would misread in the rule. */
+function newFeatureOf(rule: Rule): string | undefined {
+  if (rule.kind === 'formula') return MOD_CALL.test(rule.formula) ? 'mod() in a formula' : undefined;
+  if (isLimit(rule)) return 'a limit';
+  return isOfflineSwitch(rule) ? 'the offline switch' : undefined;
+}
 
 /**
  * Atomically stores each rule as its next version, skipping unchanged rules.
@@ -35,7 +42,8 @@ export async function applyRules(
 ): Promise<Outcome<RegistryWriteResult<AppliedRules>>> {
   const forbidden = checkRole('operator', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
-  const unfinished = rules.some(usesMod) ? await checkUpgradeFinished(stores.redis, 'mod() in a formula') : undefined;
+  const [feature] = rules.flatMap((rule) => newFeatureOf(rule) ?? []);
+  const unfinished = feature === undefined ? undefined : await checkUpgradeFinished(stores.redis, feature);
   if (unfinished !== undefined) return { ok: false, error: unfinished };
   const found = [...(await lintRules(rules, stores, actor.zones))];
   const misfits = found.flatMap(([id, each]) => each.errors.map((misfit) => ({ pointer: `/${id}`, detail: misfit })));

@@ -5,7 +5,7 @@ import { errorOutcome, type OperationError } from '../../outcome.ts';
 import { ruleOutsideZonesError } from './stored-rule.ts';
 import { findSite } from '../../fleet/zones/find-site.ts';
 
-export const SCOPE_DEVICES_JSON_POINTER = '/scope/devices';
+const SCOPE_DEVICES_JSON_POINTER = '/scope/devices';
 
 /**
  * Rejects a scope that names anything hidden from a zone-limited actor: such a rule could match nothing and be hidden

@@ -1,16 +1,20 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import type { PoolClient } from 'pg';
+import { isLimit } from '../../../core/detection/rules/exceptions.ts';
 import { successResult } from '../../../core/result.ts';
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import type { Actor } from '../../actor.ts';
+import { SYSTEM_ACTOR, type Actor } from '../../actor.ts';
 import { filterActiveRecords, loadAlertRecords } from '../alerts/alert-records.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
 import type { Outcome } from '../../outcome.ts';
 import { waitForProjection } from '../../projection.ts';
+import type { AuditEvent } from '../../security/audit/audit-entry.ts';
+import { NEWEST_RULES_SQL, parseRuleRows } from '../limits/load-limits.ts';
 import type { Stores } from '../../stores.ts';
 import { findEditableRule } from './stored-rule.ts';
 import { setRuleEnabled } from './save-rule.ts';
-import { ruleAuditSubject } from './write-rules.ts';
+import { insertRuleVersions, ruleAuditSubject } from './write-rules.ts';
 
 export interface DeletedRule {
   readonly rule: string;
@@ -41,7 +45,7 @@ export async function deleteRule(
   const disabled = await setRuleEnabled(stores, actor, id, { enabled: false, expectedVersion });
   if (!disabled.ok) return disabled;
   await cancelActiveAlerts(stores.redis, id, disabled.value.registryVersion);
-  return await changeRegistry(stores, actor, { needs: 'operator' }, async (client) => {
+  return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, registryVersion) => {
     const rule = await findEditableRule(client, actor, id);
     if (!rule.ok) return rule;
     await client.query('DELETE FROM rules WHERE id = $1', [id]);
@@ -50,9 +54,28 @@ export async function deleteRule(
       result: { rule: id, cancelled: before },
       audit: [
         { action: 'rule.delete', subject: ruleAuditSubject(id), before: { version, ...definition }, after: null },
+        ...(await removeOverrides(client, id, registryVersion)),
       ],
     });
   });
+}
+
+/** Otherwise a later rule with the same id would not watch those devices. */
+async function removeOverrides(
+  client: PoolClient,
+  id: string,
+  registryVersion: string,
+): Promise<readonly AuditEvent[]> {
+  const { rows } = await client.query<{ definition: unknown }>(
+    `${NEWEST_RULES_SQL} AND r.definition->'overrides' ? $1`,
+    [id],
+  );
+  const limits = parseRuleRows(rows)
+    .filter((rule) => isLimit(rule))
+    .map((limit) => ({ ...limit, overrides: limit.overrides?.filter((each) => each !== id) }));
+  const written = await insertRuleVersions(client, SYSTEM_ACTOR, limits, registryVersion);
+  if (!written.ok) throw new Error(written.error.detail);
+  return written.value;
 }
 
 export async function countActiveAlertsOfRule(redis: Redis, id: string): Promise<number> {

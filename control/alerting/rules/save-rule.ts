@@ -10,7 +10,7 @@ import type { AuditEvent } from '../../security/audit/audit-entry.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { findRuleWarnings } from '../../system/health/save-warnings.ts';
 import { applyRules } from './apply-rules.ts';
-import { checkRuleScope, SCOPE_DEVICES_JSON_POINTER } from './check-scope.ts';
+import { checkRuleScope } from './check-scope.ts';
 import { lintRules } from './lint-rules.ts';
 import { findEditableRule } from './stored-rule.ts';
 import { ruleAuditEvent } from './write-rules.ts';
@@ -35,9 +35,7 @@ export async function saveRule(
   );
   if (applied.ok) return successResult(applied.value.result.warnings.map(({ warning }) => warning));
   const { errors, ...rejection } = applied.error;
-  const located = errors?.map((error) =>
-    error.pointer === SCOPE_DEVICES_JSON_POINTER ? error : toFieldError(rule, error.detail),
-  );
+  const located = errors?.map((error) => (error.pointer === `/${rule.id}` ? toFieldError(rule, error.detail) : error));
   return { ok: false, error: located === undefined ? rejection : { ...rejection, errors: located } };
 }
 

@@ -33,7 +33,7 @@ export function ruleVisibleSql(parameter: string, rule = 'r'): string {
  * @param expectedVersion undefined skips the version check
  */
 export async function findEditableRule(
-  client: PoolClient,
+  client: Pick<PoolClient, 'query'>,
   actor: Actor,
   id: string,
   expectedVersion?: number,
@@ -72,7 +72,7 @@ export const ruleWithinZonesSql = (zones: string): string => `(${zones}::text[] 
 
 /** Rejects a rule from a zone-limited actor unless it covers only that actor's zones or devices. */
 export async function checkRuleWithinZones(
-  client: PoolClient,
+  client: Pick<PoolClient, 'query'>,
   { zones: own }: Actor,
   id: string,
   definition: RuleDefinition,

@@ -5,6 +5,7 @@ import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { diffFields, type AuditEvent } from '../../security/audit/audit-entry.ts';
 import type { Outcome } from '../../outcome.ts';
+import { checkLimitTargets, checkOverrides } from '../limits/check-limit-rule.ts';
 import { checkRuleWithinZones, checkRuleVersion, type RuleDefinition, type StoredRule } from './stored-rule.ts';
 import { RULES_WITH_EXTENSIONS_SQL, ruleWithExtensionsSql } from './rule-extensions.ts';
 
@@ -35,7 +36,8 @@ export async function insertRuleVersions(
     const error =
       checkRuleVersion(rule.id, known?.version ?? 0, expectedVersions?.get(rule.id)) ??
       (known && (await checkRuleWithinZones(client, actor, rule.id, known.definition))) ??
-      (await checkRuleWithinZones(client, actor, rule.id, rule));
+      (await checkRuleWithinZones(client, actor, rule.id, rule)) ??
+      (await checkOverrides(client, actor, rule, known?.definition));
     if (error !== undefined) return { ok: false, error };
   }
   const given = rules.map(({ version: _given, enabled, ...fields }) => {
@@ -53,6 +55,8 @@ export async function insertRuleVersions(
      RETURNING id, version, enabled, ${ruleWithExtensionsSql('definition', 'extensions')} AS definition`,
     [JSON.stringify(given), registryVersion, RULE_EXTENSION_FIELDS],
   );
+  const error = await checkLimitTargets(client, rules);
+  if (error !== undefined) return { ok: false, error };
   return successResult(written.map((rule) => ruleAuditEvent(before.get(rule.id), rule)));
 }
 

@@ -2,6 +2,7 @@ import type { Pool } from 'pg';
 import type { ReportMetric } from '../../../contracts/api/records.ts';
 import { RuleIndex, type RuleTargetDevice } from '../../../core/detection/engine/rule-index.ts';
 import { allowedBand, selectBandRules } from '../../../core/detection/rules/allowed-band.ts';
+import { withoutReplaced } from '../../../core/detection/rules/exceptions.ts';
 import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
 import { ignoringUnknownFields } from '../../../core/unknown-fields.ts';
 import type { NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
@@ -14,6 +15,8 @@ const VERSIONS_SINCE = `
   FROM (SELECT *, lead(created_at) OVER (PARTITION BY id ORDER BY version) AS replaced_at
         FROM ${RULES_WITH_EXTENSIONS_SQL}) versions
   WHERE enabled AND kind = 'threshold' AND (replaced_at IS NULL OR replaced_at > $1)`;
+
+const AS_ORDINARY_RULE = { limit_for: undefined, exempt: undefined, overrides: undefined };
 
 interface Period {
   readonly fromMs: number;
@@ -36,10 +39,11 @@ async function loadRuleVersions(database: Pool, sinceMs: number): Promise<RuleVe
 /** Returns a function that lists a metric's limits in the period, from the rule versions, tags and site of the time. */
 export async function loadLimitHistory(database: Pool, devices: readonly string[], { fromMs, toMs }: Period) {
   const schema = ignoringUnknownFields(ruleSchema);
-  const lifetimes = new Map<Rule, Period>();
+  const lifetimes = new Map<Rule, Period & { readonly rule: Rule }>();
   for (const version of await loadRuleVersions(database, fromMs)) {
     const rule = schema.safeParse(version.definition).data;
-    if (rule?.kind === 'threshold') lifetimes.set(rule, version);
+    // The index finds every version whose scope selects a device. Which one applied is decided for each period.
+    if (rule?.kind === 'threshold') lifetimes.set({ ...rule, ...AS_ORDINARY_RULE }, { ...version, rule });
   }
   const index = new RuleIndex([...lifetimes.keys()]);
   const historyOf = await loadTargetHistory(database, devices, fromMs);
@@ -51,7 +55,7 @@ export async function loadLimitHistory(database: Pool, devices: readonly string[
         const own = lifetimes.get(rule);
         if (own === undefined) return [];
         const lifetime = [Math.max(own.fromMs, all[at - 1]?.untilMs ?? fromMs), Math.min(own.toMs, untilMs)] as const;
-        return lifetime[0] < lifetime[1] ? [{ rule, lifetime }] : [];
+        return lifetime[0] < lifetime[1] ? [{ rule: own.rule, lifetime }] : [];
       }),
     );
 
@@ -63,7 +67,7 @@ export async function loadLimitHistory(database: Pool, devices: readonly string[
     // Newest first, so that a time without a rule takes the limits that followed it.
     for (const startMs of [...new Set([fromMs, ...changes])].sort((a, b) => b - a)) {
       const current = versions.filter(({ lifetime: [from, to] }) => from <= startMs && startMs < to);
-      const own = allowedBand(selectBandRules(current.map(({ rule }) => rule)), unit);
+      const own = allowedBand(selectBandRules(withoutReplaced(current.map(({ rule }) => rule))), unit);
       band = own ?? band;
       if (startMs >= toMs) continue;
       const [from, next, assumed] = [new Date(startMs).toISOString(), limits[0], own === null];

@@ -1,5 +1,6 @@
 /** Health findings shown as warnings to the user who saves a change. They never block the change. */
 import type { QuorumReadiness } from '../../../contracts/api/rule-sets.ts';
+import { resolveDrafts } from '../../../core/detection/rules/exceptions.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { DeliverabilityChecker } from '../../../core/health/delivery.ts';
 import {
@@ -120,10 +121,11 @@ async function analyseAsIfSaved(
   saved: readonly Rule[],
 ): Promise<RuleCoverageAnalyser> {
   // Read from PostgreSQL: a trigger rule that was just saved may not be projected yet.
-  const others = (await loadActiveRules(database)).filter(
+  const inForce = await loadActiveRules(database);
+  const others = inForce.filter(
     (rule) => !saved.some(({ id }) => id === rule.id) && (rule.kind === 'quorum' || rule.emits === 'trigger'),
   );
-  return new RuleCoverageAnalyser({ ...registry, rules: [...others, ...saved] });
+  return new RuleCoverageAnalyser({ ...registry, rules: [...others, ...resolveDrafts(saved, inForce)] });
 }
 
 export async function findRouteWarnings(

@@ -75,6 +75,10 @@ export function resolveDrafts(drafts: readonly Rule[], inForce: readonly Rule[])
   return withExceptions([...drafts, ...inForce.filter(({ id }) => !ids.has(id))]).slice(0, drafts.length);
 }
 
+/** Of rules that all select one device and one metric, those that watch it. */
+export const withoutReplaced = (rules: readonly Rule[]): readonly Rule[] =>
+  withExceptions(rules).filter((rule) => rule.exceptions === undefined && !isExemption(rule));
+
 function addAll(sets: Map<string, Set<string>>, keys: readonly string[], names: readonly string[] = []): void {
   for (const key of keys) {
     for (const name of names) sets.set(key, (sets.get(key) ?? new Set<string>()).add(name));

@@ -1,92 +1,136 @@
-/** Gives one device a temperature range by changing ordinary threshold rules. */
-import { isDeviceInRuleScope, type RuleTargetDevice } from '../engine/rule-index.ts';
-import { slugifyName } from '../../text/slugify-name.ts';
-import { withExceptions } from './exceptions.ts';
+/** Turns what a person asks of a limit into the rule that holds it. */
+import type { Severity } from '../../alerts/alert.ts';
+import { converterBetween } from '../../telemetry/unit-conversion.ts';
 import { allowedBand } from './allowed-band.ts';
-import { temperatureRangeRule, type TemperatureRange } from './rule-templates.ts';
-import type { Rule, ThresholdRule } from './rule.ts';
+import { isExemption, isLimit, isRangeOfDevices, type LimitLevel, type LimitRule } from './exceptions.ts';
+import { limitHeadlineOf, type HeadlineLanguage } from './limit-headline.ts';
+import { ANY_METRIC } from './rule-parts.ts';
+import type { AbsenceRule, ThresholdRule } from './rule.ts';
 
-export interface PlannedRule {
-  readonly change: 'created' | 'joined' | 'left' | 'narrowed' | 'disabled';
-  readonly rule: Readonly<Record<string, unknown>>;
-}
+export type LimitLike = ThresholdRule | AbsenceRule;
 
-interface LimitsRequest {
-  readonly target: RuleTargetDevice;
+export interface LimitRequest {
+  /** `ANY_METRIC` for the offline switch. */
   readonly metric: string;
-  readonly range: TemperatureRange | null;
-  /** Whether the rule must have no duration, or must have one. Undefined accepts both. */
-  readonly isAtOnce?: boolean | undefined;
+  readonly site?: string | undefined;
+  readonly device?: string | undefined;
+  readonly above?: number | undefined;
+  readonly below?: number | undefined;
+  readonly state?: 'on' | 'off' | undefined;
+  readonly exempt?: boolean | undefined;
+  readonly unit?: string | undefined;
+  readonly duration_s?: number | undefined;
+  readonly severity?: Severity | undefined;
   readonly headline?: string | undefined;
 }
 
-interface Registry {
-  /** The current version of each rule, enabled or not. */
-  readonly rules: readonly Rule[];
-  readonly takenIds: ReadonlySet<string>;
-  readonly mayChange: (id: string) => boolean;
-  readonly devicesOf: (rule: ThresholdRule) => readonly string[];
+/** Rules evaluate true and false as 1 and 0. */
+export const BOOLEAN_LIMIT = 0.5;
+const HYSTERESIS = { celsius: 0.5, ofLimit: 0.02, ofRange: 0.25 };
+const DEFAULT_OFFLINE_S = 300;
+const DEFAULT_REPEAT_S = 3600;
+const DISTANCE = { device: 0, rangeOfDevices: 1, site: 2, all: 3 };
+
+export function levelOf({ site, device }: Pick<LimitRequest, 'site' | 'device'>): LimitLevel {
+  if (device !== undefined) return 'device';
+  return site === undefined ? 'all' : 'site';
 }
 
-/** Limits in °F do not convert exactly. */
-const TOLERANCE = 1e-6;
-
-/** The rules to save so that exactly one range, or none, watches the metric. */
-export function planLimits(request: LimitsRequest, registry: Registry): readonly PlannedRule[] {
-  const { target, metric, range, isAtOnce } = request;
-  const thresholds = withExceptions(registry.rules)
-    .filter((rule) => rule.kind === 'threshold')
-    .filter(({ emits, status, scope }) => emits === 'alert' && status === 'Actual' && scope.metrics.includes(metric));
-  const watching = thresholds.filter((rule) => rule.enabled && isDeviceInRuleScope(rule, target));
-  const fitting = thresholds
-    .filter((rule) => range !== null && hasRange(rule, range))
-    .filter((rule) => isAtOnce === undefined || isAtOnce === (rule.duration_s === 0));
-  const kept = fitting.find((rule) => watching.includes(rule));
-  const removals = watching
-    .filter((rule) => rule !== kept && isReplacedBy(range, rule))
-    .map((rule) => withoutDevice(rule, target.device, registry));
-  if (range === null || kept !== undefined) return removals;
-  return [withDevice({ ...request, range }, fitting, registry), ...removals];
+/** The enabled limits among rules that all select one target and metric, starting with the one that applies. */
+export function nearestFirst<R extends LimitLike>(rules: readonly R[]): readonly R[] {
+  const rankOf = (rule: LimitLike): number => DISTANCE[rule.limit_for ?? 'rangeOfDevices'];
+  return rules
+    .filter((rule) => rule.enabled && (isLimit(rule) || isRangeOfDevices(rule)))
+    .toSorted((a, b) => rankOf(a) - rankOf(b));
 }
 
-function hasRange(rule: ThresholdRule, range: TemperatureRange): boolean {
-  const band = allowedBand([rule], 'Cel');
-  const equals = (end: 'min' | 'max'): boolean => Math.abs((band?.[end] ?? NaN) - range[end]) < TOLERANCE;
-  return rule.schedule === undefined && equals('min') && equals('max');
-}
-
-/** A single limit outside the new range, such as one for fire, stays. */
-function isReplacedBy(range: TemperatureRange | null, rule: ThresholdRule): boolean {
-  const { min = null, max = null } = allowedBand([rule], 'Cel') ?? {};
+/** Whether an ordinary rule would contradict the limit. A single limit outside the new range, such as one for fire, does not. */
+export function isReplacedBy({ above, below, state, unit }: LimitRequest, rule: ThresholdRule): boolean {
+  if (state !== undefined) return stateOf(rule) !== undefined;
+  const { min = null, max = null } = allowedBand([rule], unit ?? null) ?? {};
   if (min !== null && max !== null) return true;
-  return range !== null && ((min ?? -Infinity) >= range.min || (max ?? Infinity) <= range.max);
+  return (min ?? -Infinity) >= (below ?? Infinity) || (max ?? Infinity) <= (above ?? -Infinity);
 }
 
-/** A scope cannot exclude a device, so it lists the others. It cannot be empty either. */
-function withoutDevice(rule: ThresholdRule, device: string, { devicesOf }: Registry): PlannedRule {
-  const { scope } = rule;
-  const devices = (scope.devices ?? devicesOf(rule)).filter((id) => id !== device);
-  if (devices.length === 0) return { change: 'disabled', rule: { ...rule, enabled: false } };
-  if (scope.devices !== undefined) return { change: 'left', rule: { ...rule, scope: { ...scope, devices } } };
-  return { change: 'narrowed', rule: { ...rule, scope: { metrics: scope.metrics, devices } } };
+/** The state in which a threshold alerts, if it is one for an on/off value. */
+export function stateOf(rule: ThresholdRule): LimitRequest['state'] {
+  const isPlain = rule.unit === undefined && rule.or_below === undefined && rule.levels.length === 0;
+  if (!isPlain || rule.limit !== BOOLEAN_LIMIT || rule.clear_limit !== BOOLEAN_LIMIT) return undefined;
+  return rule.when === 'below' ? 'off' : 'on';
 }
 
-function withDevice(
-  { target: { device }, metric, range, headline, isAtOnce }: LimitsRequest & { readonly range: TemperatureRange },
-  fitting: readonly ThresholdRule[],
-  { takenIds, mayChange }: Registry,
-): PlannedRule {
-  const shared = fitting.find(({ id, enabled, scope: { metrics, devices, tags, zones } }) => {
-    const isList = metrics.length === 1 && devices !== undefined && tags === undefined && zones === undefined;
-    // Enabling a rule must not affect other devices.
-    return isList && mayChange(id) && (enabled || devices.every((each) => each === device));
-  });
-  const scope = { metrics: [metric], devices: [...new Set([...(shared?.scope.devices ?? []), device])] };
-  if (shared !== undefined) return { change: 'joined', rule: { ...shared, enabled: true, scope } };
-  const limits = `${range.min} to ${range.max}`.replaceAll('-', 'minus ');
-  const name = slugifyName(`${metric.slice(0, 24)} ${limits}${isAtOnce ? ' at once' : ''}`);
-  let id = name;
-  for (let number = 2; takenIds.has(id); number += 1) id = `${name.slice(0, 56)}-${number}`;
-  const chosen = { ...(headline && { headline }), ...(isAtOnce && { duration_s: 0 }) };
-  return { change: 'created', rule: { ...temperatureRangeRule(range), id, scope, ...chosen } };
+interface LimitContext {
+  readonly id: string;
+  /** The target's present limit, enabled or not. Its mutes and schedule stay. */
+  readonly own: LimitRule | undefined;
+  /** The rule that supplies what the request leaves out. */
+  readonly replaced: LimitLike | undefined;
+  readonly overrides: readonly string[];
+  readonly language: HeadlineLanguage;
 }
+
+/** Returns a rule definition, which is not validated yet. */
+export function planLimit(request: LimitRequest, { id, own, replaced, overrides, language }: LimitContext) {
+  const { metric, site, device, exempt } = request;
+  return {
+    id,
+    limit_for: levelOf(request),
+    scope: {
+      metrics: [metric],
+      ...(site !== undefined && { zones: [site] }),
+      ...(device !== undefined && { devices: [device] }),
+    },
+    ...(exempt === true && { exempt }),
+    ...(overrides.length > 0 && { overrides }),
+    headline: request.headline ?? limitHeadlineOf(request, replaced?.headline, language),
+    severity: request.severity ?? replaced?.severity ?? 'Severe',
+    repeat_every_s: replaced === undefined ? DEFAULT_REPEAT_S : replaced.repeat_every_s,
+    cap: replaced?.cap,
+    mutes: own?.mutes,
+    schedule: own?.schedule,
+    ...(metric === ANY_METRIC ? absenceFieldsOf(request, own, replaced) : thresholdFieldsOf(request, own, replaced)),
+  };
+}
+
+function absenceFieldsOf(request: LimitRequest, own: LimitRule | undefined, replaced: LimitLike | undefined) {
+  return {
+    kind: 'absence',
+    per_metric: true,
+    absent_s: request.duration_s ?? (replaced?.kind === 'absence' ? replaced.absent_s : DEFAULT_OFFLINE_S),
+    removed_probes: own?.kind === 'absence' ? own.removed_probes : undefined,
+  };
+}
+
+function thresholdFieldsOf(request: LimitRequest, own: LimitRule | undefined, replaced: LimitLike | undefined) {
+  const before = replaced?.kind === 'threshold' ? replaced : undefined;
+  const condition = conditionOf(request);
+  const hasSameLevels = own?.kind === 'threshold' && own.when === condition.when && own.unit === request.unit;
+  return {
+    kind: 'threshold',
+    unit: request.unit,
+    duration_s: request.duration_s ?? before?.duration_s,
+    clear_after_s: before?.clear_after_s,
+    flapping: before?.flapping,
+    lateness_s: before?.lateness_s,
+    ...condition,
+    ...(hasSameLevels && request.exempt !== true && { levels: own.levels }),
+  };
+}
+
+function conditionOf({ above, below, state, unit }: LimitRequest) {
+  const inCelsius = unit === undefined ? undefined : converterBetween('Cel', unit)?.scale(HYSTERESIS.celsius);
+  const range = (above ?? Infinity) - (below ?? -Infinity);
+  const bound = (limit: number, inwards: 1 | -1) => {
+    const hysteresis = Math.min(inCelsius ?? Math.abs(limit) * HYSTERESIS.ofLimit, range * HYSTERESIS.ofRange);
+    return { limit, clear_limit: hysteresis === 0 ? limit : Number((limit + inwards * hysteresis).toPrecision(15)) };
+  };
+  if (above !== undefined)
+    return { when: 'above', ...bound(above, -1), ...(below !== undefined && { or_below: bound(below, 1) }) };
+  if (below !== undefined) return { when: 'below', ...bound(below, 1) };
+  // An exemption needs a condition too, which is never evaluated.
+  return { when: state === 'off' ? 'below' : 'above', limit: BOOLEAN_LIMIT, clear_limit: BOOLEAN_LIMIT };
+}
+
+/** The first of the rules that has settings to pass on. */
+export const firstWatching = (rules: readonly LimitLike[]): LimitLike | undefined =>
+  rules.find((rule) => !isExemption(rule));

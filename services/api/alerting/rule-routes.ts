@@ -1,6 +1,8 @@
-import { rulesApi } from '../../../contracts/api/endpoints/rules.ts';
+import { limitsApi, rulesApi } from '../../../contracts/api/endpoints/rules.ts';
 import type { Actor } from '../../../control/actor.ts';
 import { explainRefusedBacktest } from '../../../control/alerting/backtest/refuse-backtest.ts';
+import { listLimits } from '../../../control/alerting/limits/list-limits.ts';
+import { checkLimit, setLimit } from '../../../control/alerting/limits/set-limit.ts';
 import { deleteRule } from '../../../control/alerting/rules/delete-rule.ts';
 import { checkDeviceLimits, listDeviceLimits, setDeviceLimits } from '../../../control/alerting/rules/device-limits.ts';
 import { muteRule, unmuteRule } from '../../../control/alerting/rules/mute-rule.ts';
@@ -30,6 +32,11 @@ export function addRuleRoutes(operations: OperationRouter, stores: Stores, jobs:
     }));
   };
 
+  operations.bind(limitsApi, {
+    list: ({ actor, query }) => listLimits(stores, actor, query),
+    set: ({ actor, body, query }) => whenCommitted(setLimit(stores, actor, body, query.language)),
+    check: ({ actor, body, query }) => checkLimit(stores, actor, body, query.language),
+  });
   operations.bind(rulesApi, {
     list: async ({ actor, query }) => {
       const page = await listVisibleRules(stores, actor, query);

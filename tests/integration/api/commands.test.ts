@@ -25,7 +25,9 @@ const SAME: Readonly<Record<string, readonly string[]>> = {
   'devices correct-unit': ['PUT /v1/devices/{id}/metrics/{metric}/unit'],
   'devices import': ['POST /v1/devices/imports'],
   'fleet import': ['POST /v1/devices/imports'],
-  'rules apply': ['PUT /v1/devices/{id}/limits', 'POST /v1/rules', 'PUT /v1/rules/{id}', 'PATCH /v1/rules/{id}'],
+  'limits set': ['PUT /v1/limits', 'PUT /v1/devices/{id}/limits'],
+  'limits unset': ['DELETE /v1/rules/{id}'],
+  'rules apply': ['POST /v1/rules', 'PUT /v1/rules/{id}', 'PATCH /v1/rules/{id}'],
   'rules delete': ['DELETE /v1/rules/{id}'],
   mute: ['POST /v1/rules/{id}/mutes'],
   unmute: ['DELETE /v1/rules/{id}/mutes'],
@@ -70,6 +72,7 @@ const OTHERS = [
   'POST /v1/alerts/{id}/export',
   'POST /v1/accounts/join/sso',
   'POST /v1/devices/{id}/limits/checks',
+  'POST /v1/limits/checks',
   'POST /v1/rules/checks',
   'POST /v1/rules/backtests',
 ];

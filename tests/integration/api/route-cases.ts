@@ -39,11 +39,28 @@ const ofDevice = (suffix: string, check: (body: never) => void): RouteCases => (
   bad: { path: `/v1/devices/no%20id${suffix}`, pointer: '/id' },
 });
 
+const ofLimit = (path: string, metric: string): RouteCases => ({
+  needs: 'operator',
+  right: {
+    path,
+    body: { metric, device: 'north-1', above: 3 },
+    check: ({ rule }: { rule: string }) => assert.equal(rule, `limit-${metric}-north-1`),
+  },
+  bad: { path, body: { metric, device: 'south-1', above: 3 }, pointer: '/device' },
+});
+
 const ofLimits = (suffix: string, body: object): RouteCases => {
   const of = (device: string) => ({ path: `/v1/devices/${device}/limits${suffix}`, body });
   return {
     needs: 'operator',
-    right: { ...of('north-1'), check: ({ changes }: { changes: unknown[] }) => assert.deepEqual(changes, []) },
+    right: {
+      ...of('north-1'),
+      check: ({ changes }: { changes: { change: string }[] }) =>
+        assert.deepEqual(
+          changes.map(({ change }) => change),
+          ['created'],
+        ),
+    },
     elsewhere: { theirs: of('south-1'), missing: of('no-such') },
     bad: { ...of('north-1'), body: { ...body, range: { min: 8, max: 2 } }, pointer: '/range/min' },
   };
@@ -277,8 +294,15 @@ export const ROUTE_CASES: Readonly<Record<string, RouteCases>> = {
   'GET /v1/devices/{id}/limits': ofDevice('/limits', ({ items }: { items: { metric: string; band: unknown }[] }) =>
     assert.notEqual(items.find(({ metric }) => metric === 'x')?.band ?? null, null),
   ),
-  'PUT /v1/devices/{id}/limits': ofLimits('', { metric: 'x', range: null }),
-  'POST /v1/devices/{id}/limits/checks': ofLimits('/checks', { metric: 'x', range: null }),
+  'PUT /v1/devices/{id}/limits': ofLimits('', { metric: 'set', range: null }),
+  'POST /v1/devices/{id}/limits/checks': ofLimits('/checks', { metric: 'checked', range: null }),
+  'GET /v1/limits': {
+    needs: 'viewer',
+    right: { path: '/v1/limits?device=north-1&metric=none', check: (body) => assert.deepEqual(ids(body), []) },
+    bad: { path: '/v1/limits?device=south-1', pointer: '/device' },
+  },
+  'PUT /v1/limits': ofLimit('/v1/limits', 'depth'),
+  'POST /v1/limits/checks': ofLimit('/v1/limits/checks', 'height'),
   'POST /v1/rule-sets': {
     needs: 'operator',
     right: {

@@ -74,12 +74,12 @@ test('a template warns of the freezer, and a save finishes after leaving the pag
 test('the device page leads with the value and sets limits, and the rules state their conditions', async () => {
   await browser.go(page, '/devices/south-1');
   await shows(page, /−19.5 °C Allowed 2 °C to 8 °C Below the limit .* 87 %.* No rule raises/, '.current-values');
-  await shows(page, /a 1 V b 1 V c 1 V state <i>defrost/, '.current-values');
+  await shows(page, /a 1 V Set limits b 1 V Set limits c 1 V Set limits state <i>defrost/, '.current-values');
   assert.doesNotMatch(await visibleText(page), /Station code|Signing keys|Clock offset/);
   await assertForEverybody(page);
   await press(page, 'Set limits');
   await page.select('dialog select', 'freezer');
-  await shows(page, 'no longer includes new ones', 'dialog');
+  await shows(page, 'For this device it replaces “Temperature out of range”', 'dialog');
   await press(page, 'Save');
   await shows(page, 'Allowed −25 °C to −15 °C');
   await browser.go(page, '/rules');
@@ -103,9 +103,9 @@ test('an edited rule is not left without asking, and keeps a device typed before
   await page.evaluate('release()');
   await shows(page, 'south-1', '.picker-value');
   await press(page, 'Save as version');
-  await shows(page, 'Version 3 is active');
+  await shows(page, 'Version 2 is active');
   const { limit, scope } = valueOf(await findVisibleRule(api.stores, ADMIN, 'temperature-range')).definition;
-  assert.deepEqual([limit, scope], [7, { metrics: ['temperature'], devices: ['north-1', 'nowhere-1', 'south-1'] }]);
+  assert.deepEqual([limit, scope], [7, { metrics: ['temperature'], devices: ['south-1'] }]);
 });
 
 test('a conflict keeps the input of the device dialog, and saving again keeps the other change', async () => {

@@ -79,7 +79,6 @@ test('an operator adds a gateway, adopts what it hears, trusts it and revokes it
   await choose(page, 'Limits', 'Freezer');
   await says(page, 'already outside these limits');
   await choose(page, 'Limits', 'Fridge');
-  await says(page, 'Creates the rule “Temperature out of range” (temperature-2-to-8)');
   await says(page, 'No rule raises an alert if this sensor stops reporting.');
   await assertForEverybody(page);
   await submit();
@@ -88,7 +87,7 @@ test('an operator adds a gateway, adopts what it hears, trusts it and revokes it
   await page.locator('dialog[open] [name=metric-0]').fill('temperature');
   await page.type('[name=unit-0]', 'Cel');
   await clickOn(page, 'dialog[open] .btn.main');
-  await says(page, 'Adds this device to the rule');
+  await says(page, 'Enter a lower limit');
   await press(page, 'Not now');
   const [rule] = await loadActiveRules(api.stores.database);
   assert.deepEqual(rule?.kind === 'threshold' && rule.scope.devices, ['ds18b20-0316a279']);

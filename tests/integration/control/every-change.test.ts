@@ -102,7 +102,7 @@ import { setChunksEnabled } from '../../../control/system/chunks/chunk-setting.t
 import { dropPartition } from '../../../control/system/retention/drop-partition.ts';
 import { applyRules } from '../../../control/alerting/rules/apply-rules.ts';
 import { deleteRule } from '../../../control/alerting/rules/delete-rule.ts';
-import { setDeviceLimits } from '../../../control/alerting/rules/device-limits.ts';
+import { setLimit } from '../../../control/alerting/limits/set-limit.ts';
 import { muteRule, unmuteRule } from '../../../control/alerting/rules/mute-rule.ts';
 import { generateApiKey } from '../../../control/fleet/credentials/write-api-keys.ts';
 import { adoptSensor } from '../../../control/fleet/gateways/adopt-sensor.ts';
@@ -328,8 +328,7 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
   setRuleEnabled: async () => {
     for (const enabled of [false, true]) resultOf(await setRuleEnabled(stores, ADMIN, 'strong-motion', { enabled }));
   },
-  setDeviceLimits: async () =>
-    resultOf(await setDeviceLimits(stores, ADMIN, 'dev-1', { metric: 'temperature', range: { min: 2, max: 8 } })),
+  setLimit: async () => resultOf(await setLimit(stores, ADMIN, { metric: 'depth', device: 'dev-1', above: 3 })),
   muteRule: async () => resultOf(await muteRule(stores, ADMIN, 'strong-motion', { for_s: 60 })),
   unmuteRule: async () => resultOf(await unmuteRule(stores, ADMIN, 'strong-motion')),
   acknowledgeAlert: async () => {
@@ -593,8 +592,7 @@ const OTHER_ACTORS: Readonly<Record<string, readonly [name: string, via: string]
 /** Beside them in the same files. */
 const ONLY_READ = [
   'countActiveSessions',
-  'checkDeviceLimits',
-  'listDeviceLimits',
+  'checkLimit',
   'authenticateGateway',
   'syncGateway',
   ...[
@@ -642,7 +640,7 @@ const AUTOMATIC = [
   'deleteUnusedObjects',
 ];
 /** These write only through a function in `CHANGES`. */
-const WRAPPERS = ['changeRollouts', 'importZoneFile', 'saveRule'];
+const WRAPPERS = ['changeRollouts', 'importZoneFile', 'saveRule', 'saveLimit'];
 const WRITES = /\b(changeRegistry|changeWithAudit|changeRollouts|inTransaction|inDropTransaction|appendByOperator)\(/;
 
 test('every function that changes something is in the list below', () => {

@@ -32,7 +32,13 @@ export interface Limits {
   readonly clearAfterS: number;
   /** The rule applies only to devices with the tag `cold`. */
   readonly needsTag: boolean;
+  /** Makes the rule a limit for all devices, for the device, or for the site of this name. */
+  readonly target?: Target;
+  readonly isExempt?: boolean;
 }
+
+export type Site = 'north' | 'south';
+export type Target = 'all' | 'device' | Site;
 
 export interface Sample {
   readonly metric: string;
@@ -50,6 +56,7 @@ export interface RuleVersion extends Limits {
 export interface Registry {
   readonly rules: Readonly<Record<string, RuleVersion>>;
   readonly hasTag: boolean;
+  readonly site?: Site | undefined;
   readonly calibrations: readonly { readonly metric: string; readonly fromS: number; readonly offset: number }[];
   readonly replacedS?: number | undefined;
   readonly enrolledS?: number | undefined;
@@ -105,6 +112,15 @@ const formulaLimits = fc
     return { ...rule, when, formula, maxAgeS, ...(formula.includes('>') && { limit: 0.5, clearLimit: 0.5 }) };
   });
 
+const targetedLimits = fc
+  .tuple(limits, fc.constantFrom<Target>('all', 'north', 'south', 'device', 'device'), fc.nat(4))
+  .map(([rule, target, die]): Limits => ({
+    ...rule,
+    needsTag: false,
+    target,
+    isExempt: die === 4 && target !== 'all',
+  }));
+
 /** How often each command is drawn. */
 const WEIGHTS = {
   measure: 10,
@@ -121,6 +137,9 @@ const WEIGHTS = {
   checkpoint: 1,
   'measure both': 0,
   'save formula': 0,
+  'set limit': 0,
+  'toggle limit': 0,
+  move: 0,
 };
 type CommandKind = keyof typeof WEIGHTS;
 type Weights = Readonly<Record<CommandKind, number>>;
@@ -131,6 +150,17 @@ export const WITH_FORMULAS: Weights = {
   'replace rules': 0,
   'measure both': 8,
   'save formula': 3,
+};
+export const WITH_LIMITS: Weights = {
+  ...WEIGHTS,
+  'save rule': 1,
+  'toggle rule': 0,
+  'replace rules': 0,
+  'toggle tag': 0,
+  measure: 14,
+  'set limit': 7,
+  'toggle limit': 5,
+  move: 5,
 };
 /** A backtest has one version of each rule, and does not know about outages. */
 export const WITH_FIXED_FORMULA: Weights = {
@@ -169,6 +199,9 @@ const ARGUMENTS: Record<CommandKind, fc.Arbitrary<Partial<Command>>> = {
     arrival: fc.constantFrom('together', 'fridge first', 'freezer first'),
   }),
   'save formula': fc.record({ ruleId, limits: formulaLimits, isKilled }),
+  'set limit': fc.record({ limits: targetedLimits, isKilled }),
+  'toggle limit': fc.record({ count: fc.constantFrom(0, 0, 1, 2, 3), isKilled }),
+  move: fc.record({ site: fc.constantFrom<Site | undefined>('north', 'south', undefined), isKilled }),
 };
 
 /** A command has only the fields that its kind uses. */
@@ -180,6 +213,7 @@ interface Command {
   readonly arrival: 'together' | 'fridge first' | 'freezer first';
   readonly count: number;
   readonly ruleId: string;
+  readonly site: Site | undefined;
   readonly limits: Limits;
   readonly isKilled: boolean;
   readonly offset: number;
@@ -202,7 +236,7 @@ const gapS = fc.constantFrom(2, 2, 2, 4, 4, 10, 10, 10, 30, 30, 90, 90, 200, 90_
 class HistoryBuilder {
   readonly events: HistoryEvent[] = [];
   #atS = 0;
-  #registry: Registry = { rules: {}, hasTag: true, calibrations: [] };
+  #registry: Registry = { rules: {}, site: 'north', hasTag: true, calibrations: [] };
   #isWorkerUp = true;
   #downSinceS: number | undefined;
   #upSinceS = -Infinity;
@@ -225,6 +259,18 @@ class HistoryBuilder {
       case 'save rule':
       case 'save formula':
         return this.#change({ rules: { ...rules, ...saved(next.ruleId, next.limits, true) } }, next.isKilled);
+      case 'set limit': {
+        const id = `${next.limits.target}-${next.limits.metric}`;
+        return this.#change({ rules: { ...rules, ...saved(id, next.limits, true) } }, next.isKilled);
+      }
+      case 'toggle limit': {
+        const all = Object.entries(rules).filter(([, { target }]) => target !== undefined);
+        const [id, rule] = all.at(-1 - (next.count % all.length)) ?? [];
+        if (id === undefined || rule === undefined) return undefined;
+        return this.#change({ rules: { ...rules, ...saved(id, rule, !rule.enabled) } }, next.isKilled);
+      }
+      case 'move':
+        return this.#change({ site: next.site }, next.isKilled);
       case 'toggle rule':
         if (known === undefined) return undefined;
         return this.#change({ rules: { ...rules, ...saved(next.ruleId, known, !known.enabled) } }, next.isKilled);
@@ -354,13 +400,22 @@ class HistoryBuilder {
   }
 }
 
-/** A history that measures both metrics starts with a formula. */
+/** A history that measures both metrics starts with a formula, and one with sites with some limits. */
+function openingOf(weights: Weights): fc.Arbitrary<readonly Command[]> {
+  if (weights['measure both'] > 0) return fc.tuple(commandOf('save formula'));
+  if (weights.move === 0) return fc.constant([]);
+  const limitFor = (target: Target) =>
+    commandOf('set limit').map((each) => ({ ...each, limits: { ...each.limits, target, isExempt: false } }));
+  return fc
+    .shuffledSubarray<Target>(['all', 'north', 'south'], { minLength: 1 })
+    .chain((targets) => fc.tuple(...targets.map(limitFor)));
+}
+
 export function histories(maxCommands: number, weights: Weights = WEIGHTS): fc.Arbitrary<readonly HistoryEvent[]> {
-  const first = weights['measure both'] > 0 ? commandOf('save formula') : fc.constant(undefined);
   const later = fc.array(fc.tuple(gapS, commandsBy(weights)), { minLength: 3, maxLength: maxCommands, size: 'max' });
-  return fc.tuple(first, later).map(([formula, steps]) => {
+  return fc.tuple(openingOf(weights), later).map(([opening, steps]) => {
     const builder = new HistoryBuilder();
-    if (formula !== undefined) builder.run(2, formula);
+    for (const first of opening) builder.run(2, first);
     for (const [waitS, next] of steps) builder.run(waitS, next);
     return builder.finish();
   });

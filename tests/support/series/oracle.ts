@@ -53,6 +53,16 @@ export const newWorld = (): World => ({
   isUploading: false,
 });
 
+/** The ordinary rules that select the device, and its nearest limit unless that exempts it. */
+function rulesWatching({ rules, hasTag, site }: Registry, metric: string): [string, RuleVersion][] {
+  const enabled = Object.entries(rules).filter(([, rule]) => rule.enabled && !rule.formula && rule.metric === metric);
+  const limitFor = (target: string | undefined) => enabled.find(([, rule]) => target && rule.target === target);
+  const nearest = limitFor('device') ?? limitFor(site) ?? limitFor('all');
+  return enabled.filter(([id, rule]) =>
+    rule.target ? id === nearest?.[0] && !rule.isExempt : hasTag || !rule.needsTag,
+  );
+}
+
 /** Covers the threshold rules of a history. */
 export class Oracle {
   readonly world = newWorld();
@@ -121,9 +131,7 @@ export class Oracle {
     for (const { metric } of Object.values(registry.rules)) this.#seriesOf(metric);
     for (const [metric, series] of this.#series) {
       if (isReplaced) this.#forget(series);
-      const watching = Object.entries(registry.rules).filter(
-        ([, rule]) => rule.enabled && !rule.formula && rule.metric === metric && (registry.hasTag || !rule.needsTag),
-      );
+      const watching = rulesWatching(registry, metric);
       const ended = [...series.watches.values()].filter(({ id }) => !watching.some(([other]) => other === id));
       for (const watch of ended) this.#handOver(series, watch);
       const known = new Set(series.watches.keys());

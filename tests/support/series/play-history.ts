@@ -47,6 +47,14 @@ function ruleOf(id: string, rule: RuleVersion): Rule {
   } as Rule;
 }
 
+function limitFieldsOf({ target, metric, isExempt: exempt }: RuleVersion) {
+  const metrics = [metric];
+  if (target === undefined) return {};
+  if (target === 'all') return { limit_for: 'all' };
+  if (target === 'device') return { limit_for: 'device', exempt, scope: { metrics, devices: [DEVICE] } };
+  return { limit_for: 'site', exempt, scope: { metrics, zones: [target] } };
+}
+
 function thresholdOf(id: string, rule: RuleVersion): Rule {
   return {
     ...BASE_RULE,
@@ -54,6 +62,7 @@ function thresholdOf(id: string, rule: RuleVersion): Rule {
     version: rule.version,
     enabled: rule.enabled,
     scope: { metrics: [rule.metric], ...(rule.needsTag && { tags: ['cold'] }) },
+    ...limitFieldsOf(rule),
     when: rule.when === 'below' ? 'below' : 'above',
     limit: rule.limit,
     clear_limit: rule.clearLimit,
@@ -64,7 +73,7 @@ function thresholdOf(id: string, rule: RuleVersion): Rule {
   } as Rule;
 }
 
-function deviceOf({ hasTag, calibrations, replacedS, enrolledS }: Registry): DeviceRecordJson {
+function deviceOf({ hasTag, site, calibrations, replacedS, enrolledS }: Registry): DeviceRecordJson {
   return {
     id: DEVICE,
     class: 'fixed',
@@ -72,7 +81,7 @@ function deviceOf({ hasTag, calibrations, replacedS, enrolledS }: Registry): Dev
     site: null,
     owner: null,
     position: null,
-    zones: [],
+    zones: site === undefined ? [] : [site],
     tags: hasTag ? ['cold'] : [],
     status: 'Actual',
     keys: {},

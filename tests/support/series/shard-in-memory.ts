@@ -6,6 +6,7 @@ import { unregisteredDevice } from '../../../control/alerting/backtest/dry-run-r
 import { eventTimeUsOf, type AlertState } from '../../../core/alerts/alert-state.ts';
 import { decideDetectedTransition } from '../../../core/alerts/decide-detected.ts';
 import type { ReplayDevice } from '../../../core/detection/engine/detection-replay.ts';
+import { RuleChanges } from '../../../core/detection/engine/rule-changes.ts';
 import { RuleIndex } from '../../../core/detection/engine/rule-index.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import type { SensorHealthState } from '../../../core/sensor-health/sensor-monitor.ts';
@@ -26,6 +27,7 @@ export class ShardInMemory implements ShardUnderTest {
   #downtime = IngestDowntime.NONE;
   #rules = new RuleIndex([]);
   #device!: DeviceRecord;
+  #record = '';
   #detector: ShardDetector | undefined;
   #needsSweep = true;
 
@@ -42,9 +44,17 @@ export class ShardInMemory implements ShardUnderTest {
 
   project(rules: readonly Rule[], device: DeviceRecordJson, maintenance?: MaintenanceRecord): void {
     const window = maintenance && { fromUs: maintenance.from_ms * 1000, untilUs: maintenance.until_ms * 1000 };
+    const before = { rules: this.#rules, record: this.#record };
+    this.#record = JSON.stringify([device, maintenance]);
     this.#rules = new RuleIndex(rules, undefined, new Map(window && [[DEVICE, window]]));
     this.#device = { ...device, keys: new Map(), metrics: new Map() } as DeviceRecord;
-    this.#needsSweep = true;
+    // As the worker's sweep does, skip the device if a change of rules cannot affect it.
+    const changes = new RuleChanges();
+    changes.add(before.rules, this.#rules);
+    const states = this.#detector?.states;
+    const isAffected =
+      states === undefined || [...states.raisedDevices].length > 0 || states.mayBeAffected(DEVICE, changes);
+    this.#needsSweep ||= isAffected || before.record !== this.#record;
   }
 
   setOutages(outages: readonly IngestOutage[]): void {

@@ -5,7 +5,7 @@ import { FORMULA_CONSTANTS } from '../../../../core/detection/formula/operations
 import { explainInvalidInputName } from '../../../../core/detection/rules/formula-rule.ts';
 import { familiarUnitOf } from '../../../../core/telemetry/familiar-unit.ts';
 import { converterBetween } from '../../../../core/telemetry/unit-conversion.ts';
-import { BOOLEAN_LIMIT } from '../condition.ts';
+import { BOOLEAN_LIMIT } from '../../../../core/detection/rules/plan-limits.ts';
 import { getAtPath, isRecord, withValueAtPath, type RuleDraft } from '../definition.ts';
 
 type ScopeMetric = DeviceScopeSummary['metrics'][number];

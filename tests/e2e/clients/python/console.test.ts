@@ -53,8 +53,9 @@ test('one paste from the console leads to an alert, and works again for replaced
   }
   await click(page, 'Set limits');
   await choose(page, 'Limits', 'Freezer');
-  await click(page, 'Alert at once');
-  await shows(page, 'minus-15-at-once), which alerts at once', 'dialog');
+  await fill(page, 'Delay', '0');
+  await shows(page, 'already outside these limits', 'dialog');
+  await page.waitForSelector('dialog[open] .btn.main:enabled');
   await click(page, 'Save');
   await shows(page, 'Limits saved');
   await shows(page, /4.5 °C Set limits/, '.wait');

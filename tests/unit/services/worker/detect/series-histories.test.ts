@@ -8,6 +8,7 @@ import {
   histories,
   WITH_FIXED_FORMULA,
   WITH_FORMULAS,
+  WITH_LIMITS,
   type HistoryEvent,
 } from '../../../../support/series/histories.ts';
 import { playAgainstOracle } from '../../../../support/series/play-history.ts';
@@ -17,6 +18,7 @@ import { ShardInMemory } from '../../../../support/series/shard-in-memory.ts';
 const ASKED_RUNS = process.env['TELLTALE_TEST_RUNS'];
 const RUNS = Number(ASKED_RUNS ?? 2000);
 const FORMULA_RUNS = Number(ASKED_RUNS ?? 400);
+const LIMIT_RUNS = Number(ASKED_RUNS ?? 800);
 const MAX_COMMANDS = ASKED_RUNS === undefined ? 11 : 24;
 
 function play(events: readonly HistoryEvent[]): ShardInMemory {
@@ -48,6 +50,20 @@ test('so do the alerts of formulas, whose inputs arrive together or apart, in ei
   );
   for (const reason of ['formula recovered', 'formula limits_changed', 'maintenance'])
     assert.ok(reasons.has(reason), reason);
+});
+
+test('only the nearest limit alerts, through exemptions and moves between sites, and hands its alert over', () => {
+  const handovers = new Set<string>();
+  const levelOf = (rule: string): string => rule.replace(/-.*/, '').replace(/north|south/, 'site');
+  fc.assert(
+    fc.property(histories(MAX_COMMANDS, WITH_LIMITS), (events) => {
+      for (const { rule, evidence } of play(events).told)
+        if (evidence.replaced_by) handovers.add(`${levelOf(rule)} to ${levelOf(evidence.replaced_by)}`);
+    }),
+    { numRuns: LIMIT_RUNS },
+  );
+  for (const each of ['all to site', 'all to device', 'site to all', 'site to site', 'site to device', 'device to all'])
+    assert.ok(handovers.has(each), each);
 });
 
 /** The alert log repeats these fields of a raise. */

@@ -1,0 +1,111 @@
+import { z } from 'zod';
+import { severitySchema } from '../../core/alerts/alert.ts';
+import { limitLevelSchema } from '../../core/detection/rules/limit-fields.ts';
+import { metricNameSchema, unitSchema } from '../../core/detection/rules/rule-parts.ts';
+import { pageQuerySchema, pageSchemaOf } from './common.ts';
+
+const MAX_DURATION_S = 30 * 86_400;
+
+const target = {
+  site: z.string().max(200).optional().describe('The id of a site. Without site and device: all devices.'),
+  device: z.string().max(200).optional(),
+};
+const stateSchema = z.enum(['on', 'off']);
+
+const limitFieldsSchema = z.strictObject({
+  metric: metricNameSchema.optional(),
+  offline: z
+    .literal(true)
+    .optional()
+    .describe('In place of metric: alert when a device goes offline, or a watched value stops.'),
+  ...target,
+  above: z.number().optional().describe('Alert above this value.'),
+  below: z.number().optional().describe('Alert below this value.'),
+  state: stateSchema.optional().describe('Alert while an on/off value is in this state.'),
+  exempt: z.literal(true).optional().describe('Replace the limits further up, and watch nothing.'),
+  unit: unitSchema.optional().describe('Defaults to that of the replaced limit, or else to the one that devices send.'),
+  duration_s: z
+    .number()
+    .min(0)
+    .max(MAX_DURATION_S)
+    .optional()
+    .describe('The delay. Defaults to that of the replaced limit, or else to 0; for offline, to 300.'),
+  severity: severitySchema.optional(),
+  headline: z.string().trim().min(1).max(160).optional(),
+  override_rules: z
+    .boolean()
+    .optional()
+    .describe('For this device, also replace ordinary rules that have a range, or one limit that the new one allows.'),
+});
+export type LimitInput = z.infer<typeof limitFieldsSchema>;
+
+/** Each entry is a field, whether it is wrong, and why. The first that is wrong is reported. */
+function contradictionsOf(input: LimitInput): readonly (readonly [keyof LimitInput, boolean, string])[] {
+  const has = (...fields: (keyof LimitInput)[]): boolean => fields.some((field) => input[field] !== undefined);
+  const { above = Infinity, below = -Infinity } = input;
+  const without = (fields: (keyof LimitInput)[], other: keyof LimitInput) =>
+    fields.map(
+      (field) => [field, has(field) && has(other), `cannot be combined with ${other}: leave out one`] as const,
+    );
+  return [
+    ['metric', !has('metric', 'offline'), 'is missing: name the value to watch, such as humidity, or use offline'],
+    ...without(['device'], 'site'),
+    ...without(['metric', 'above', 'below', 'state', 'unit', 'override_rules'], 'offline'),
+    ...without(['above', 'below', 'state', 'unit', 'duration_s'], 'exempt'),
+    ...without(['above', 'below', 'unit'], 'state'),
+    ['above', !has('above', 'below', 'state', 'exempt', 'offline'), 'is missing: give above, below or both, or state'],
+    ['below', below >= above, `must be less than above (${above}): they name what alerts, so below is the lower limit`],
+    ['exempt', has('exempt') && !has('site', 'device'), 'needs a site or a device. For all devices, remove the limit'],
+    ['override_rules', input.override_rules === true && !has('device'), 'needs a device'],
+    ['duration_s', has('offline') && (input.duration_s ?? 1) < 1, 'must be at least 1 second for offline'],
+  ];
+}
+
+/** Body of `PUT /v1/limits` and of its check. */
+export const limitInputSchema = limitFieldsSchema.superRefine((input, context) => {
+  const [field, , message] = contradictionsOf(input).find(([, isWrong]) => isWrong) ?? [];
+  if (field !== undefined) context.addIssue({ code: 'custom', path: [field], message });
+});
+
+export const limitSchema = z.object({
+  rule: z.string().describe('The id of the rule that holds the limit.'),
+  limit_for: limitLevelSchema,
+  site: z.string().nullable(),
+  device: z.string().nullable(),
+  metric: z.string().nullable().describe('Null for the offline switch.'),
+  offline: z.boolean(),
+  above: z.number().nullable(),
+  below: z.number().nullable(),
+  state: stateSchema.nullable(),
+  exempt: z.boolean(),
+  unit: z.string().nullable(),
+  duration_s: z.number(),
+  severity: severitySchema,
+  headline: z.string(),
+  enabled: z.boolean(),
+  shared: z
+    .boolean()
+    .describe('It is an ordinary range rule with a list of devices, which counts as the limit of each.'),
+  overrides: z.array(z.string()).describe('Ordinary rules that it also replaces for its device.'),
+});
+export type Limit = z.infer<typeof limitSchema>;
+
+export const limitsQuerySchema = pageQuerySchema.extend({
+  metric: z.string().max(64).optional(),
+  site: target.site.describe('Only the limits that apply to this site: its own and the inherited ones.'),
+  device: target.device.describe('Only the limits that apply to this device: its own and the inherited ones.'),
+});
+export type LimitsQuery = z.infer<typeof limitsQuerySchema>;
+export const limitsSchema = pageSchemaOf(limitSchema);
+
+export const savedLimitSchema = z.object({
+  rule: z.string(),
+  change: z.enum(['created', 'changed', 'none']),
+  limit: limitSchema,
+  replaces: z
+    .array(z.object({ rule: z.string(), headline: z.string() }))
+    .describe('The limit further up, and the ordinary rules, that no longer watch these devices.'),
+  detects_silence: z.boolean().describe('Whether a rule alerts if the value stops.'),
+  warnings: z.array(z.string()),
+});
+export type SavedLimit = z.infer<typeof savedLimitSchema>;

@@ -1,0 +1,57 @@
+import type { HealthLanguage } from '../../../core/health/describe-finding.ts';
+import type { Actor } from '../../actor.ts';
+import { coversZonesSql } from '../../zone-scope.ts';
+import { findRuleWarnings } from '../../system/health/save-warnings.ts';
+import { isExemption } from '../../../core/detection/rules/exceptions.ts';
+import { mutesAt } from '../../../core/detection/rules/active-hours.ts';
+import { lintRules } from '../rules/lint-rules.ts';
+import type { LimitPlan, LimitStores } from './plan-limit.ts';
+
+const TEXTS = {
+  en: {
+    route: (route: string, title: string, id: string) =>
+      `The route “${route}” names the rule “${title}”, so it will not deliver the alerts of this limit. Fix: add the rule ${id} to the route`,
+    otherRoute: (title: string, id: string) =>
+      `A route of other zones names the rule “${title}”, so it will not deliver the alerts of this limit. Fix: ask a global admin to add the rule ${id} to it`,
+    muted: (title: string) => `The rule “${title}” is muted, but this limit is not`,
+    stillAlerts: (title: string) =>
+      `The rule “${title}” also watches this value, and still alerts at its own limits. Fix: change or delete that rule`,
+  },
+  es: {
+    route: (route: string, title: string, id: string) =>
+      `La ruta «${route}» nombra la regla «${title}», así que no entregará las alertas de este límite. Solución: añada la regla ${id} a la ruta`,
+    otherRoute: (title: string, id: string) =>
+      `Una ruta de otras zonas nombra la regla «${title}», así que no entregará las alertas de este límite. Solución: pida a un administrador global que le añada la regla ${id}`,
+    muted: (title: string) => `La regla «${title}» está silenciada, pero este límite no`,
+    stillAlerts: (title: string) =>
+      `La regla «${title}» también vigila este valor, y sigue avisando con sus propios límites. Solución: cambie o elimine esa regla`,
+  },
+};
+
+/** What may surprise the author of a limit. It can be asked before or after the limit is saved. */
+export async function findLimitWarnings(
+  stores: LimitStores,
+  actor: Actor,
+  { rule, replaces, contradicting }: LimitPlan,
+  language: HealthLanguage = 'en',
+): Promise<string[]> {
+  const t = TEXTS[language];
+  const stillAlerting = contradicting.map(({ headline }) => t.stillAlerts(headline));
+  if (isExemption(rule)) return stillAlerting;
+  const { rows: routes } = await stores.database.query<{ name: string | null; rule: string }>(
+    `SELECT CASE WHEN ${coversZonesSql('$1', 'reach')} THEN coalesce(definition->>'name', id) END AS name, named.rule
+     FROM routes CROSS JOIN unnest($2::text[]) AS named (rule)
+     WHERE NOT disabled AND definition->'rules' ? named.rule AND NOT definition->'rules' ? $3 ORDER BY id`,
+    [actor.zones, replaces.map(({ id }) => id), rule.id],
+  );
+  const missed = replaces.flatMap(({ id, headline, mutes }) => [
+    ...routes
+      .filter((route) => route.rule === id)
+      .map(({ name }) => (name === null ? t.otherRoute(headline, rule.id) : t.route(name, headline, rule.id))),
+    ...(mutesAt(mutes, rule.scope.devices?.[0], Date.now()).length > 0 ? [t.muted(headline)] : []),
+  ]);
+  const linted = (await lintRules([rule], stores, actor.zones)).get(rule.id)?.warnings ?? [];
+  // A sensor that was just adopted has not sent its metric yet.
+  const health = (await findRuleWarnings(stores, actor, [rule], language, 'metric-missing')).get(rule.id) ?? [];
+  return [...new Set([...stillAlerting, ...missed, ...linted, ...health])];
+}

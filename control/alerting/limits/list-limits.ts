@@ -1,0 +1,54 @@
+import type { PageOf } from '../../../contracts/api/common.ts';
+import type { Limit, LimitsQuery } from '../../../contracts/api/limits.ts';
+import { nearestFirst } from '../../../core/detection/rules/plan-limits.ts';
+import type { Rule } from '../../../core/detection/rules/rule.ts';
+import { successResult } from '../../../core/result.ts';
+import type { Actor } from '../../actor.ts';
+import { decodePageCursor, idCursorSchema, pageOfRows } from '../../cursor.ts';
+import type { Outcome } from '../../outcome.ts';
+import type { DatabaseStore } from '../../stores.ts';
+import { ruleVisibleSql } from '../rules/stored-rule.ts';
+import {
+  findScopeOf,
+  isLimitLike,
+  loadRulesSelecting,
+  NEWEST_RULES_SQL,
+  parseRuleRows,
+  toLimit,
+} from './load-limits.ts';
+
+/** Lists all visible limits by their rule's id, or those that apply to one site or device by their metric. */
+export async function listLimits(
+  { database }: DatabaseStore,
+  actor: Actor,
+  { limit, after, metric, site, device }: LimitsQuery,
+): Promise<Outcome<PageOf<Limit>>> {
+  const cursor = decodePageCursor(idCursorSchema, after);
+  if (!cursor.ok) return cursor;
+  const [last = ''] = cursor.value ?? [];
+  if (site !== undefined || device !== undefined) {
+    const scope = await findScopeOf(database, actor, { site, device });
+    if (!scope.ok) return scope;
+    const limits = effectiveLimitsOf(await loadRulesSelecting(database, scope.value, metric), scope.value.device);
+    const rest = [...limits].filter(([name]) => name > last);
+    return successResult(pageOfRows(rest, limit, { map: ([, each]) => each, sortKey: ([name]) => [name] }));
+  }
+  const { rows } = await database.query<{ definition: unknown }>(
+    `${NEWEST_RULES_SQL} AND r.definition ? 'limit_for' AND r.id > $2 AND ${ruleVisibleSql('$1')}
+       AND ($4::text IS NULL OR r.definition->'scope'->'metrics' ? $4) ORDER BY r.id LIMIT $3`,
+    [actor.zones, last, limit + 1, metric ?? null],
+  );
+  const rules = parseRuleRows(rows).filter(isLimitLike);
+  return successResult(pageOfRows(rules, limit, { map: (rule) => toLimit(rule), sortKey: ({ id }) => [id] }));
+}
+
+/** The nearest limit of each metric, in the order of their names. @param rules those that select the target */
+export function effectiveLimitsOf(rules: readonly Rule[], device: string): ReadonlyMap<string, Limit> {
+  const limits = new Map<string, Limit>();
+  for (const rule of nearestFirst(rules.filter(isLimitLike))) {
+    for (const metric of rule.scope.metrics) {
+      if (!limits.has(metric)) limits.set(metric, toLimit(rule, { metric, device }));
+    }
+  }
+  return new Map([...limits].sort(([a], [b]) => (a < b ? -1 : 1)));
+}

@@ -1,0 +1,156 @@
+/** Works out what setting a limit would save, from the rules and devices as they are now. */
+import { isDeepStrictEqual } from 'node:util';
+import type { LimitInput } from '../../../contracts/api/limits.ts';
+import { isLimit, isRangeOfDevices, type LimitRule } from '../../../core/detection/rules/exceptions.ts';
+import type { HeadlineLanguage } from '../../../core/detection/rules/limit-headline.ts';
+import {
+  firstWatching,
+  isReplacedBy,
+  levelOf,
+  nearestFirst,
+  planLimit,
+  type LimitLike,
+  type LimitRequest,
+} from '../../../core/detection/rules/plan-limits.ts';
+import { ANY_METRIC } from '../../../core/detection/rules/rule-parts.ts';
+import type { ThresholdRule } from '../../../core/detection/rules/rule.ts';
+import { successResult } from '../../../core/result.ts';
+import { slugifyName } from '../../../core/text/slugify-name.ts';
+import type { Redis } from '../../../platform/redis/open-redis.ts';
+import type { Actor } from '../../actor.ts';
+import { errorOutcome, fieldErrorOutcome, type Outcome } from '../../outcome.ts';
+import type { DatabaseStore } from '../../stores.ts';
+import { parseRuleInput } from '../rules/parse-rules.ts';
+import { checkOverrides } from './check-limit-rule.ts';
+import { chooseUnit } from './choose-unit.ts';
+import { findScopeOf, isLimitLike, loadRulesSelecting, type Queryable } from './load-limits.ts';
+import { detectsSilence, rulesWatching } from './watching-rules.ts';
+
+export type LimitStores = DatabaseStore & { readonly redis?: Redis | undefined };
+
+export interface LimitPlan {
+  readonly rule: LimitRule;
+  readonly change: 'created' | 'changed' | 'none';
+  readonly detectsSilence: boolean;
+  /** The limit further up, and the overridden rules. */
+  readonly replaces: readonly LimitLike[];
+  /** Ordinary rules that go on alerting on values that the limit allows. */
+  readonly contradicting: readonly ThresholdRule[];
+}
+
+export interface PlanOptions {
+  /** Secondary units in which devices send each metric. */
+  readonly sentUnits: ReadonlyMap<string, readonly string[]>;
+  /** Of a title that has to be made. */
+  readonly language?: HeadlineLanguage | undefined;
+  /** Chooses the delay from that of the replaced rule, in place of the input's. */
+  readonly delayFrom?: ((replacedS: number | undefined) => number) | undefined;
+}
+
+/** Leaves room for a number. */
+const MAX_ID_LENGTH = 58;
+
+export async function loadLimitPlan(
+  database: Queryable,
+  actor: Actor,
+  input: LimitInput,
+  { sentUnits, delayFrom, language = 'en' }: PlanOptions,
+): Promise<Outcome<LimitPlan>> {
+  const asked = { ...input, metric: input.metric ?? ANY_METRIC };
+  if (levelOf(asked) === 'all' && actor.zones !== null)
+    return errorOutcome('forbidden', 'a limit for all devices needs access to all zones: name a site or a device');
+  const scope = await findScopeOf(database, actor, asked);
+  if (!scope.ok) return scope;
+  const all = await loadRulesSelecting(database, scope.value);
+  const selecting = all.filter(isLimitLike).filter((rule) => rule.scope.metrics.includes(asked.metric));
+  const own = selecting.filter((rule) => isLimit(rule)).find((rule) => rule.limit_for === levelOf(asked));
+  const others = selecting.filter((rule) => rule.enabled && rule !== own);
+  const ordinary = others
+    .filter((rule) => rule.kind === 'threshold')
+    .filter(({ limit_for: level, emits, status }) => level === undefined && emits === 'alert' && status === 'Actual');
+  const inherited = firstWatching([...(own ? [own] : []), ...nearestFirst(others)]);
+
+  const isCompared = asked.metric !== ANY_METRIC && asked.exempt !== true;
+  const hints = { inherited: unitOf(inherited), sent: sentUnits.get(asked.metric) ?? [] };
+  const unit = isCompared ? await chooseUnit(database, actor, asked, hints) : successResult(undefined);
+  if (!unit.ok) return unit;
+  const request = { ...asked, unit: unit.value };
+
+  const isOverridden = (rule: ThresholdRule): boolean =>
+    own?.overrides?.includes(rule.id) === true ||
+    isRangeOfDevices(rule) ||
+    (input.override_rules === true && isReplacedBy(request, rule));
+  const overridden = ordinary.filter(isOverridden);
+  const shared = await checkSharedRules(database, request, overridden);
+  if (!shared.ok) return shared;
+  const replaced = inherited ?? overridden.find((rule) => rule.or_below !== undefined) ?? overridden[0];
+  const replacedS = replaced?.kind === 'threshold' ? replaced.duration_s : undefined;
+  const definition = planLimit(
+    { ...request, duration_s: delayFrom?.(replacedS) ?? request.duration_s },
+    {
+      id: own?.id ?? (await findFreeId(database, request)),
+      own,
+      replaced,
+      language,
+      overrides: [...new Set([...(own?.overrides ?? []), ...overridden.map(({ id }) => id)])],
+    },
+  );
+  const parsed = parseRuleInput(asStored(definition));
+  if (!parsed.ok) return parsed;
+  const rule = parsed.value;
+  if (!isLimit(rule)) throw new Error(`the planned rule ${rule.id} is not a limit`);
+  const error = await checkOverrides(database, actor, rule, own);
+  if (error !== undefined) return { ok: false, error };
+  const above = nearestFirst(others.filter((each) => isLimit(each))).slice(0, 1);
+  return successResult({
+    rule,
+    change: changeOf(own, rule),
+    detectsSilence: detectsSilence(
+      rulesWatching([rule, ...all.filter((each) => each !== own)], scope.value),
+      asked.metric,
+    ),
+    replaces: [...above, ...overridden],
+    contradicting: ordinary.filter((each) => !overridden.includes(each) && isReplacedBy(request, each)),
+  });
+}
+
+const unitOf = (rule: LimitLike | undefined): string | undefined =>
+  rule?.kind === 'threshold' ? rule.unit : undefined;
+
+/** Drops undefined fields, as storing does. */
+const asStored = (definition: object): Record<string, unknown> =>
+  Object.fromEntries(Object.entries(definition).filter(([, value]) => value !== undefined));
+
+function changeOf(own: LimitRule | undefined, rule: LimitRule): LimitPlan['change'] {
+  if (own === undefined) return 'created';
+  return isDeepStrictEqual(own, { ...rule, version: own.version }) ? 'none' : 'changed';
+}
+
+/** An overridden rule stops watching the device altogether, so it must not watch another of its metrics. */
+async function checkSharedRules(
+  database: Queryable,
+  { metric, device }: LimitRequest,
+  overridden: readonly ThresholdRule[],
+): Promise<Outcome<undefined>> {
+  for (const { id, scope } of overridden.filter((rule) => rule.scope.metrics.length > 1)) {
+    const { rows } = await database.query<{ name: string }>(
+      'SELECT name FROM metrics WHERE device_id = $1 AND name = ANY($2) AND name <> $3 ORDER BY name',
+      [device, scope.metrics, metric],
+    );
+    if (rows[0] !== undefined)
+      return fieldErrorOutcome('metric', `shares the rule ${id} with ${rows[0].name}: give each its own rule first`);
+  }
+  return successResult(undefined);
+}
+
+async function findFreeId(database: Queryable, { metric, site, device }: LimitRequest): Promise<string> {
+  const words = ['limit', metric === ANY_METRIC ? 'offline' : metric, device ?? site ?? ''];
+  const stem = slugifyName(words.join(' ').slice(0, MAX_ID_LENGTH));
+  const { rows } = await database.query<{ id: string }>('SELECT DISTINCT id FROM rules WHERE starts_with(id, $1)', [
+    stem,
+  ]);
+  const taken = new Set(rows.map(({ id }) => id));
+  let id = stem;
+  for (let number = 2; taken.has(id); number += 1) id = `${stem}-${number}`;
+  return id;
+}

@@ -1,0 +1,80 @@
+import type { LimitInput, SavedLimit } from '../../../contracts/api/limits.ts';
+import type { HealthLanguage } from '../../../core/health/describe-finding.ts';
+import { successResult } from '../../../core/result.ts';
+import type { Actor } from '../../actor.ts';
+import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
+import type { Outcome } from '../../outcome.ts';
+import { checkUpgradeFinished } from '../../upgrade-unfinished.ts';
+import { readSentUnits } from '../rules/lint-rules.ts';
+import { insertRuleVersions } from '../rules/write-rules.ts';
+import { findLimitWarnings } from './limit-warnings.ts';
+import { toLimit } from './load-limits.ts';
+import { loadLimitPlan, type LimitPlan, type LimitStores, type PlanOptions } from './plan-limit.ts';
+
+/** Saves a limit, and only then looks for warnings, so that they do not delay it. */
+export async function setLimit(
+  stores: LimitStores,
+  actor: Actor,
+  input: LimitInput,
+  language?: HealthLanguage,
+): Promise<Outcome<RegistryWriteResult<SavedLimit>>> {
+  const saved = await saveLimit(stores, actor, input, { language });
+  if (!saved.ok) return saved;
+  const { result: plan, registryVersion } = saved.value;
+  return successResult({ result: await describePlan(stores, actor, plan, language), registryVersion });
+}
+
+/** What `setLimit` would answer. */
+export async function checkLimit(
+  stores: LimitStores,
+  actor: Actor,
+  input: LimitInput,
+  language?: HealthLanguage,
+): Promise<Outcome<SavedLimit>> {
+  const plan = await loadLimitPlan(stores.database, actor, input, {
+    sentUnits: await sentUnitsFor(stores, input),
+    language,
+  });
+  return plan.ok ? successResult(await describePlan(stores, actor, plan.value, language)) : plan;
+}
+
+export async function saveLimit(
+  stores: LimitStores,
+  actor: Actor,
+  input: LimitInput,
+  options: Omit<PlanOptions, 'sentUnits'>,
+): Promise<Outcome<RegistryWriteResult<LimitPlan>>> {
+  const unfinished = await checkUpgradeFinished(stores.redis, 'a limit');
+  const sentUnits = await sentUnitsFor(stores, input);
+  return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, version) => {
+    const plan = await loadLimitPlan(client, actor, input, { ...options, sentUnits });
+    if (!plan.ok) return plan;
+    if (unfinished !== undefined) return { ok: false, error: unfinished };
+    const audit = await insertRuleVersions(client, actor, [plan.value.rule], version);
+    return audit.ok ? successResult({ result: plan.value, audit: audit.value }) : audit;
+  });
+}
+
+/** A limit that needs no guess at its unit is saved without Redis. */
+async function sentUnitsFor(
+  { redis }: LimitStores,
+  { unit, above, below }: LimitInput,
+): Promise<PlanOptions['sentUnits']> {
+  return await readSentUnits(unit === undefined && (above ?? below) !== undefined ? redis : undefined);
+}
+
+async function describePlan(
+  stores: LimitStores,
+  actor: Actor,
+  plan: LimitPlan,
+  language: HealthLanguage | undefined,
+): Promise<SavedLimit> {
+  return {
+    rule: plan.rule.id,
+    change: plan.change,
+    limit: toLimit(plan.rule),
+    replaces: plan.replaces.map(({ id, headline }) => ({ rule: id, headline })),
+    detects_silence: plan.detectsSilence,
+    warnings: await findLimitWarnings(stores, actor, plan, language),
+  };
+}

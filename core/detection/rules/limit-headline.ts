@@ -1,0 +1,58 @@
+import { ANY_METRIC } from './rule-parts.ts';
+
+const ABBREVIATION_OR_INITIAL = /^(?:(?:co2?|t?voc|pm[\d.]+)\b|.)/i;
+
+const SPANISH_LABELS = new Map([
+  ['Temperature', 'Temperatura'],
+  ['Humidity', 'Humedad'],
+  ['Battery', 'Batería'],
+]);
+
+const HEADLINES = {
+  en: (label: string) => ({
+    high: `${label} too high`,
+    low: `${label} too low`,
+    range: `${label} out of range`,
+    state: `${label} alarm`,
+    exempt: `${label}: no limit`,
+    offline: 'Sensor silent',
+    offlineExempt: 'No alert when offline',
+  }),
+  es: (english: string, label = SPANISH_LABELS.get(english) ?? english) => ({
+    high: `${label} por encima del límite`,
+    low: `${label} por debajo del límite`,
+    range: `${label} fuera de rango`,
+    state: `Alarma de ${label}`,
+    exempt: `${label}: sin límite`,
+    offline: 'Sensor sin datos',
+    offlineExempt: 'Sin alerta por desconexión',
+  }),
+};
+export type HeadlineLanguage = keyof typeof HEADLINES;
+
+interface Condition {
+  readonly metric: string;
+  readonly above?: number | undefined;
+  readonly below?: number | undefined;
+  readonly exempt?: boolean | undefined;
+}
+
+function kindOf({ metric, above, below, exempt }: Condition): keyof ReturnType<typeof HEADLINES.en> {
+  if (metric === ANY_METRIC) return exempt === true ? 'offlineExempt' : 'offline';
+  if (exempt === true) return 'exempt';
+  if (above === undefined) return below === undefined ? 'state' : 'low';
+  return below === undefined ? 'high' : 'range';
+}
+
+/** A title that somebody chose is inherited. One that was made here may name the wrong side, so only its language is. */
+export function limitHeadlineOf(
+  condition: Condition,
+  inherited: string | undefined,
+  language: HeadlineLanguage,
+): string {
+  const label = condition.metric.replaceAll('_', ' ').replace(ABBREVIATION_OR_INITIAL, (start) => start.toUpperCase());
+  const kind = kindOf(condition);
+  if (inherited === undefined || condition.exempt === true) return HEADLINES[language](label)[kind];
+  const made = Object.values(HEADLINES).map((headlinesOf) => headlinesOf(label));
+  return made.find((each) => Object.values(each).includes(inherited))?.[kind] ?? inherited;
+}

@@ -1,0 +1,187 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { limitInputSchema } from '../../../contracts/api/limits.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { listLimits } from '../../../control/alerting/limits/list-limits.ts';
+import { setLimit } from '../../../control/alerting/limits/set-limit.ts';
+import { loadActiveRules } from '../../../control/alerting/rules/active-rules.ts';
+import { applyRules } from '../../../control/alerting/rules/apply-rules.ts';
+import { deleteRule } from '../../../control/alerting/rules/delete-rule.ts';
+import { muteRule } from '../../../control/alerting/rules/mute-rule.ts';
+import { setRuleEnabled } from '../../../control/alerting/rules/save-rule.ts';
+import { updateDevice } from '../../../control/fleet/devices/change-device.ts';
+import { loadRuleTargets } from '../../../control/fleet/devices/metric-watch.ts';
+import { loadLimitHistory } from '../../../control/fleet/records/limit-history.ts';
+import { saveSite } from '../../../control/fleet/zones/save-site.ts';
+import { parseInput } from '../../../control/outcome.ts';
+import { metricName, numberReading } from '../../../testbed/readings/packs.ts';
+import { ADMIN, actorWith, refusalOf, resultOf, valueOf } from '../../../testbed/registry/control.ts';
+import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
+import { readTransitions } from '../../support/detecting.ts';
+import { ObservedRegion } from '../../support/observed-region.ts';
+import { runTelltale } from '../../support/command-line.ts';
+import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
+
+const humid = (device: string, value: number, unit = '%RH') => ({
+  device,
+  readings: [numberReading('humidity', Date.now() * 1000, value, unit)],
+});
+
+/** `north-1` is in the site `barn`, and `south-1` in `cellar`. */
+async function openSites(stores: WorkerStores) {
+  const region = await ObservedRegion.open(stores);
+  for (const [id, device] of [
+    ['barn', 'north-1'],
+    ['cellar', 'south-1'],
+  ] as const) {
+    resultOf(await saveSite(stores, ADMIN, { id, name: id }));
+    resultOf(await updateDevice(stores, ADMIN, device, { site: id }));
+  }
+  const attempt = async (given: object, actor = ADMIN) => {
+    const input = parseInput(limitInputSchema, given);
+    return input.ok ? await setLimit(stores, actor, input.value) : input;
+  };
+  const set = async (given: object, actor = ADMIN) => resultOf(await attempt(given, actor));
+  return { region, attempt, set };
+}
+
+test('the nearest limit watches each device, also a later one, and a report has those of each time', async () => {
+  await using stores = await openWorkerStores();
+  const { region, set } = await openSites(stores);
+  const fromMs = Date.now();
+  await region.send(humid('north-1', 50), humid('south-1', 50, '%'));
+  await set({ metric: 'humidity', above: 70, severity: 'Moderate', headline: 'Damp' });
+  const barn = await set({ metric: 'humidity', site: 'barn', above: 90 });
+  assert.deepEqual(
+    [barn.limit.severity, barn.limit.headline, barn.replaces],
+    ['Moderate', 'Damp', [{ rule: 'limit-humidity', headline: 'Damp' }]],
+  );
+  assert.equal((await set({ metric: 'humidity', site: 'barn', above: 90 })).change, 'none');
+  await region.project();
+  await region.send(humid('north-1', 80), humid('south-1', 80, '%'), humid('nowhere-1', 80));
+  const told = async () =>
+    (await readTransitions(stores.redis)).map(
+      ({ transition: { subject, rule, kind } }) => `${subject} ${rule} ${kind}`,
+    );
+  assert.deepEqual((await told()).sort(), ['nowhere-1 limit-humidity raised', 'south-1 limit-humidity raised']);
+
+  resultOf(await updateDevice(stores, ADMIN, 'north-1', { site: 'cellar' }));
+  await set({ metric: 'humidity', device: 'north-1', below: 20, above: 75 });
+  const effective = valueOf(await listLimits(stores, ADMIN, { limit: 9, device: 'north-1' })).items;
+  assert.deepEqual(
+    effective.map(({ limit_for: level, below, above }) => [level, below, above]),
+    [['device', 20, 75]],
+  );
+  assert.equal((await loadActiveRules(stores.database)).find(({ id }) => id === 'limit-humidity')?.version, 1);
+  const [target] = await loadRuleTargets(stores.database, ['north-1']);
+  const history = await loadLimitHistory(stores.database, ['north-1'], { fromMs, toMs: Date.now() + 1000 });
+  const periods = history(target!, { device: 'north-1', metricId: 0, name: 'humidity', unit: '%RH' });
+  assert.deepEqual(
+    periods.filter(({ assumed }) => !assumed).map(({ max }) => max),
+    [70, 90, 70, 75],
+  );
+});
+
+test('a limit gets the unit that devices send, and bad input is refused with its field', async () => {
+  await using stores = await openWorkerStores();
+  const { region, attempt, set } = await openSites(stores);
+  const timeUs = Date.now() * 1000;
+  const leak = { metric: metricName('leak'), timeUs, unit: undefined, value: false };
+  await region.send(
+    {
+      device: 'north-1',
+      readings: [numberReading('co2', timeUs, 0.0006, '/'), numberReading('level', timeUs, 1, 'm'), leak],
+    },
+    { device: 'south-1', readings: [numberReading('level', timeUs, 40, '%')] },
+  );
+  await stores.redis.hset(redisKeys.sentUnits, 'co2|ppm', Date.now());
+  const { limit } = await set({ metric: 'co2', above: 1000 });
+  assert.deepEqual([limit.unit, limit.headline, limit.duration_s], ['ppm', 'CO2 too high', 0]);
+  assert.equal((await set({ metric: 'leak', state: 'on' })).limit.state, 'on');
+  assert.equal((await set({ metric: 'level', site: 'cellar', below: 10 })).limit.unit, '%');
+  assert.equal((await set({ offline: true })).limit.duration_s, 300);
+  for (const [given, pointer, fix] of [
+    [{ metric: 'co2', below: 9, above: 3 }, '/below', /must be less than above/],
+    [{ metric: 'co2', above: 3, site: 'attic' }, '/site', /there is no site attic/],
+    [{ metric: 'co2', above: 3, site: 'north' }, '/site', /must be the id of a site/],
+    [{ metric: 'co2', above: 3, device: 'nobody' }, '/device', /there is no device nobody/],
+    [{ metric: 'co2', above: 3, unit: 'Cel' }, '/unit', /another quantity .* ppm/],
+    [{ metric: 'level', above: 3 }, '/unit', /is needed/],
+    [{ metric: 'leak', above: 3 }, '/above', /use state/],
+    [{ metric: 'co2', state: 'on' }, '/state', /use above or below/],
+    [{ metric: 'co2', exempt: true }, '/exempt', /needs a site or a device/],
+    [{ metric: 'co2', offline: true }, '/metric', /cannot be combined/],
+    [{ metric: 'co2' }, '/above', /is missing/],
+  ] as const) {
+    const [error] = refusalOf(await attempt(given)).errors ?? [];
+    assert.equal(error?.pointer, pointer, JSON.stringify(given));
+    assert.match(error.detail, fix);
+  }
+  const co2 = (await loadActiveRules(stores.database)).find(({ id }) => id === 'limit-co2')!;
+  assert.match(refusalOf(await applyRules(stores, ADMIN, [{ ...co2, id: 'again' }])).detail, /limit-co2 is already/);
+});
+
+test("an operator of one site cannot weaken the limits of others, nor anybody's ordinary rule", async () => {
+  await using stores = await openWorkerStores();
+  const { region, attempt, set } = await openSites(stores);
+  const fire = thresholdRule({
+    id: 'fire',
+    status: 'Actual',
+    scope: { metrics: ['humidity'] },
+    limit: 60,
+    clear_limit: 60,
+  });
+  resultOf(await applyRules(stores, ADMIN, [fire]));
+  await region.send(humid('north-1', 50), humid('south-1', 50));
+  await set({ metric: 'humidity', above: 70 });
+  await set({ metric: 'humidity', site: 'cellar', above: 65 });
+  const farmer = actorWith({ role: 'operator', zones: ['barn'] });
+  const own = await set({ metric: 'humidity', device: 'north-1', above: 95 }, farmer);
+  assert.match(own.warnings.join(), /also watches this value/);
+  const before = await loadActiveRules(stores.database);
+  const ruleOf = (id: string, changes: object) => ({ ...before.find((rule) => rule.id === id)!, ...changes });
+  const attempts = [
+    () => attempt({ metric: 'humidity', above: 99 }, farmer),
+    () => attempt({ metric: 'humidity', site: 'cellar', exempt: true }, farmer),
+    () => attempt({ metric: 'humidity', device: 'south-1', exempt: true }, farmer),
+    () => attempt({ metric: 'humidity', device: 'north-1', above: 95, override_rules: true }, farmer),
+    () => applyRules(stores, farmer, [ruleOf(own.rule, { overrides: ['fire'] })]),
+    () => applyRules(stores, farmer, [ruleOf(own.rule, { overrides: ['a-later-rule'] })]),
+    () => applyRules(stores, farmer, [ruleOf(own.rule, { scope: { metrics: ['humidity'], devices: ['south-1'] } })]),
+    ...['limit-humidity', 'limit-humidity-cellar'].flatMap((id) => [
+      () => applyRules(stores, farmer, [ruleOf(id, { limit: 99 })]),
+      () => setRuleEnabled(stores, farmer, id, { enabled: false }),
+      () => muteRule(stores, farmer, id, { for_s: 60 }),
+      () => deleteRule(stores, farmer, id),
+    ]),
+  ];
+  for (const each of attempts) assert.equal((await each()).ok, false, String(each));
+  assert.deepEqual(await loadActiveRules(stores.database), before);
+  assert.deepEqual(
+    valueOf(await listLimits(stores, farmer, { limit: 9 })).items.map(({ rule }) => rule),
+    ['limit-humidity', own.rule],
+  );
+});
+
+test('the commands set, list and remove limits, warn of a route that misses one, and limits block a rollback', async () => {
+  await using stores = await openWorkerStores();
+  const { region, set } = await openSites(stores);
+  await region.send(humid('north-1', 50));
+  await set({ metric: 'humidity', above: 70, duration_s: 20 });
+  await stores.database.query(
+    `INSERT INTO routes (id, definition) VALUES ('damp', '{"name": "Damp", "rules": ["limit-humidity"]}')`,
+  );
+  const telltale = async (line: string) => {
+    const { stdout, stderr } = await runTelltale(line.split(' '), { DATABASE_URL: stores.databaseUrl, REDIS_URL: stores.server.url });
+    return stdout + stderr;
+  };
+  const saved = await telltale('limits set humidity --site barn --below -5 --above 90');
+  assert.match(
+    saved,
+    /humidity, site barn: alerts when below -5 or above 90 %RH for 20s; there it replaces "Humidity too high"/,
+  );
+  assert.match(saved, /route “Damp” .* add the rule limit-humidity-barn/);
+  assert.match(await telltale('limits list --device north-1'), /humidity +site barn +below -5 or above 90 %RH for 20s/);
+  assert.match(await telltale('limits set humidity --above 70%'), /--above must be a number/);
+  assert.match(await telltale('migrate --to 0.6.0 --dry-run'), /limit limit-humidity-barn/);
+});
