@@ -11,7 +11,7 @@ import { useDeviceScope } from './fleet-pickers.tsx';
 import { TextField } from './form.tsx';
 import { useZones, ZONE_LIST_QUERY } from './use-zones.ts';
 
-const MAX_NAME_LENGTH = 100;
+export const MAX_SITE_NAME_LENGTH = 100;
 /** Leaves room for a number in an id of 64 characters. */
 const MAX_STEM_LENGTH = 58;
 
@@ -47,7 +47,7 @@ export function SiteDialog({ site, onSaved, onClose }: SiteDialogProps) {
         name="site-name"
         list={listId}
         defaultValue={site?.name}
-        maxLength={MAX_NAME_LENGTH}
+        maxLength={MAX_SITE_NAME_LENGTH}
         autocomplete="off"
         required
         autofocus

@@ -1,48 +1,69 @@
-import { useState } from 'preact/hooks';
+import { useId, useState } from 'preact/hooks';
+import { findCaseVariants } from '../../core/text/case-variants.ts';
 import { hasGlobalRole } from '../api/permissions.ts';
 import { siteTexts } from '../i18n/sites.ts';
-import { SelectField, type SelectOption } from './form.tsx';
-import { SiteDialog } from './site-dialog.tsx';
+import { useDeviceScope } from './fleet-pickers.tsx';
+import { TextField } from './form.tsx';
+import { Icon } from './icon.tsx';
+import { MAX_SITE_NAME_LENGTH, SiteDialog } from './site-dialog.tsx';
 import { useZones } from './use-zones.ts';
 import './site-field.css';
 
 interface SiteFieldProps {
-  /** The site's name; empty for none. */
+  /** A site's name or a label, as typed; empty for none. */
   readonly value: string;
   readonly onChange: (name: string) => void;
   /** What the empty value means, if not that the device has no site. */
   readonly emptyLabel?: string;
 }
 
-/** Chooses a device's site by name. A global admin can also create one. */
+/** Offers the sites, and takes any other text as a label. A global admin can also create a site. */
 export function SiteField({ value, onChange, emptyLabel }: SiteFieldProps) {
   const t = siteTexts.value;
+  const listId = useId();
   const { sites, resource } = useZones();
+  const labels = useDeviceScope().summary?.sites ?? [];
   const [initial] = useState(value);
   const [isAdding, setAdding] = useState(false);
+  const typed = value.trim();
   const names = sites.map(({ name }) => name);
-  // A device may have a label that is no site, such as a seismic station's id. Saving the form must keep it.
-  const isLabel = resource.data.value !== undefined && hasGlobalRole('viewer') && !names.includes(initial);
-  const options = [...new Set([...names, initial, value])]
-    .filter((name) => name !== '')
-    .map((name): SelectOption => [name, isLabel && name === initial ? t.labelOnly(name) : name]);
+  // The device that is being edited does not count as another one.
+  const usedByOthers = labels.filter(({ name, devices }) => devices > (name === initial ? 1 : 0));
+  const known = [...names, ...usedByOthers.map(({ name }) => name)];
+  const [variant] = names.includes(typed) ? [] : findCaseVariants(typed, known);
   const chooseNew = (name: string): void => {
     onChange(name);
     resource.reload();
   };
   return (
     <div class="site-field">
-      <SelectField
+      <TextField
         label={t.kinds.sites.one}
         name="site"
+        list={listId}
         value={value}
-        options={[['', emptyLabel ?? t.noSite], ...options]}
+        placeholder={emptyLabel ?? t.noSite}
+        maxLength={MAX_SITE_NAME_LENGTH}
+        autocomplete="off"
+        aria-describedby={`${listId}-hint`}
         onValueChange={onChange}
       />
+      <datalist id={listId}>
+        {names.map((name) => (
+          <option key={name} value={name} />
+        ))}
+      </datalist>
       {hasGlobalRole('admin') && (
         <button type="button" class="btn" onClick={() => setAdding(true)}>
           {t.add}
         </button>
+      )}
+      <small id={`${listId}-hint`}>{t.fieldHint}</small>
+      {variant !== undefined && (
+        <p class="notice warning" role="alert">
+          <Icon name="moderate" />
+          {t.caseDiffers(typed, variant)}
+        </p>
       )}
       {isAdding && <SiteDialog onSaved={chooseNew} onClose={() => setAdding(false)} />}
     </div>

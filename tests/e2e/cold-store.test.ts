@@ -276,7 +276,7 @@ test('a cold store is set up and run from the browser', async (t) => {
   await click(page, 'New site');
   await fill(page, 'Site name', 'Dispensary');
   await click(page, 'Create site');
-  await shows(page, 'Dispensary', 'dialog select');
+  await page.waitForSelector('dialog .site-field option[value=Dispensary]');
   await click(page, 'Save');
   await shows(page, 'Site Dispensary');
 

@@ -102,6 +102,7 @@ async function placeStations(page: Page, ingestPort: number): Promise<Station[]>
     const name = `Station ${index + 1}`;
     if (index > 0) await click(page, 'Add another');
     await fill(page, 'Name', name);
+    await fill(page, 'Site', `Building ${index + 1}`);
     const position = 'lat' in site ? await typePosition(page, site) : await pickPosition(page, site.right, site.down);
     await click(page, 'Add device');
     await shows(page, `${name} added`);

@@ -38,7 +38,7 @@ export function EditDeviceDialog({ current, loaded, onClose }: EditDialogProps) 
     const text = (field: string): string | null => getFormText(form, field).trim() || null;
     const change = {
       name: text('name'),
-      site: chosenSite || null,
+      site: text('site'),
       owner: text('owner'),
       // Only if edited: a mobile device reports its own position.
       ...(position !== initialPosition && { position: toPoint(position) }),

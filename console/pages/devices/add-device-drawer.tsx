@@ -72,7 +72,7 @@ export function AddDeviceDrawer({ onAdded }: { readonly onAdded: () => void }) {
   const device: NewDevice = {
     id,
     name: name || null,
-    site: draft.site || null,
+    site: draft.site.trim() || null,
     owner: draft.owner.trim() || null,
     tags: parseTags(draft.tags),
     position: toPoint(draft.position),

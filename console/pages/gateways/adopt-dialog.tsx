@@ -72,7 +72,7 @@ export function AdoptDialog({ row: { sensor, name, heard, adoption }, onSubmit, 
     await onSubmit({
       ...(resumes === undefined ? { name: text('name') } : { device: resumes, resume: true }),
       ...(isNew && text('device') !== '' && { device: text('device') }),
-      ...(site !== '' && { site }),
+      ...(text('site') !== '' && { site: text('site') }),
       ...(text('model') !== '' && { model: text('model') }),
       ...(text('lat') + text('lon') !== '' && { lat: degreesOf(text('lat')), lon: degreesOf(text('lon')) }),
       ...(fields.length > 0 && { fields: Object.fromEntries(mapping) }),

@@ -156,7 +156,7 @@ test('devices are added by name in a row, with a position only if one is picked'
   );
 });
 
-test('a site is renamed, given to selected devices and used as a filter, and its deletion keeps them', async () => {
+test('a site is renamed, given to selected devices as a label is, and used as a filter, and its deletion keeps them', async () => {
   await using _worker = startRegistryWorker(api.stores);
   await insertSite(api.stores.database, 'shed', 'Shed');
   await browser.go(page, '/settings/zones/shed');
@@ -169,7 +169,17 @@ test('a site is renamed, given to selected devices and used as a filter, and its
   await browser.go(page, '/devices?text=nowhere-1');
   await clickOn(page, '.select-all input');
   await press(page, 'Edit');
-  await choose(page, 'Site', 'Barn');
+  await page.waitForSelector('dialog .site-field option[value=Barn]');
+  await fill(page, 'Site', 'barn');
+  await says(page, '“Barn” already exists');
+  await submitDialog();
+  await eventually(async () =>
+    assert.deepEqual(await query(`SELECT site FROM devices WHERE id = 'nowhere-1'`), [{ site: 'barn' }]),
+  );
+  await browser.load(page, '/devices?text=nowhere-1');
+  await clickOn(page, '.select-all input');
+  await press(page, 'Edit');
+  await fill(page, 'Site', 'Barn');
   await submitDialog();
   await shows(page, 'Barn', 'td.site');
   await browser.go(page, '/devices');
