@@ -15,13 +15,14 @@ const en = {
   hint: 'This cannot be undone. The demo stays off after a restart.',
   deleted: 'Will be deleted',
   devices: (count: number) => `${count} simulated devices and their readings`,
-  rules: (ids: readonly string[]) => `${ids.length === 1 ? 'Rule' : 'Rules'}: ${ids.join(', ')}`,
+  rules: (titles: readonly string[]) => `${titles.length === 1 ? 'Rule' : 'Rules'}: ${titles.join('; ')}`,
   alerts: (count: number) => `${count} simulated ${count === 1 ? 'alert' : 'alerts'}`,
   kept: 'Will be kept',
   ownData: 'Your own devices, rules, accounts and settings',
   keptRule: {
-    edited: (id: string) => `Rule ${id}, because it was edited. Check that it covers your own devices.`,
-    'in-use': (id: string) => `Rule ${id}, because one of your rules uses it. Check that it covers your own devices.`,
+    edited: (title: string) => `Rule “${title}”, because it was edited. Check that it covers your own devices.`,
+    'in-use': (title: string) =>
+      `Rule “${title}”, because one of your rules uses it. Check that it covers your own devices.`,
   },
   keptAlerts: (count: number) => `${count} ${count === 1 ? 'alert' : 'alerts'} that other devices also triggered`,
 };
@@ -40,13 +41,13 @@ const es: typeof en = {
   hint: 'No se puede deshacer. La demo seguirá desactivada tras reiniciar.',
   deleted: 'Se eliminará',
   devices: (count) => `${count} dispositivos simulados y sus lecturas`,
-  rules: (ids) => `${ids.length === 1 ? 'Regla' : 'Reglas'}: ${ids.join(', ')}`,
+  rules: (titles) => `${titles.length === 1 ? 'Regla' : 'Reglas'}: ${titles.join('; ')}`,
   alerts: (count) => `${count} ${count === 1 ? 'alerta simulada' : 'alertas simuladas'}`,
   kept: 'Se conservará',
   ownData: 'Sus dispositivos, reglas, cuentas y ajustes',
   keptRule: {
-    edited: (id) => `La regla ${id}, porque se editó. Compruebe que cubra sus dispositivos.`,
-    'in-use': (id) => `La regla ${id}, porque la usa una de sus reglas. Compruebe que cubra sus dispositivos.`,
+    edited: (title) => `La regla «${title}», porque se editó. Compruebe que cubra sus dispositivos.`,
+    'in-use': (title) => `La regla «${title}», porque la usa una de sus reglas. Compruebe que cubra sus dispositivos.`,
   },
   keptAlerts: (count) => `${count} ${count === 1 ? 'alerta' : 'alertas'} con activaciones de otros dispositivos`,
 };

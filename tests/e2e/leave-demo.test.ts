@@ -80,6 +80,7 @@ test('with a private alert stream and mutual TLS, npm start runs, one button ope
     await shows(page, /%/, '[data-device="demo-52-tank"]');
     await press(page, 'Remove demo');
     await says(page, '52 simulated devices and their readings');
+    await shows(page, /Rules: .*Door left open/, '.demo-preview');
     await assertForEverybody(page);
     assert.equal(await count('devices WHERE NOT disabled'), 52);
     await clickOn(page, 'dialog .btn.main');

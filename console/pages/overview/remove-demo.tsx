@@ -1,7 +1,10 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { DemoRemoval } from '../../../contracts/api/demo.ts';
 import { demoApi } from '../../../contracts/api/endpoints/demo.ts';
+import { rulesApi } from '../../../contracts/api/endpoints/rules.ts';
+import { distinctRuleTitles } from '../../../core/detection/rules/rule-titles.ts';
 import { callApi } from '../../api/api.ts';
+import { useApi } from '../../api/use-api.ts';
 import { showErrorToast } from '../../app/toast.tsx';
 import { Dialog } from '../../components/dialog.tsx';
 import { Icon } from '../../components/icon.tsx';
@@ -54,19 +57,21 @@ export function RemoveDemoRow({ state }: { readonly state: 'installed' | 'removi
 
 function Preview({ removal: { devices, rules, alerts, kept } }: { readonly removal: DemoRemoval }) {
   const t = demoTexts.value;
+  const titles = distinctRuleTitles(useApi(rulesApi.list, { query: { limit: 1000 } }).data.value?.items ?? []);
+  const titleOf = (id: string): string => titles.get(id) ?? id;
   return (
     <div class="demo-preview">
       <h3>{t.deleted}</h3>
       <ul>
         {devices.length > 0 && <li>{t.devices(devices.length)}</li>}
-        {rules.length > 0 && <li>{t.rules(rules)}</li>}
+        {rules.length > 0 && <li>{t.rules(rules.map(titleOf))}</li>}
         {alerts > 0 && <li>{t.alerts(alerts)}</li>}
       </ul>
       <h3>{t.kept}</h3>
       <ul>
         <li>{t.ownData}</li>
         {kept.rules.map(({ rule, reason }) => (
-          <li key={rule}>{t.keptRule[reason](rule)}</li>
+          <li key={rule}>{t.keptRule[reason](titleOf(rule))}</li>
         ))}
         {kept.alerts > 0 && <li>{t.keptAlerts(kept.alerts)}</li>}
       </ul>

@@ -18,6 +18,8 @@ export interface ReportSummary extends Pick<ScheduledPeriod, 'from' | 'to'> {
   /** As they were before any later edit. */
   readonly calendar?: Pick<StoredSchedule, 'period' | 'time_zone'>;
   readonly premises: Premises | null;
+  /** The names of the sites that the report is limited to. A summary that an earlier release stored has none. */
+  readonly sites?: readonly string[];
   readonly devices: readonly ReturnType<typeof summariseDevice>[];
   /** Part of the period is past its retention period. */
   readonly hasExpiredData: boolean;
@@ -86,9 +88,24 @@ export async function summarisePeriod(
     to,
     calendar: { period: schedule.period, time_zone: timeZone },
     premises,
+    sites: await loadSiteNames(stores.database, author.value, schedule),
     devices,
     hasExpiredData,
   });
+}
+
+/** The schedule's sites if it names nothing else, or else its author's. Empty if the report can cover a device outside them. */
+async function loadSiteNames(
+  database: Pool,
+  author: Actor,
+  { devices, tags, sites }: StoredSchedule,
+): Promise<string[]> {
+  const hasOnlySites = sites.length > 0 && devices.length + tags.length === 0;
+  const { rows } = await database.query<{ name: string; is_site: boolean }>(
+    'SELECT name, is_site FROM zones WHERE id = ANY($1::text[]) ORDER BY name',
+    [hasOnlySites ? sites : author.zones],
+  );
+  return rows.every((zone) => zone.is_site) ? rows.map(({ name }) => name) : [];
 }
 
 /** The five highest 24-hour MKTs. A summary that an earlier release stored has none. */

@@ -16,15 +16,17 @@ type Device = ReportSummary['devices'][number];
 type Fact = readonly [label: string, value: string | undefined, needsReview?: boolean];
 
 export function renderReportEmail(summary: ReportSummary, schedule: ReportSchedule, publicUrl: string): RenderedEmail {
-  const { from, to, premises, devices } = summary;
+  const { from, to, premises, sites = [], devices } = summary;
   const { language, time_zone: timeZone } = schedule;
   const t = REPORT_TEXTS[language];
   const blocks = devices.map((device) => describeDevice(device, schedule));
   const flagged = blocks.filter((each) => each.some(({ needsReview }) => needsReview)).length;
   const [title, verdict] = [t.titles[schedule.period], t.verdict(devices.length, flagged)];
-  const subject = stripControlCharacters(`${title}: ${joinNonEmpty([premises?.name, t.range(from, to)], ', ')}`);
+  const scope = joinNonEmpty([premises?.name, ...(sites.length === 1 ? sites : []), t.range(from, to)], ', ');
+  const subject = stripControlCharacters(`${title}: ${scope}`);
   const intro = [
     joinNonEmpty([premises?.name, premises?.address], ', '),
+    sites.length === 0 ? '' : stripControlCharacters(t.sites(sites)),
     `${t.range(from, to)} (${timeZone})`,
     summary.hasExpiredData ? t.expired : '',
   ].filter((line) => line !== '');

@@ -1,5 +1,6 @@
 const en = {
   titles: { weekly: 'Weekly monitoring report', monthly: 'Monthly monitoring report' },
+  sites: (names: readonly string[]) => `${names.length === 1 ? 'Site' : 'Sites'}: ${names.join(', ')}`,
   range: (from: string, to: string) => `${from} to ${to}`,
   verdict: (devices: number, flagged: number) =>
     flagged === 0
@@ -38,6 +39,7 @@ const en = {
 
 const es: typeof en = {
   titles: { weekly: 'Informe semanal de control', monthly: 'Informe mensual de control' },
+  sites: (names) => `${names.length === 1 ? 'Sitio' : 'Sitios'}: ${names.join(', ')}`,
   range: (from, to) => `${from} a ${to}`,
   verdict: (devices, flagged) =>
     flagged === 0

@@ -276,7 +276,9 @@ test('a schedule with a site reports only on it, needs a finished upgrade, and b
   await site.edit({ recipients: ['ana@example.org'] });
   await site.ask('POST', `${site.path}/emails`);
   await site.send();
-  assert.match(partOf(site.server.mails[0] ?? assert.fail('no email'), 'text/plain'), /devices=fridge-1&/);
+  const mail = site.server.mails[0] ?? assert.fail('no email');
+  assert.match(partOf(mail, 'text/plain'), /^Site: Kitchen\s.*devices=fridge-1&/ms);
+  assert.match(new Map(mail.headers).get('subject') ?? '', /report: Kitchen, /);
 
   const blockers = async () =>
     (await planRollback(database)).blockers.map(({ object }) => object).filter((each) => each.includes('schedule'));
