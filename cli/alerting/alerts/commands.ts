@@ -33,7 +33,7 @@ export function addAlertCommands(program: Command): void {
       'alert stream (default: TELLTALE_ALERTS_URL, then the local platform, then ws://127.0.0.1:8081/ws/alerts)',
     )
     .option('--token-file <file>', 'file with a token, if alerts are not public')
-    .option('--zone <zone...>', 'only alerts in these zones, and earthquakes that will shake them')
+    .option('--zone <zone...>', 'only alerts in these sites or zones, and earthquakes that will shake the zones')
     .option('--min-severity <severity>', 'lowest severity to print: Extreme, Severe, Moderate, Minor or Unknown')
     .option('--min-intensity <mmi>', 'only earthquakes expected to reach this intensity, 3 to 10; other alerts pass')
     .option('--status <status...>', 'Actual, Exercise, Test (default: all)')

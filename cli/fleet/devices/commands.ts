@@ -38,7 +38,7 @@ export function addDeviceCommands(program: Command): void {
     description: 'list devices',
     examples: ['devices list', 'devices list --zone harbour --limit 1000 --json'],
   })
-    .option('--zone <zone>', 'only devices in this zone')
+    .option('--zone <zone>', 'only devices in this site or zone')
     .option('--tag <tag>', 'only devices with this tag')
     .option('--disabled', 'only disabled devices')
     .option('--retired', 'only retired devices')

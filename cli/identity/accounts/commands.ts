@@ -8,7 +8,7 @@ function addAccountOptions(command: Command): Command {
     .option('--name <text>', 'display name')
     .option('--email <address>', 'email address, for notifications and sign-in')
     .option('--role <role>', 'viewer, operator or admin')
-    .option('--zone <id>', 'grant access to a zone; repeatable', collectRepeatedOption)
+    .option('--zone <id>', 'grant access to a site or zone; repeatable', collectRepeatedOption)
     .option('--everywhere', 'grant access to all zones');
 }
 

@@ -19,7 +19,7 @@ export function addApiTokenCommands(program: Command): void {
     .option('--scope <scope>', 'read, operate or administer', 'read')
     .option(
       '--zone <id>',
-      'limit the token to a zone; repeatable (default: the zones of the account)',
+      'limit the token to a site or zone; repeatable (default: the zones of the account)',
       collectRepeatedOption,
     )
     .option('--ttl <duration>', 'how long it is valid, such as 90d (default: until you revoke it)')

@@ -16,7 +16,7 @@ export function addInvitationCommands(program: Command): void {
     examples: ['invitations add --role operator --zone oaxaca'],
   })
     .option('--role <role>', 'viewer, operator or admin', 'viewer')
-    .option('--zone <id>', 'grant access to a zone; repeatable', collectRepeatedOption)
+    .option('--zone <id>', 'grant access to a site or zone; repeatable', collectRepeatedOption)
     .option('--everywhere', 'grant access to all zones')
     .action(async (options: Parameters<typeof addInvitation>[0]) =>
       (await import('./change-invitations.ts')).addInvitation(options),

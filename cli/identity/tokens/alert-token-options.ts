@@ -48,7 +48,7 @@ export function addAlertTokenOptions(command: Command): Command {
     .option('--account <name>', 'subscriber name (the subject of the token)', parseAccount, 'subscriber')
     .option('--audience <name>', 'must match TELLTALE_BROADCASTER_TOKEN_AUDIENCE', 'telltale-alerts')
     .option('--issuer <name>', 'must match TELLTALE_BROADCASTER_TOKEN_ISSUER')
-    .option('--zone <id>', 'limit the token to a zone; repeatable', addZone)
+    .option('--zone <id>', 'limit the token to a site or zone; repeatable', addZone)
     .option('--dir <folder>', 'folder of the signing keys', '.telltale/tokens')
     .option(
       '--new-key',
