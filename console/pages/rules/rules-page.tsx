@@ -56,7 +56,6 @@ function restrictTemplatesToZones(
     ...rule,
     id: withZoneSuffix(String(rule['id']), zones[0]),
     scope: Object.assign({}, rule['scope'], { zones }),
-    ...('zone' in rule && { zone: zones[0] }),
   });
   return templates
     .filter(({ rules }) => zones.length > 0 && rules.every(({ kind }) => kind !== 'quorum'))

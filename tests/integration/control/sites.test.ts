@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict';
 import { createHash, randomBytes, randomUUID } from 'node:crypto';
 import { test } from 'node:test';
+import { limitInputSchema } from '../../../contracts/api/limits.ts';
 import { newEnrolmentTokenSchema } from '../../../contracts/operations/enrolment.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { setLimit } from '../../../control/alerting/limits/set-limit.ts';
+import { applyRules } from '../../../control/alerting/rules/apply-rules.ts';
+import { setDeviceLimits } from '../../../control/alerting/rules/device-limits.ts';
 import { updateDevice } from '../../../control/fleet/devices/change-device.ts';
 import { changeDevices } from '../../../control/fleet/devices/change-devices.ts';
 import { listDevices } from '../../../control/fleet/devices/device-directory.ts';
@@ -13,6 +18,7 @@ import { loadTargetHistory } from '../../../control/fleet/records/target-history
 import { deleteZone } from '../../../control/fleet/zones/delete-zone.ts';
 import { listSites } from '../../../control/fleet/zones/list-sites.ts';
 import { saveSite } from '../../../control/fleet/zones/save-site.ts';
+import { ruleSchema } from '../../../core/detection/rules/rule.ts';
 import type { DeviceId, DeviceKeyId } from '../../../core/identity/ids.ts';
 import { loadRegistryRows, loadRegistryVersions } from '../../../services/worker/project/registry-source.ts';
 import { actorWith, ADMIN, refusalOf, resultOf, valueOf } from '../../../testbed/registry/control.ts';
@@ -44,8 +50,8 @@ test('a rename, a move and a deletion each reach the projection and the history 
   assert.equal(taken.errors?.[0]?.pointer, '/name');
   const found = await listDevices(stores, ADMIN, { text: 'stor', limit: 10 });
   assert.deepEqual(
-    found.devices.map(({ device, site_id: site }) => [device, site]),
-    [['a', 'depot']],
+    found.devices.map(({ device, site_id: site, zones }) => [device, site, zones]),
+    [['a', 'depot', ['depot']]],
   );
   const listed = await listSites({ database, redis, contacts: new PresenceReader(redis) }, OF_DEPOT, { limit: 10 });
   assert.deepEqual(valueOf(listed).items, [{ id: 'depot', name: 'Store', devices: 1, offline: 1, alerts: 0 }]);
@@ -110,4 +116,33 @@ test("an operator moves no device into or out of another's site, and claims none
     [await enrolAfterItIsAdded('theirs', 'Shop'), await enrolAfterItIsAdded('own', 'Depot')],
     ['refused', 'done'],
   );
+});
+
+test('a geofence refuses a site, and no site or limit is saved while an older process runs', async () => {
+  await using stores = await openWorkerStores();
+  await addSites(stores);
+  const fence = {
+    kind: 'geofence',
+    id: 'fence',
+    version: 1,
+    headline: 'Left',
+    severity: 'Severe',
+    scope: {},
+    zone: 'depot',
+    when: 'outside',
+  };
+  const fenced = refusalOf(await applyRules(stores, ADMIN, [ruleSchema.parse(fence)]));
+  assert.match(fenced.detail, /depot is a site, which has no area/);
+
+  const older = JSON.stringify({ service: 'worker', machine: 'old', version: '0.6.0' });
+  await stores.redis.zadd(redisKeys.processes, Date.now() + 60_000, older);
+  const limit = limitInputSchema.parse({ metric: 'humidity', site: 'depot', above: 70, unit: '%RH' });
+  const refusals = [
+    refusalOf(await saveSite(stores, ADMIN, { id: 'barn', name: 'Barn' })),
+    refusalOf(await setLimit(stores, ADMIN, limit)),
+    refusalOf(await setDeviceLimits(stores, ADMIN, 'a', { metric: 'temperature', range: { min: 2, max: 8 } })),
+  ];
+  assert.deepEqual(new Set(refusals.map(({ code }) => code)), new Set(['upgrade-unfinished']));
+  const { rows } = await stores.database.query(`SELECT id FROM rules UNION SELECT id FROM zones WHERE id = 'barn'`);
+  assert.deepEqual(rows, []);
 });

@@ -8,6 +8,7 @@ import { PositionsStore } from '../../../services/worker/persist/positions-store
 import { MobilePositionUpdater } from '../../../services/worker/project/position-follower.ts';
 import { loadRegistryVersions } from '../../../services/worker/project/registry-source.ts';
 import { positionReadings } from '../../support/admitted-packs.ts';
+import { insertSite } from '../../support/insert-site.ts';
 import { changeRegistry, createProjector, projectNow, readDevice } from '../../support/projecting.ts';
 import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
@@ -53,18 +54,24 @@ test('a mobile device is where it said last, by its own clock and never back; a 
   assert.deepEqual(await report('fixed', NOW_US, 47.6, 19.1, 120), START);
 });
 
-test('the zones of a mobile device move with it', async () => {
+test('the zones of a mobile device move with it, and its site does not', async () => {
   await using stores = await openWorkerStores();
   const { report } = await openJourney(stores);
+  await insertSite(stores.database, 'depot', 'Depot');
+  await insertSite(stores.database, 'shop', 'Shop');
+  await stores.database.query(
+    `UPDATE devices SET site = 'Depot' WHERE id = 'mobile';
+     UPDATE devices SET site = 'Shop', position = ST_Point(29.5, 47.5, 4326) WHERE id = 'fixed'`,
+  );
   await changeRegistry(
     stores,
     `INSERT INTO zones (id, name, area, registry_version) VALUES ('east', 'East', ST_GeomFromText($2, 4326), $1)`,
     SQUARE,
   );
   await report('mobile', NOW_US, 47.5, 29.5);
-  assert.deepEqual((await readDevice(stores, 'mobile'))?.zones, ['east']);
+  assert.deepEqual((await readDevice(stores, 'mobile'))?.zones, ['depot', 'east']);
   await report('mobile', NOW_US + 1, 47.5, 30.5);
-  assert.deepEqual((await readDevice(stores, 'mobile'))?.zones, []);
+  assert.deepEqual((await readDevice(stores, 'mobile'))?.zones, ['depot']);
 });
 
 test('a fleet at rest does not move the version of the registry, and all that moved are one change', async () => {
