@@ -9,7 +9,7 @@ import { formatTimestamptz } from '../../../platform/postgres/readings/series-qu
 import { CURRENT_MAINTENANCE_SQL, isoTimeSql as iso } from './maintenance-periods.ts';
 import { deviceNotFound } from './stored-device.ts';
 import { withOffsets } from '../calibrations/list-calibrations.ts';
-import { deviceInZoneSql, deviceAtSiteSql } from '../zones/device-in-zone.ts';
+import { deviceAtSiteSql, deviceInAreaSql, deviceInZoneSql } from '../zones/device-in-zone.ts';
 
 /** A device as the CLI prints it, so the field names are public. Times are ISO 8601. */
 export interface DeviceListEntry {
@@ -82,14 +82,17 @@ export interface DeviceFilter {
 const DEVICE_TABLES = `devices d LEFT JOIN device_clocks c ON c.device_id = d.id
   LEFT JOIN zones site ON ${deviceAtSiteSql('site')} AND ($1::text[] IS NULL OR site.id = ANY($1))`;
 
-/** Device columns. $1 is the actor's zones; other zones are omitted. */
+/** Device columns. $1 is the actor's zones; other zones are omitted. `zonesOf` completes `zones`. */
 const DEVICE = `
   d.id AS device, d.version, d.name, d.class, d.disabled, ${iso('d.retired_at')} AS retired_at, d.status, d.site, d.owner, d.altitude_m AS alt_m, d.tags,
   ST_Y(d.position::geometry) AS lat, ST_X(d.position::geometry) AS lon,
-  ARRAY(SELECT z.id FROM zones z WHERE ${deviceInZoneSql()} AND ($1::text[] IS NULL OR z.id = ANY($1))
-        ORDER BY z.id) AS zones,
+  ARRAY(SELECT z.id FROM zones z WHERE ${deviceInAreaSql()} AND ($1::text[] IS NULL OR z.id = ANY($1))) AS zones,
   site.id AS site_id,
   ${iso('c.updated_at')} AS heard_at, c.offset_ms AS clock_offset_ms`;
+
+/** Adds the site to a row's zones, and sorts them. PostgreSQL is slower to do this for each device. */
+const zonesOf = ({ zones, site_id: site }: DeviceListEntry): readonly string[] =>
+  (site === null ? zones : [...zones, site]).toSorted();
 
 /** Lists matching devices by id. `total` counts all visible non-retired devices, regardless of the filter. */
 export async function listDevices(
@@ -117,7 +120,7 @@ export async function listDevices(
     `SELECT count(*)::int AS total FROM devices d WHERE retired_at IS NULL AND ${deviceVisibleSql('$1')}`,
     [actor.zones],
   );
-  return { total: rows[0]?.total ?? 0, devices };
+  return { total: rows[0]?.total ?? 0, devices: devices.map((row) => Object.assign(row, { zones: zonesOf(row) })) };
 }
 
 export async function findDeviceRecord(
@@ -157,6 +160,7 @@ export async function findDeviceRecord(
   });
   return successResult({
     ...device,
+    zones: zonesOf(device),
     ...(maintenance && { maintenance }),
     keys: keys.rows,
     api_keys: apiKeys.rows,

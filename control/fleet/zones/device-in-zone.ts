@@ -4,8 +4,8 @@
 export const deviceAtSiteSql = (zone = 'z', device = 'd'): string =>
   `(${zone}.is_site AND ${zone}.name = ${device}.site)`;
 
-/** Excluding sites lets PostgreSQL use the index that omits their empty areas. */
-const deviceInAreaSql = (zone: string, device: string): string =>
+/** SQL condition: the zone's area covers the device. Excluding sites lets PostgreSQL use the index that omits their empty areas. */
+export const deviceInAreaSql = (zone = 'z', device = 'd'): string =>
   `(NOT ${zone}.is_site AND ST_Covers(${zone}.area, ${device}.position::geometry))`;
 
 /** SQL condition: the zone's area covers the device, or the zone is its site. */
