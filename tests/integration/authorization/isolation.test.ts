@@ -7,12 +7,19 @@ import { PresenceReader } from '../../../control/fleet/devices/presence.ts';
 import { DataCentreClients } from '../../../control/seismic/data-centres/data-centre-clients.ts';
 import { changeTrackRecordSettings } from '../../../control/seismic/track-record/settings.ts';
 import { updateTrackRecord } from '../../../control/seismic/track-record/update-track-record.ts';
+import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
+import { AlertFollower } from '../../../services/worker/associate/alert-follower.ts';
+import { WarnedZoneResolver } from '../../../services/worker/associate/warned-zone-resolver.ts';
+import { numberReading } from '../../../testbed/readings/packs.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
+import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
+import { createDetecting, readTransitions } from '../../support/detecting.ts';
 import { ALL, openSubscriber } from '../../support/alert-subscriber.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { eventually } from '../../support/eventually.ts';
 import type { ReceivedMail } from '../../../testbed/stack/mail-server.ts';
 import { partOf } from '../../support/mail-parts.ts';
-import { PLACES } from '../../support/observed-region.ts';
+import { ObservedRegion, PLACES } from '../../support/observed-region.ts';
 import { runJobs } from '../../support/running-jobs.ts';
 import { CASES } from '../api/all-cases.ts';
 import { createCallers, signInAgain, type Caller } from './callers.ts';
@@ -38,7 +45,7 @@ let callers: readonly Caller[];
 let targets: Targets;
 let operations: readonly Operation[];
 
-before(async () => {
+async function openSeededPlatform(): Promise<void> {
   platform = await openPlatform();
   const { api } = platform;
   platform.own(await runJobs(api));
@@ -62,7 +69,9 @@ before(async () => {
   targets = await seedTargets(platform, admins, alerts);
   callers = await createCallers(platform);
   operations = await loadOperations(api);
-});
+}
+
+before(openSeededPlatform);
 after(async () => await platform[Symbol.asyncDispose]());
 
 const raiseQuakes = async () => [await raiseQuake(platform), await raiseQuake(platform, { origin: PLACES.south })];
@@ -94,13 +103,13 @@ function declaredRefusal({ 'x-role': needs, 'x-scope': scope }: Operation, { rol
 }
 
 /** Calls an operation in every generated way as every caller, and returns the violations. */
-async function sweep(operation: Operation): Promise<readonly string[]> {
+async function sweep(operation: Operation, requests: readonly GeneratedRequest[]): Promise<readonly string[]> {
   const { name, method, 'x-scope': scope } = operation;
   const violations: string[] = [];
   let isReached = scope === 'global' || scope === 'gateway';
   for (const caller of callers) {
     const refusal = declaredRefusal(operation, caller);
-    for (const request of requestsOf(operation).slice(refusal === undefined ? 0 : -1)) {
+    for (const request of requests.slice(refusal === undefined ? 0 : -1)) {
       const { status, text } = await send(caller, method, request);
       const report = (what: string) => violations.push(`${caller.name}: ${method} ${request.path}: ${what}`);
       const sent = request.body?.replace(/"content":"(.*?)"/, (_, file: string) => atob(file));
@@ -147,32 +156,11 @@ test("operations on the caller's own account and sessions declare the scope self
   );
 });
 
-test('no read reveals anything outside a site', async (t) => {
-  const { database } = platform.api.stores;
-  const zones = await database.query('SELECT id, area FROM zones');
-  const devices = await database.query('SELECT id, site FROM devices');
-  await database.query(
-    `UPDATE devices d SET site = z.name FROM zones z WHERE ST_Covers(z.area, d.position::geometry);
-     UPDATE zones SET is_site = true, area = ST_GeomFromText('MULTIPOLYGON EMPTY', 4326);
-     UPDATE registry_state SET version = version + 1`,
-  );
-  t.after(async () => {
-    await database.query(
-      `WITH areas AS (UPDATE zones z SET is_site = false, area = old.area::geometry
-                      FROM json_to_recordset($1) old (id text, area text) WHERE old.id = z.id),
-         labels AS (UPDATE devices d SET site = old.site FROM json_to_recordset($2) old (id text, site text) WHERE old.id = d.id)
-       UPDATE registry_state SET version = version + 1`,
-      [JSON.stringify(zones.rows), JSON.stringify(devices.rows)],
-    );
-  });
-  const violations: string[] = [];
-  for (const operation of withMethod('GET')) {
-    if (operation['x-scope'] === 'zone') violations.push(...(await sweep(operation)));
-  }
-  assert.deepEqual([...new Set(violations)], []);
-});
-
-test('no operation reveals or changes anything outside the zone', async () => {
+/** Sweeps the operations in an order in which none spoils another, and also reports changed rows outside `north`. */
+async function sweepAll(
+  requestsFor: typeof requestsOf,
+  isIncluded: (operation: Operation) => boolean = () => true,
+): Promise<readonly string[]> {
   const snapshot = async () => await snapshotOutside(platform.api.stores.database, targets);
   const original = await snapshot();
   const writes = withMethod('POST', 'PUT', 'PATCH');
@@ -186,13 +174,18 @@ test('no operation reveals or changes anything outside the zone', async () => {
   const ordered = [...writes.filter((each) => !endings.includes(each)), ...withMethod('GET'), ...endings];
   assert.equal(ordered.length, operations.length);
   const violations: string[] = [];
-  for (const operation of ordered) violations.push(...(await sweep(operation)));
+  for (const operation of ordered.filter(isIncluded))
+    violations.push(...(await sweep(operation, requestsFor(operation))));
   const current = await snapshot();
   violations.push(
     ...original.filter((row) => !current.includes(row)).map((row) => `changed or deleted: ${row}`),
     ...current.filter((row) => !original.includes(row)).map((row) => `written: ${row}`),
   );
-  assert.equal(violations.length, 0, [...new Set(violations)].join('\n'));
+  return [...new Set(violations)];
+}
+
+test('no operation reveals or changes anything outside the zone', async () => {
+  assert.deepEqual(await sweepAll(requestsOf), []);
 });
 
 test('an earthquake looks the same wherever a foreign witness is, and whatever it measured', async () => {
@@ -319,4 +312,93 @@ test('no email or webhook reveals anything outside the zone', async () => {
   assert.doesNotMatch(received.mailServer, /#welcome=|subscriber@/);
   assert.match(mailsTo('root'), /canary-home/, 'control');
   assert.match(postsTo('siren'), /canary-bearer.*canary-device/, 'control');
+});
+
+/** Starts again, because the sweep has deleted what `north` owned. Each zone becomes a site with the same devices. */
+async function reopenWithSites(): Promise<void> {
+  await platform[Symbol.asyncDispose]();
+  await openSeededPlatform();
+  await platform.api.stores.database.query(
+    `UPDATE registry_state SET version = version + 1;
+     UPDATE devices d SET site = z.name, registry_version = (SELECT version FROM registry_state)
+     FROM zones z WHERE ST_Covers(z.area, d.position::geometry);
+     UPDATE zones SET is_site = true, area = ST_GeomFromText('MULTIPOLYGON EMPTY', 4326)`,
+  );
+}
+
+test("streams, routes and channels of a site get only its devices' alerts, and an active alert follows a move", async () => {
+  await reopenWithSites();
+  const { api, hooks, succeed } = platform;
+  const { database, redis, log } = api.stores;
+  const region = ObservedRegion.reopen(api.stores);
+  await new Registry(database).applyRules([
+    thresholdRule({ id: 'damp', status: 'Actual', scope: { metrics: ['damp'] } }),
+  ]);
+  await region.project();
+  const [north, south] = [await signInAgain(api, 'north-admin'), await signInAgain(api, 'canary-account')];
+  const listeners = [await listen(platform, north), await listen(platform, south)];
+  const raise = async (device: string): Promise<string> => {
+    await region.send({ device, readings: [numberReading('damp', Date.now() * 1000, 20)] });
+    const raised = (await readTransitions(redis)).find(
+      ({ transition }) => transition.rule === 'damp' && transition.subject === device,
+    );
+    return raised?.transition.alert_id ?? assert.fail(`${device} raised no alert`);
+  };
+  let alerts: readonly string[] = [];
+  const foundIn = (text = '') => alerts.map((id) => text.includes(id));
+  await platform.deliver(async () => (alerts = [await raise('north-1'), await raise('south-1')]));
+  const postsTo = (id: string) =>
+    hooks.posts.flatMap(({ path, body }) => (path.startsWith(`/${id}`) ? body.toString() : [])).join();
+  assert.deepEqual(foundIn(postsTo('north-hook')), [true, false], "a site's channel");
+  assert.deepEqual(foundIn(postsTo('canary-siren')), [false, true], 'a route for a site, on a shared channel');
+  // Both sites get this alert, after which a stream has all earlier ones.
+  const last = await raiseQuake(platform);
+  for (const [index, collect] of listeners.entries()) {
+    const texts = await collect([last]);
+    for (const source of ['socket', 'relay', 'events', 'active'])
+      assert.deepEqual(foundIn(texts.get(source)), [index === 0, index === 1], source);
+  }
+
+  const moveTo = async (site: string): Promise<void> => {
+    await succeed(root.token ?? '', 'PATCH /v1/devices/north-1', { site });
+    await region.project();
+    const { view: registry } = createDetecting({ reader: redis, redis });
+    const zones = new WarnedZoneResolver(redis, registry, log);
+    await new AlertFollower({ redis, registry, alerts: new AlertLog(redis), zones }).pass();
+  };
+  const activeFor = async (session: string) => {
+    const { token } = await succeed(session, 'POST /v1/sessions/alerts-token');
+    const headers = { authorization: `Bearer ${String(token)}` };
+    return foundIn(await (await fetch(`${platform.broadcasterUrl}/v1/alerts/active`, { headers })).text());
+  };
+  await moveTo('canary-zone');
+  await eventually(async () => {
+    assert.deepEqual(await activeFor(north), [false, false]);
+    assert.deepEqual(await activeFor(south), [true, true]);
+    await succeed(south, `GET /v1/alerts/${alerts[0]}`);
+  });
+  await moveTo('The north');
+});
+
+test('no operation reveals or changes anything outside the site', async () => {
+  // Real alerts have ended the drills.
+  await platform.api.stores.database.query(`UPDATE drills SET ends_at = now() + interval '1 hour', ended_by = NULL`);
+  // The sweep of the zone has tested the roles.
+  callers = callers.filter(({ name }) => name === 'north-admin' || name === 'operate token');
+  const placing = ['POST /v1/devices', 'PATCH /v1/devices/{id}', 'POST /v1/enrolment-tokens'];
+  const withSites = (operation: Operation) => {
+    const requests = requestsOf(operation);
+    if (!placing.includes(operation.name)) return requests;
+    const placed = ['canary-zone', 'The north'].flatMap((site) =>
+      requests.map((request) => ({ ...request, body: request.body?.replace(/}$/, `,"site":"${site}"}`) })),
+    );
+    return [...requests, ...placed];
+  };
+  assert.deepEqual(
+    await sweepAll(withSites, (operation) => operation['x-scope'] === 'zone'),
+    // The admin of a site has no area to draw in, and cannot delete the site.
+    ['POST /v1/zones/imports', 'PUT /v1/zones/{id}', 'DELETE /v1/zones/{id}'].map(
+      (name) => `${name}: no request succeeded, so it is not tested`,
+    ),
+  );
 });
