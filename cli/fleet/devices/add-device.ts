@@ -6,6 +6,7 @@ import { localOperator } from '../../operator.ts';
 import { printNotice, printResult, type OutputOptions } from '../../output/print.ts';
 import { applyRegistryChange, ProjectionFailure } from '../../stores/with-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
+import { warnOfMereLabel } from '../sites/warn-of-label.ts';
 import { readOrGeneratePublicKey, type KeyFileOptions } from './key-file.ts';
 import { parsePosition, type PositionOptions } from './position-option.ts';
 
@@ -54,6 +55,7 @@ export async function addDevice(deviceId: string, options: AddDeviceOptions): Pr
     if (newKey !== undefined && !(error instanceof ProjectionFailure)) rmSync(newKey, { force: true });
     throw error;
   }
+  await warnOfMereLabel(device.site);
 }
 
 function describeChanges(deviceId: string, changed: readonly string[]): string {

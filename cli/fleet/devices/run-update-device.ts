@@ -7,6 +7,7 @@ import { parseDurationMs } from '../../options/duration.ts';
 import { printConfirmation, type OutputOptions } from '../../output/print.ts';
 import { applyRegistryChange } from '../../stores/with-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
+import { warnOfMereLabel } from '../sites/warn-of-label.ts';
 import { DEVICE_OPTION_NAMES } from './add-device.ts';
 import { parsePosition, type PositionOptions } from './position-option.ts';
 
@@ -71,6 +72,7 @@ export async function runUpdateDevice(deviceId: string, options: DescribeOptions
     },
     `${deviceId} is updated`,
   );
+  await warnOfMereLabel(change.site);
 }
 
 function parseInterval(text: string | undefined): number | null | undefined {

@@ -7,6 +7,7 @@ import { parseDurationMs } from '../../options/duration.ts';
 import { printResult, type OutputOptions } from '../../output/print.ts';
 import { applyRegistryChange } from '../../stores/with-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
+import { warnOfMereLabel } from '../sites/warn-of-label.ts';
 
 interface EnrolmentTokenOptions extends PositionOptions, OutputOptions {
   readonly device?: string;
@@ -31,4 +32,5 @@ export async function printEnrolmentToken(options: EnrolmentTokenOptions): Promi
     (stores) => issueEnrolmentToken(stores, localOperator(), request),
     (created) => printResult(options, created, [created.token]),
   );
+  await warnOfMereLabel(request.site);
 }

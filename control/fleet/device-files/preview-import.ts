@@ -10,7 +10,8 @@ import { checkRegistration, mergeAttributes } from '../devices/register-devices.
 import { loadStoredDevices, pickDeviceAttributes, type DeviceAttributes } from '../devices/stored-device.ts';
 import type { DeviceImportRow } from './device-table.ts';
 import { registrationOf } from './write-imported.ts';
-import { checkSiteMove, loadSiteIds } from '../zones/site-members.ts';
+import { describeMereLabel, loadSites } from '../zones/site-labels.ts';
+import { loadSiteMoveCheck } from '../zones/site-members.ts';
 
 export interface ImportPreview {
   /** The rows that add or change a device. */
@@ -36,6 +37,9 @@ export async function previewImport(
     await sampleRegisteredPositions(database, actor),
   );
   const checkCase = await createCaseCheck(database, actor, rows, pace);
+  const checkSiteMove = await loadSiteMoveCheck(database, actor);
+  const sites = await loadSites(database, actor.zones);
+  const seenSites = new Set<string>();
   for (let from = 0; from < rows.length; from += BATCH_SIZE) {
     const batch = rows.slice(from, from + BATCH_SIZE);
     const ids = batch.map(({ device }) => device.device);
@@ -45,8 +49,6 @@ export async function previewImport(
       ...mergeAttributes(registrationOf(device), known.get(device.device)),
     }));
     const inside = await runThrottled(pace, () => findDevicesInZones(database, actor, merged));
-    const sites = [...merged, ...known.values()].map(({ site }) => site);
-    const siteIdOf = await runThrottled(pace, () => loadSiteIds(database, sites));
     const newNames = batch.flatMap(({ device }) => (known.has(device.device) ? [] : (device.name ?? [])));
     const namesakes = await runThrottled(pace, () => findNamesakes(database, actor, newNames));
     for (const { line, device } of batch) {
@@ -57,7 +59,7 @@ export async function previewImport(
       const isInside = inside === undefined || inside.has(id);
       const refusal =
         checkRegistration(registration, stored, undefined)?.detail ??
-        checkSiteMove(actor, siteIdOf, { device: id, from: stored?.site, to: after.site })?.detail ??
+        checkSiteMove({ device: id, from: stored?.site, to: after.site })?.detail ??
         (isInside ? undefined : `${id} would be outside the zones of ${actor.name}`);
       if (refusal !== undefined) {
         errors.push({ line, column: null, detail: refusal });
@@ -67,6 +69,11 @@ export async function previewImport(
       const diff = stored === undefined ? { before: null, after } : diffFields(pickDeviceAttributes(stored), after);
       if (diff === undefined) continue;
       changes.push({ line, device: id, before: diff.before, after: { ...diff.after } });
+      if (after.site !== null && after.site !== stored?.site && !seenSites.has(after.site)) {
+        seenSites.add(after.site);
+        const label = describeMereLabel(after.site, sites);
+        if (label !== undefined) warnings.push({ line, detail: `${id} is in no site: ${label}` });
+      }
       const namesake = stored === undefined ? namesakes.get(device.name?.toLowerCase() ?? '') : undefined;
       if (namesake !== undefined && namesake.name !== device.name) {
         const detail = `${id} would be added beside "${namesake.name}" (${namesake.id}): to update that device, give its id or exact name`;
@@ -120,7 +127,9 @@ async function createCaseCheck(
     }
     const otherSite = site ? checkSite(site) : undefined;
     if (otherSite !== undefined)
-      details.push(`has the site "${site}", but "${otherSite}" is also in use: they count as two sites`);
+      details.push(
+        `has the site "${site}", but "${otherSite}" is also in use: the two spellings do not count as one place`,
+      );
     return details;
   };
 }

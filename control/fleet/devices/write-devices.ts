@@ -3,7 +3,7 @@ import { failureResult, successResult } from '../../../core/result.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { errorOutcome, type OperationError, type Outcome } from '../../outcome.ts';
 import { deviceAuditSubject, diffFields, type AuditEvent } from '../../security/audit/audit-entry.ts';
-import { checkSiteMove, loadSiteIds } from '../zones/site-members.ts';
+import { loadSiteIds, loadSiteMoveCheck, type SiteMove } from '../zones/site-members.ts';
 import type { DeviceAttributes } from './stored-device.ts';
 
 interface DeviceWithAttributes extends DeviceAttributes {
@@ -22,6 +22,7 @@ const POSITION = 'ST_SetSRID(ST_MakePoint(given.lon, given.lat), 4326)::geograph
 
 /**
  * The only code that inserts devices. The caller has checked that all of them are new, and rolls back after an error.
+ * @param tokenSite the `site` of the enrolment token, which was checked when the token was issued
  * @returns an audit event for each device
  */
 export async function insertDevices(
@@ -29,6 +30,7 @@ export async function insertDevices(
   actor: Actor,
   devices: readonly DeviceWithAttributes[],
   registryVersion: string,
+  tokenSite: string | null = null,
 ): Promise<Outcome<readonly AuditEvent[]>> {
   if (devices.length === 0) return successResult([]);
   await client.query(
@@ -40,9 +42,8 @@ export async function insertDevices(
     client,
     devices.map(({ site }) => site),
   );
-  const refusal =
-    devices.map(({ device, site }) => checkSiteMove(actor, siteIdOf, { device, from: null, to: site })).find(Boolean) ??
-    (await checkDevicesInZones(client, actor, devices));
+  const moves = devices.map(({ device, site }) => ({ device, from: tokenSite, to: site }));
+  const refusal = (await checkSiteMoves(client, actor, moves)) ?? (await checkDevicesInZones(client, actor, devices));
   if (refusal !== undefined) return failureResult(refusal);
   return successResult(
     devices.map(({ device, ...attributes }) => {
@@ -75,9 +76,7 @@ export async function updateDevices(
     client,
     moves.flatMap(({ from, to }) => [from, to]),
   );
-  const refusal =
-    moves.map((move) => checkSiteMove(actor, siteIdOf, move)).find(Boolean) ??
-    (await checkDevicesInZones(client, actor, changes));
+  const refusal = (await checkSiteMoves(client, actor, moves)) ?? (await checkDevicesInZones(client, actor, changes));
   if (refusal !== undefined) return failureResult(refusal);
   const withSiteId = (attributes: DeviceAttributes) => ({ ...attributes, site_id: siteIdOf(attributes.site) });
   return successResult(
@@ -94,6 +93,16 @@ export async function updateDevices(
 export async function touchDevices(client: PoolClient, ids: readonly string[], registryVersion: string): Promise<void> {
   if (ids.length === 0) return;
   await client.query('UPDATE devices SET registry_version = $2 WHERE id = ANY($1)', [ids, registryVersion]);
+}
+
+async function checkSiteMoves(
+  client: PoolClient,
+  actor: Actor,
+  moves: readonly SiteMove[],
+): Promise<OperationError | undefined> {
+  if (moves.every(({ from, to }) => from === to)) return undefined;
+  const check = await loadSiteMoveCheck(client, actor);
+  return moves.map((move) => check(move)).find(Boolean);
 }
 
 /** Rejects a change that leaves a device outside the actor's zones. */

@@ -10,7 +10,7 @@ import type { DatabaseStore } from '../../stores.ts';
 import { checkNewDeviceId } from '../devices/register-devices.ts';
 import { checkNewOwner } from '../devices/stored-device.ts';
 import { reissueEnrolmentToken } from './replace-hardware.ts';
-import { checkSiteMove, loadSiteIds } from '../zones/site-members.ts';
+import { loadSiteMoveCheck } from '../zones/site-members.ts';
 
 export interface IssuedEnrolmentToken {
   /** Plaintext enrolment token; never stored. */
@@ -39,8 +39,9 @@ export async function issueEnrolmentToken(
   return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, registryVersion) => {
     const { class: deviceClass, site, owner } = described;
     const move = { device: device ?? 'the device', from: null, to: site };
-    const foreignSite = checkSiteMove(actor, await loadSiteIds(client, [site]), move);
-    if (foreignSite !== undefined) return { ok: false, error: foreignSite };
+    const checkMove = await loadSiteMoveCheck(client, actor);
+    const wrongSite = checkMove(move);
+    if (wrongSite !== undefined) return { ok: false, error: wrongSite };
     const { rows } = await client.query<{ expires_at: Date; is_seen: boolean }>(
       `WITH made AS (
          INSERT INTO enrolment_tokens (hash, device_id, class, site, owner, position, expires_at, registry_version)

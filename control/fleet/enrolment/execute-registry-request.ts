@@ -103,7 +103,7 @@ async function enrol(client: PoolClient, request: QueuedEnrolment): Promise<Chan
   const version = await bumpRegistryVersion(client);
   const attributes = { ...described, name: null, status: 'Actual', tags: [], alt_m: null };
   const newDevices = known.length === 0 ? [{ device: request.device, ...attributes }] : [];
-  const added = await insertDevices(client, actorOf(request.device), newDevices, version);
+  const added = await insertDevices(client, actorOf(request.device), newDevices, version, described.site);
   if (!added.ok) return 'enrolment-token-invalid';
   if (known.length > 0) await touchDevices(client, [request.device], version);
   await insertDeviceKeys(client, [key]);

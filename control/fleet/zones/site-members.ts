@@ -1,14 +1,16 @@
 /** Who may move a device between sites, and how the audit log records it. */
 import type { PoolClient } from 'pg';
+import type { NamedRef } from '../../../contracts/api/common.ts';
 import type { Actor } from '../../actor.ts';
-import { errorOutcome, type OperationError } from '../../outcome.ts';
+import { errorOutcome, fieldErrorOutcome, type OperationError } from '../../outcome.ts';
 import { deviceAuditSubject, type AuditEvent } from '../../security/audit/audit-entry.ts';
+import { loadSites } from './site-labels.ts';
 
 /** A device's `site`, which may be a mere label. */
 type SiteName = string | null | undefined;
 
 /** Gives the id of the site with a name; null if there is none. */
-export type SiteIdLookup = (name: SiteName) => string | null;
+type SiteIdLookup = (name: SiteName) => string | null;
 
 export async function loadSiteIds(
   client: Pick<PoolClient, 'query'>,
@@ -24,23 +26,43 @@ export async function loadSiteIds(
   return (name) => ids.get(name) ?? null;
 }
 
+export interface SiteMove {
+  readonly device: string;
+  readonly from: SiteName;
+  readonly to: SiteName;
+}
+
+/** Returns the check that every change of a device's `site` must pass. An unchanged one always passes. */
+export async function loadSiteMoveCheck(
+  client: Pick<PoolClient, 'query'>,
+  actor: Actor,
+): Promise<(move: SiteMove) => OperationError | undefined> {
+  const sites = await loadSites(client, null);
+  const byName = new Map<SiteName, NamedRef>(sites.map((site) => [site.name, site]));
+  const byVariant = new Map<SiteName, NamedRef>([
+    ...sites.map((site) => [site.id, site] as const),
+    ...sites.map((site) => [site.name.toLowerCase(), site] as const),
+  ]);
+  return ({ device, from, to }) => {
+    if (from === to) return undefined;
+    const joined = byName.get(to);
+    const meant = byVariant.get(to?.toLowerCase());
+    const refusal =
+      checkAccess(actor, `${device} would leave`, byName.get(from)) ??
+      checkAccess(actor, `${device} would join`, joined);
+    if (refusal !== undefined || joined !== undefined || meant === undefined) return refusal;
+    const fix = hasAccess(actor, meant) ? `write "${meant.name}" to put ${device} in that site` : 'choose another';
+    return fieldErrorOutcome('site', `"${to}" looks like a site, but would be only a label: ${fix}`).error;
+  };
+}
+
+const hasAccess = ({ zones }: Actor, site: NamedRef): boolean => zones === null || zones.includes(site.id);
+
 /** Moving a device needs access to both the site that it leaves and the one that it joins. */
-export function checkSiteMove(
-  { name: actor, zones }: Actor,
-  siteIdOf: SiteIdLookup,
-  { device, from, to }: { readonly device: string; readonly from: SiteName; readonly to: SiteName },
-): OperationError | undefined {
-  if (zones === null || from === to) return undefined;
-  for (const [verb, name] of [
-    ['leave', from],
-    ['join', to],
-  ]) {
-    const id = siteIdOf(name);
-    if (id === null || zones.includes(id)) continue;
-    const detail = `${device} would ${verb} the site "${name}", to which ${actor} has no access: ask a global admin`;
-    return errorOutcome('forbidden', detail, [{ pointer: '/site', detail }]).error;
-  }
-  return undefined;
+function checkAccess(actor: Actor, move: string, site: NamedRef | undefined): OperationError | undefined {
+  if (site === undefined || hasAccess(actor, site)) return undefined;
+  const detail = `${move} the site "${site.name}", to which ${actor.name} has no access: ask a global admin`;
+  return errorOutcome('forbidden', detail, [{ pointer: '/site', detail }]).error;
 }
 
 /** The entry of a device that joins or leaves a site because the site itself was added, renamed or deleted. */

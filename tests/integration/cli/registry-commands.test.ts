@@ -373,6 +373,10 @@ test('a site is added, renamed, put in maintenance and deleted; it never gets an
   assert.deepEqual((await json('sites', 'add', 'North building'))['devices'], ['at-site']);
   await json('sites', 'rename', 'north-building', 'Main building');
   await assertRefused(1, /already exists, as "Main building"/, 'sites', 'add', 'North building');
+  const describe = ['devices', 'describe', 'at-site', '--site'];
+  assert.match((await telltale(...describe, 'Main bilding')).stderr, /only a label.+Did you mean "Main building"\?/);
+  assert.doesNotMatch((await telltale(...describe, 'Main building')).stderr, /warning/);
+  await assertRefused(2, /--site "north-building" .+ write "Main building"/, ...describe, 'north-building');
   assert.deepEqual((await readDevice(stores, 'at-site'))?.zones, ['north-building']);
   assert.match((await telltale('sites', 'list')).stdout, /north-building +Main building +1 +1 +0/);
   assert.match((await telltale('zones', 'list')).stdout, /north-building +Main building +site/);

@@ -66,6 +66,22 @@ test('a rename, a move and a deletion each reach the projection and the history 
   assert.deepEqual(zones, [[], ['shop'], ['depot'], []]);
 });
 
+test("a site's id, or its name in another case, is refused as a new label, but an earlier one stays", async () => {
+  await using stores = await openWorkerStores();
+  resultOf(await registerDevices(stores, ADMIN, [deviceRegistration('old', { site: 'depot' })]));
+  await addSites(stores);
+  resultOf(await saveSite(stores, ADMIN, { id: 'depot', name: 'Store' }));
+  const refusals = [
+    refusalOf(await updateDevice(stores, ADMIN, 'a', { site: 'depot' })),
+    refusalOf(await registerDevices(stores, ADMIN, [deviceRegistration('c', { site: 'STORE' })])),
+    refusalOf(await issueEnrolmentToken(stores, ADMIN, newEnrolmentTokenSchema.parse({ site: 'store' }))),
+  ];
+  for (const { detail } of refusals) assert.match(detail, /write "Store"/);
+  const ofShop = actorWith({ role: 'operator', zones: ['shop'] });
+  assert.doesNotMatch(refusalOf(await updateDevice(stores, ofShop, 'b', { site: 'depot' })).detail, /Store/);
+  resultOf(await updateDevice(stores, ADMIN, 'old', { site: 'depot', name: 'Old' }));
+});
+
 test("an operator moves no device into or out of another's site, and claims none of its ids", async () => {
   await using stores = await openWorkerStores();
   await addSites(stores);
