@@ -22,6 +22,13 @@ export function formatAlertTitle({ headline: stored, near, device, past, status 
   return status === 'Actual' ? marked : `${t.status[status]}: ${marked}`;
 }
 
+/** The title with the device's site, unless that only repeats the device's name. */
+export function formatAlertTitleWithSite(alert: AlertSummary & Pick<Alert, 'site'>, t: Texts): string {
+  const { site, device } = alert;
+  const title = formatAlertTitle(alert, t);
+  return site === undefined || site === device?.name ? title : `${title}, ${site}`;
+}
+
 /** The worker stores at most this many stations as evidence for an alert. */
 const MAX_STATIONS = 150;
 const NOT_ONLINE_NEARBY: ReadonlySet<string> = new Set(['silent', 'disabled', 'too-far', 'no-position']);

@@ -16,14 +16,16 @@ interface HistoryOptions extends OutputOptions {
   readonly limit: string;
 }
 
+/** The table has a row for each incident, which shows its newest alert. The JSON has every alert. */
 export async function printAlertHistory(options: HistoryOptions): Promise<void> {
   const limit = parseLimit('--limit', options.limit, MAX_LIMIT);
-  const query = { device: options.device, rule: options.rule, limit };
+  const group = options.json === true ? undefined : ('incident' as const);
+  const query = { device: options.device, rule: options.rule, group, limit };
   const { items } = await withDatabaseAndRedis((stores) => listAlerts(stores, localOperator(), query));
   // The JSON keeps the order of the API.
-  const byStart = items.toSorted((a, b) => Date.parse(alertStartedAt(b)) - Date.parse(alertStartedAt(a)));
+  const byStart = items.toSorted((a, b) => Date.parse(startOf(b)) - Date.parse(startOf(a)));
   const rows = byStart.map((alert) => [
-    alertStartedAt(alert),
+    startOf(alert),
     periodOf(alert)?.ended_at ?? alert.ended_at ?? '',
     alert.past === true ? 'past' : alert.state,
     alert.status === 'Actual' ? alert.severity : `${alert.severity} (${alert.status})`,
@@ -32,10 +34,13 @@ export async function printAlertHistory(options: HistoryOptions): Promise<void> 
     alert.id,
     alert.end_reason === undefined ? '' : END_REASON_WORDS.en[alert.end_reason],
     formatPeak(alert),
+    alert.site ?? '',
   ]);
-  const headers = ['began', 'ended', 'state', 'severity', 'alert', 'device', 'id', 'outcome', 'peak'];
+  const headers = ['began', 'ended', 'state', 'severity', 'alert', 'device', 'id', 'outcome', 'peak', 'site'];
   printResult(options, { alerts: items }, rows.length === 0 ? ['no alerts'] : formatTable(headers, rows));
 }
+
+const startOf = (alert: Alert): string => alert.incident_started_at ?? alertStartedAt(alert);
 
 const PEAK_DIGITS = 7;
 

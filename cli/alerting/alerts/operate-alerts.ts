@@ -7,6 +7,7 @@ import { setAlertCause as explain } from '../../../control/alerting/alerts/set-a
 import { parseInput, type Outcome } from '../../../control/outcome.ts';
 import type { Stores } from '../../../control/stores.ts';
 import { CommandFailure, UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
+import { readDevices } from '../../../platform/redis/read-projection.ts';
 import { localOperator } from '../../operator.ts';
 import { describeEvidence } from '../../output/describe-evidence.ts';
 import { printConfirmation, printResult, type OutputOptions } from '../../output/print.ts';
@@ -52,14 +53,18 @@ export async function recordAlertCause(alertId: string, text: string, options: A
 }
 
 export async function printAlerts(options: OutputOptions): Promise<void> {
-  const active = await withRedis(await requireRedisUrl(), (redis) =>
-    control.listActiveAlerts({ redis }, localOperator()),
-  );
+  const { active, devices } = await withRedis(await requireRedisUrl(), async (redis) => {
+    const alerts = await control.listActiveAlerts({ redis }, localOperator());
+    const ids = alerts.filter(({ rule_kind: kind }) => kind !== 'quorum').map(({ subject }) => subject);
+    return { active: alerts, devices: await readDevices(redis, ids) };
+  });
   const lines = active.map((alert) => {
     const { alert_id: id, severity, status, headline, rule_kind: kind, evidence, acknowledged_by: by } = alert;
     const size = kind === 'quorum' ? `  ${describeEvidence(evidence, kind).join(', ')}` : '';
     const who = by === undefined ? '' : `, acknowledged by ${by}`;
-    return `${id}  ${severity} (${status})  ${headline}: ${describeAlertSubject(alert)}${size}${who}`;
+    const device = devices.get(alert.subject);
+    const site = device?.site_id === undefined ? '' : `  site: ${device.site}`;
+    return `${id}  ${severity} (${status})  ${headline}: ${describeAlertSubject(alert)}${size}${who}${site}`;
   });
   printResult(options, { alerts: active }, lines.length === 0 ? ['no active alerts'] : lines);
 }

@@ -80,6 +80,7 @@ function AlertTableRow({ alert }: { readonly alert: Alert }) {
         <a class="name" href={`/alerts/${alert.id}`}>
           {formatAlertTitle({ ...alert, status: 'Actual' }, t)}
         </a>
+        {alert.site !== undefined && <small class="site">{alert.site}</small>}
         <small>{summariseIncident(alert, t, localeSettings.locale)}</small>
       </td>
       <td class="zone soft">{alert.zones.map(({ name }) => name).join(', ')}</td>

@@ -13,7 +13,7 @@ import { currentUrl, updateQueryParams } from '../../app/router.ts';
 import { withErrorToast } from '../../app/toast.tsx';
 import { AlertActions } from '../../components/alert-actions.tsx';
 import { needsAcknowledgement, AlertBanner } from '../../components/alert-banner.tsx';
-import { summariseAlertEvidence, formatAlertTitle } from '../../components/alert-text.ts';
+import { summariseAlertEvidence, formatAlertTitleWithSite } from '../../components/alert-text.ts';
 import { EmptyState, AsyncList, Loading } from '../../components/async-content.tsx';
 import { DisconnectedNotice } from '../../components/disconnected-notice.tsx';
 import { Select } from '../../components/form.tsx';
@@ -237,7 +237,7 @@ function UnacknowledgedAlert({
   readonly onAlertChange: (alert: Alert) => void;
 }) {
   const t = texts.value;
-  const title = formatAlertTitle(alert, t);
+  const title = formatAlertTitleWithSite(alert, t);
   return (
     <section class={`panel open${alert.status === 'Actual' ? '' : ' is-exercise'}`} aria-label={title}>
       <AlertBanner alert={alert} alwaysShowState />

@@ -1,7 +1,7 @@
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import { now } from '../../api/clock.ts';
 import { AlertActions } from '../../components/alert-actions.tsx';
-import { describeQuorum, describePeakReading, formatAlertTitle } from '../../components/alert-text.ts';
+import { describeQuorum, describePeakReading, formatAlertTitleWithSite } from '../../components/alert-text.ts';
 import { summariseEarthquake } from '../../components/earthquake.ts';
 import { WarnedPlaces } from '../../components/warned-places.tsx';
 import { AlertBanner } from '../../components/alert-banner.tsx';
@@ -37,7 +37,7 @@ export function AlertCard({ alert, showDeliveries, onAlertChange }: AlertCardPro
       <AlertBanner alert={alert} />
       <div class="inside">
         <h2 id={id}>
-          <a href={`/alerts/${alert.id}`}>{formatAlertTitle(alert, t)}</a>
+          <a href={`/alerts/${alert.id}`}>{formatAlertTitleWithSite(alert, t)}</a>
         </h2>
         {alert.shaking !== undefined && <p class="summary">{summariseEarthquake(alert, now.value, t, locale)}</p>}
         <WarnedPlaces alert={alert} places={alert.places?.slice(0, MAX_PLACES) ?? []} />

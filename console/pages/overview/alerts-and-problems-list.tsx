@@ -7,7 +7,7 @@ import { now, serverNowMs } from '../../api/clock.ts';
 import { hasGlobalRole } from '../../api/permissions.ts';
 import { currentUser } from '../../api/session.ts';
 import { needsAcknowledgement, describeAlertState } from '../../components/alert-banner.tsx';
-import { summariseAlertEvidence, formatAlertTitle } from '../../components/alert-text.ts';
+import { summariseAlertEvidence, formatAlertTitleWithSite } from '../../components/alert-text.ts';
 import { LoadFailure, Loading } from '../../components/async-content.tsx';
 import { DateTime } from '../../components/badges.tsx';
 import { DisconnectedNotice } from '../../components/disconnected-notice.tsx';
@@ -271,7 +271,7 @@ function AlertRow({ alert }: { readonly alert: Alert }) {
       <div>
         <h3>
           {!isActual && <span class={`status status-${status}`}>{t.status[alert.status]}</span>}
-          <a href={`/alerts/${alert.id}`}>{formatAlertTitle({ ...alert, status: 'Actual' }, t)}</a>
+          <a href={`/alerts/${alert.id}`}>{formatAlertTitleWithSite({ ...alert, status: 'Actual' }, t)}</a>
         </h3>
         {alert.shaking !== undefined && <p>{summariseEarthquake(alert, now.value, t, locale)}</p>}
         {!needsAcknowledgement(alert) ? (

@@ -8,6 +8,8 @@ import type { Actor } from '../../../control/actor.ts';
 import { AlertStore } from '../../../control/alerting/alerts/alert-store.ts';
 import { findAlert } from '../../../control/alerting/alerts/find-alert.ts';
 import { countAlertsByDay, listAlerts } from '../../../control/alerting/alerts/list-alerts.ts';
+import { updateDevice } from '../../../control/fleet/devices/change-device.ts';
+import { saveSite } from '../../../control/fleet/zones/save-site.ts';
 import { loadAlertStatistics } from '../../../control/system/statistics/alert-statistics.ts';
 import { RESTORED_NOTE } from '../../../core/alerts/end-cause.ts';
 import { HOUR_MS } from '../../../core/time/units.ts';
@@ -16,6 +18,7 @@ import { transitionRequest } from '../../../testbed/alerts/alert-requests.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
 import { Registry } from '../../../testbed/registry/registry.ts';
+import { runTelltale } from '../../support/command-line.ts';
 import { FENCE } from '../../support/held.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 
@@ -182,4 +185,18 @@ test('an alert of an earlier release is an incident of its own, and its reason i
     items.toReversed().map((each) => [each.end_reason, each.incident === each.id]),
     endings.map(([, , reason]) => [reason, true]),
   );
+});
+
+test('the table of alerts history has one row for an incident, with its start and site', async () => {
+  const { device, detect } = await openDevice();
+  valueOf(await saveSite(stores, ADMIN, { id: 'vault', name: 'Vault' }));
+  valueOf(await updateDevice(stores, ADMIN, device, { site: 'Vault' }));
+  await detect(2, 'raised', 'old', {}, { since_us: usOf(1), side: 'above' });
+  await detect(3, 'raised', 'new', {}, { since_us: usOf(3), side: 'above', replaces: 'old' });
+  await detect(3, 'cancelled', 'old', { end_reason: 'replaced' }, { replaced_by: 'new' });
+  const settings = { REDIS_URL: stores.server.url, DATABASE_URL: stores.databaseUrl };
+  const history = async (...flags: string[]) =>
+    (await runTelltale(['alerts', 'history', '--device', device, ...flags], settings)).stdout;
+  assert.match(await history(), new RegExp(`^began.+\\n${isoOf(1)} +active .+ Vault\\n$`));
+  assert.equal((JSON.parse(await history('--json')) as { alerts: unknown[] }).alerts.length, 2);
 });

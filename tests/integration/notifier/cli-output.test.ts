@@ -91,6 +91,6 @@ test('the history is sorted by start, and has a column for the peak', async () =
   assert.ok(second.evidence?.origin);
   const origin = { ...second.evidence.origin, time_us: second.evidence.origin.time_us - 3600e6 };
   const earlier = await platform.tell('raised', { ...second, evidence: { ...second.evidence, origin } });
-  const table = new RegExp(`^began .* peak$[^]*${later.alert_id}[^]*${earlier.alert_id}`, 'm');
+  const table = new RegExp(`^began .* peak +site$[^]*${later.alert_id}[^]*${earlier.alert_id}`, 'm');
   await eventually(async () => assert.match(await run('alerts', 'history'), table));
 });
