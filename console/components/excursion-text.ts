@@ -6,7 +6,7 @@ import {
   formatWithLabel,
   type FormulaStyle,
 } from '../../core/text/formula-words.ts';
-import { formatBoolean } from '../format/booleans.ts';
+import { describeBooleanState, formatBoolean } from '../format/booleans.ts';
 import { displayUnitOf } from '../format/display-units.ts';
 import { formatDisplayValue, formatSignificant, unitSymbol, withUnit } from '../format/measures.ts';
 import { formatExactDuration } from '../format/times.ts';
@@ -166,7 +166,10 @@ function describeCondition(excursion: Excursion, isActive: boolean, t: Texts, lo
   const shown = peak?.value ?? value;
   if (shown === null) return undefined;
   const text = formatExcursionValue(excursion, shown, t, locale);
-  if (measure === 'boolean') return words.reported(metric ?? '', text);
+  if (measure === 'boolean') {
+    const state = describeBooleanState(shown !== 0, metric ?? '', t);
+    return state === undefined ? words.reported(metric ?? '', text) : `${state}.`;
+  }
   const peakLabel = isActive ? words.soFar(peakLabelOf(excursion, t)) : peakLabelOf(excursion, t);
   return words.measured(peak === null ? words.whenRaised[measure] : peakLabel, text, threshold);
 }

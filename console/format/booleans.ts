@@ -1,5 +1,14 @@
-import { wordForBoolean } from '../../core/text/boolean-words.ts';
+import { booleanSubjectOf, wordForBoolean } from '../../core/text/boolean-words.ts';
 import type { Texts } from '../i18n/en.ts';
 
 export const formatBoolean = (value: boolean, metric: string, t: Texts): string =>
   wordForBoolean(value, metric, t.booleans);
+
+/** `Leak detected`, or `Door open (back_door)`. Undefined for a metric whose name does not say what it means. */
+export function describeBooleanState(value: boolean, metric: string, t: Texts): string | undefined {
+  const subject = booleanSubjectOf(metric);
+  if (subject === undefined) return undefined;
+  const [on, off] = t.excursion.states[subject];
+  const state = value ? on : off;
+  return metric === subject ? state : `${state} (${metric})`;
+}

@@ -17,19 +17,22 @@ export const BOOLEAN_WORDS: Readonly<Record<'en' | 'es', BooleanWords>> = {
   },
 };
 
-/** Only the last word counts, so that `front_door` is a door but `door_locked` and `smoke_test` are not misread. */
-const KINDS: ReadonlyMap<string, BooleanKind> = new Map([
-  ['door', 'opening'],
-  ['window', 'opening'],
-  ['open', 'opening'],
-  ['leak', 'leak'],
-  ['smoke', 'smoke'],
-]);
+const KINDS = { door: 'opening', window: 'opening', open: 'opening', leak: 'leak', smoke: 'smoke' } as const;
+type BooleanSubject = keyof typeof KINDS;
 
-function kindOf(metric: string): BooleanKind {
+const isSubject = (word: string): word is BooleanSubject => Object.hasOwn(KINDS, word);
+
+/** Only the last word counts, so that `front_door` is a door but `door_locked` and `smoke_test` are not misread. */
+export function booleanSubjectOf(metric: string): BooleanSubject | undefined {
   const words: readonly string[] = metric.toLowerCase().match(/[a-z]+/g) ?? [];
   const isNegated = words.includes('no') || words.includes('not');
-  return (isNegated ? undefined : KINDS.get(words.at(-1) ?? '')) ?? 'other';
+  const last = words.at(-1) ?? '';
+  return !isNegated && isSubject(last) ? last : undefined;
+}
+
+function kindOf(metric: string): BooleanKind {
+  const subject = booleanSubjectOf(metric);
+  return subject === undefined ? 'other' : KINDS[subject];
 }
 
 export const isOpening = (metric: string): boolean => kindOf(metric) === 'opening';

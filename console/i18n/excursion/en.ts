@@ -34,6 +34,14 @@ export const excursion = {
   },
   measured: (label: string, value: string, threshold: string | undefined) =>
     `${label}: ${value}${threshold === undefined ? '' : ` (threshold: ${threshold})`}.`,
+  /** On and off, by the last word of the metric. */
+  states: {
+    door: ['Door open', 'Door closed'],
+    window: ['Window open', 'Window closed'],
+    open: ['Open', 'Closed'],
+    leak: ['Leak detected', 'No leak detected'],
+    smoke: ['Smoke detected', 'No smoke detected'],
+  },
   reported: (metric: string, value: string) => `Reported ${metric}: ${value}.`,
   door: (state: string, duration: string, isActive: boolean) =>
     `${isActive ? 'Has been' : 'Was'} ${state} for ${duration}.`,
@@ -46,7 +54,7 @@ export const excursion = {
   inside: 'Reported a position inside the zone.',
   outside: 'Reported a position outside the zone.',
   lasted: (duration: string) => `Lasted ${duration}.`,
-  endedByRuleChange: 'Ended because the limits were changed; the value had not recovered.',
+  endedByRuleChange: 'Ended because other limits applied; the value had not recovered.',
   endedBeyondOtherLimit: 'Ended because the value went beyond the other limit of the range.',
   atMost: (duration: string) => `at most ${duration}`,
   orEarlier: (since: string) => `or earlier: no readings since ${since}`,

@@ -36,6 +36,13 @@ export const excursion: typeof en = {
   },
   measured: (label, value, threshold) =>
     `${label}: ${value}${threshold === undefined ? '' : ` (umbral: ${threshold})`}.`,
+  states: {
+    door: ['Puerta abierta', 'Puerta cerrada'],
+    window: ['Ventana abierta', 'Ventana cerrada'],
+    open: ['Abierta', 'Cerrada'],
+    leak: ['Fuga detectada', 'Sin fuga'],
+    smoke: ['Humo detectado', 'Sin humo'],
+  },
   reported: (metric, value) => `Indicó ${metric}: ${value}.`,
   door: (state, duration, isActive) => `${isActive ? 'Lleva' : 'Estuvo'} ${duration} ${state}.`,
   silent: (limit) => `Sin lecturas durante más de ${limit}.`,
@@ -46,7 +53,7 @@ export const excursion: typeof en = {
   inside: 'Indicó una posición dentro de la zona.',
   outside: 'Indicó una posición fuera de la zona.',
   lasted: (duration) => `Duró ${duration}.`,
-  endedByRuleChange: 'Terminó porque se modificaron los límites; el valor no se había recuperado.',
+  endedByRuleChange: 'Terminó porque pasaron a regir otros límites; el valor no se había recuperado.',
   endedBeyondOtherLimit: 'Terminó porque el valor rebasó el otro límite del rango.',
   atMost: (duration) => `como máximo ${duration}`,
   orEarlier: (since) => `o antes: sin lecturas desde ${since}`,

@@ -1,5 +1,5 @@
 import { isRuleKind, type RuleKind } from '../../../core/detection/rules/rule-kinds.ts';
-import { formatBoolean } from '../../format/booleans.ts';
+import { describeBooleanState, formatBoolean } from '../../format/booleans.ts';
 import { displayUnitOf } from '../../format/display-units.ts';
 import { formatDurationText } from '../../format/duration-text.ts';
 import { formatInUnit, formatKm, formatReading, formatSignificant, NBSP, withUnit } from '../../format/measures.ts';
@@ -18,6 +18,9 @@ export function formatRange({ min, max }: { readonly min: number; readonly max: 
   const format = (value: number): string => formatInUnit(value, displayUnitOf(unit, max), userLocale.value.locale);
   return limitTexts.value.range(format(min).split(NBSP)[0] ?? '', format(max));
 }
+
+const describeState = (value: boolean, metric: string): string =>
+  describeBooleanState(value, metric, texts.value) ?? `${metric}: ${formatBoolean(value, metric, texts.value)}`;
 
 /** `Outside 2 to 8 °C for 10 min`. A kind from a newer server is only named. */
 export function describeCondition(rule: RuleDraft): string {
@@ -39,7 +42,7 @@ export function describeCondition(rule: RuleDraft): string {
   const conditions: Readonly<Record<RuleKind, () => string>> = {
     threshold: () => {
       if (operator === 'range') return t.outside(formatRange({ min: number('or_below/limit'), max: limit }, unit));
-      if (isBooleanOperator(operator)) return `${metric}: ${formatBoolean(operator === 'isTrue', metric, texts.value)}`;
+      if (isBooleanOperator(operator)) return describeState(operator === 'isTrue', metric);
       return compare(formatReading(limit, unit, locale, metric));
     },
     formula: () => formulaTexts.value.describe(formulaOf(rule), describeResult()),

@@ -86,9 +86,8 @@ export function draftAlertContent(
   const { exerciseNote, evidenceText } = wording;
   const texts = ALERT_TEXTS[language];
   const outcome = end && alertEndOutcomeOf(end, reason);
-  // A program may match the title, which earlier releases did not change for maintenance.
-  const isUnwatched = outcome === 'maintenance' && context.isMachine === true;
-  const prefix = outcome && texts.outcomes[isUnwatched ? 'unwatched' : outcome];
+  const outcomes = context.isMachine === true ? { ...texts.outcomes, ...texts.machineOutcomes } : texts.outcomes;
+  const prefix = outcome && outcomes[outcome];
   const began = formatStart(alert, facts, context);
   const recap = (): string => joinNonEmpty([texts.began(began), describePeak(alert, language) ?? evidenceText], ' ');
   return {

@@ -13,19 +13,22 @@ const en = {
     past: 'Past alert',
     'other-limit': 'Still out of range',
   },
+  /** A program may match the title, so it keeps that of earlier releases. */
+  machineOutcomes: { maintenance: END_REASON_WORDS.en.unwatched, limits_changed: 'Ended by a rule change' },
   subjectPrefixes: { reminder: 'Reminder', escalation: 'Unacknowledged' },
   recovered: 'This alert is resolved.',
   missed: 'This alert began and ended before you were notified.',
   past: 'These readings arrived after the condition had ended. They were checked against the rule as it was on their arrival.',
   pastEvent: 'This is not a warning. The event is past: its readings arrived late, or detection was down or behind.',
   limits_changed:
-    'This alert ended because the limits were changed. The value had not returned to normal under the previous limits.',
+    'This alert ended because other limits now apply. The value had not returned to normal under the previous limits.',
   calibrated:
     'This alert ended because the probe’s calibration offset changed. With the earlier offset, the value would not be back to normal: check the new one.',
   'other-limit':
     'This alert ended because the value is now beyond the other limit of the range. A new alert follows if it stays there.',
   replaced:
     'This is not an all-clear. The limits changed while the value was beyond them, and the alert of another rule took over.',
+  takesOver: 'This continues an earlier alert, under another limit.',
   cancelledByOperator: 'This was a false alarm: an operator cancelled it.',
   cancelledByRecount: 'This was a false alarm: too few nearby stations confirmed it.',
   reason: (note: string) => `Reason: ${note}`,
@@ -115,6 +118,7 @@ const es: typeof en = {
     past: 'Alerta pasada',
     'other-limit': 'Sigue fuera de rango',
   },
+  machineOutcomes: { maintenance: END_REASON_WORDS.es.unwatched, limits_changed: 'Terminada por un cambio de regla' },
   subjectPrefixes: { reminder: 'Recordatorio', escalation: 'Sin reconocer' },
   recovered: 'Esta alerta está resuelta.',
   missed: 'Esta alerta empezó y terminó antes de que se enviara el aviso.',
@@ -122,13 +126,14 @@ const es: typeof en = {
   pastEvent:
     'Esto no es un aviso. El evento ya ocurrió: sus lecturas llegaron tarde, o la detección estaba detenida o atrasada.',
   limits_changed:
-    'Esta alerta terminó porque se modificaron los límites. El valor no se había normalizado según los límites anteriores.',
+    'Esta alerta terminó porque ahora rigen otros límites. El valor no se había normalizado según los límites anteriores.',
   calibrated:
     'Esta alerta terminó porque cambió la corrección de calibración de la sonda. Con la anterior, el valor no se habría normalizado: compruebe la nueva.',
   'other-limit':
     'Esta alerta terminó porque el valor ha rebasado el otro límite del rango. Si se mantiene así, habrá una nueva alerta.',
   replaced:
     'Esto no significa que esté resuelta. Los límites cambiaron con el valor fuera de ellos, y la alerta de otra regla tomó el relevo.',
+  takesOver: 'Es la continuación de una alerta anterior, con otro límite.',
   cancelledByOperator: 'Fue una falsa alarma: un operador la canceló.',
   cancelledByRecount: 'Fue una falsa alarma: no la confirmaron suficientes estaciones cercanas.',
   reason: (note) => `Motivo: ${note}`,

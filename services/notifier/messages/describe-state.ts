@@ -52,10 +52,10 @@ export const alertTitle = ({ exerciseLabel, name }: AlertNaming, prefix?: string
 export const isFollowUpReason = (reason: NotificationReason): reason is 'escalation' | 'reminder' =>
   reason === 'escalation' || reason === 'reminder';
 
-/** How the alert ended or why it is sent again; undefined for its first message. */
+/** How the alert ended, why it is sent again, or that it takes over; undefined for the first message of a new one. */
 export function describeState(
   { severity }: RecipientAlert,
-  { end, measurement, hiddenDevice, earlierPeak }: NotificationDetails,
+  { end, measurement, hiddenDevice, earlierPeak, isTakeover }: NotificationDetails,
   { reason, language, isMachine }: Pick<AlertContentContext, 'reason' | 'language' | 'isMachine'>,
 ): string | undefined {
   const texts = ALERT_TEXTS[language];
@@ -64,6 +64,7 @@ export function describeState(
   if (end?.reason === 'maintenance' && isMachine === true) return texts.unwatched(texts.unwatchedBecause.maintenance);
   if (end !== undefined) return describeAlertEnd(end, reason, language);
   if (isFollowUpReason(reason)) return texts[reason];
+  if (reason === 'raised' && isTakeover === true && isMachine !== true) return texts.takesOver;
   // A severity that has fallen again is told as an earlier peak.
   if (reason !== 'worsened' || earlierPeak !== undefined) return undefined;
   return texts.worsened(NOTIFICATION_TEXTS[language].severities[severity]);

@@ -59,6 +59,8 @@ export interface NotificationDetails {
     | { readonly severity: Severity; readonly atMs: number; readonly reading: Alert['strongest'] }
     | undefined;
   readonly instruction: string | undefined;
+  /** True if the alert took over that of another rule. */
+  readonly isTakeover?: boolean | undefined;
   /** True if the condition may have begun before the start that is known. */
   readonly isStartUncertain?: boolean | undefined;
   /** Set if the device is outside the recipient's zones, as after a move. The API's view then has no excursion. */

@@ -51,6 +51,7 @@ export function findNotificationFacts(
   };
   return {
     earlierPeak: end ? undefined : findEarlierPeak(alert, snapshot, sources, zones),
+    isTakeover: alert.raiseEvidence?.replaces !== undefined && alert.raiseEvidence.continues === undefined,
     hiddenDevice: isHidden ? { times } : undefined,
     end: end && { ...end, ...resolution },
     measurement: findMeasurement(alert, measured, sources, zones),

@@ -93,7 +93,7 @@ test('the report explains a gap in an excursion and a later certificate, and fir
   assert.match(text, /certificate C-1, due 2026-01-01\. Recorded later/);
   assert.match(text, /2026-01-01 \(recorded later\)/);
   assert.match(text, /Readings cover only 23 h 40 min of it/);
-  assert.doesNotMatch(text, /The rules changed/);
+  assert.doesNotMatch(text, /The limits changed/);
 });
 
 test('the browser downloads the export from the server', async (t) => {
@@ -117,8 +117,8 @@ test('a move to wider limits is not shown as the end of monitoring', async () =>
   for (const path of [`/alerts/${rows[0]?.id}`, ADDRESS]) {
     await browser.load(page, path);
     if (path === ADDRESS) await press(page, 'Show report');
-    else await says(page, 'Ended by a rule change');
-    await says(page, 'Ended because the limits were changed');
+    else await says(page, 'Ended by a change of limits');
+    await says(page, 'Ended because other limits applied');
     assert.doesNotMatch(await visibleText(), /No longer monitored|may have continued/);
   }
 });

@@ -115,7 +115,9 @@ test('a message judges the end of an alert by the rule that raised it', async ()
   await send('south-1', [10, 7.5]);
   const { tracked } = await alertOf('south-1');
   const setting = { rule: changed, reason: 'resolved', lookup: new ExcursionLookup(stores.database) } as const;
-  await eventually(async () => assert.match((await compose(tracked, setting)).mail.subject, /^Ended by a rule change/));
+  await eventually(async () =>
+    assert.match((await compose(tracked, setting)).mail.subject, /^Ended by a change of limits/),
+  );
 });
 
 test('limits that are tightened during an alert decide when its excursion ends', async () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatBoolean } from '../../../console/format/booleans.ts';
+import { describeBooleanState, formatBoolean } from '../../../console/format/booleans.ts';
 import { en } from '../../../console/i18n/en.ts';
 import { es } from '../../../console/i18n/es.ts';
 
@@ -18,4 +18,10 @@ test('doors, leaks and smoke have their own words', () => {
 test('a name that may mean something else reads yes or no', () => {
   for (const metric of ['door_closed', 'door_locked', 'indoor', 'contact', 'smoke_test', 'no_leak', ''])
     assert.equal(states(metric), 'yes/no', metric);
+});
+
+test('a state names its metric only if that says more', () => {
+  assert.equal(describeBooleanState(true, 'leak', en), 'Leak detected');
+  assert.equal(describeBooleanState(false, 'back_door', en), 'Door closed (back_door)');
+  assert.equal(describeBooleanState(true, 'constructor', en), undefined);
 });

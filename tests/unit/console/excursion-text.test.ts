@@ -58,7 +58,7 @@ test('raising the limit during an excursion is not a recovery', () => {
     assert.ok(excursion);
     return describeExcursion(excursion, false, en, 'en-GB');
   };
-  assert.match(describeEnd(2, 10), /Ended because the limits were changed/);
+  assert.match(describeEnd(2, 10), /Ended because other limits applied/);
   assert.doesNotMatch(describeEnd(2, 5), /changed/);
   assert.doesNotMatch(describeEnd(1, 5), /changed/);
 });

@@ -217,8 +217,8 @@ test('an alert that new limits ended is no recovery, also if an earlier release 
     const { mail } = await assertSays(
       endedAt(205),
       setting,
-      /^Ended by a rule change: .+limits were changed.+Latest value: 205 V\./s,
-      /^Terminada por un cambio de regla: .+Último valor: 205 V\./s,
+      /^Ended by a change of limits: .+other limits now apply.+Latest value: 205 V\./s,
+      /^Terminada por un cambio de límites: .+Último valor: 205 V\./s,
     );
     assert.doesNotMatch(mail.subject + mail.text + mail.html, /recovered|resolved|lasted/i);
     await assertSays(endedAt(230), setting, /^Resolved: .+recovered to 230 V/s, /volvió a 230 V/);
@@ -309,11 +309,18 @@ test('the end of an alert that another rule took over is no all-clear', async ()
   );
 });
 
+test('the first message of an alert that takes over says that it continues another', async () => {
+  const raise = reading(205.2);
+  const evidence = { rule_version: 1, readings: [], ...raise.evidence, replaces: 'wider' };
+  await assertSays(track({ ...raise, evidence }), { rule }, /continues an earlier alert/, /continuación de una alerta/);
+  assert.doesNotMatch((await compose(track(raise), { rule })).mail.text, /continues/);
+});
+
 test('a device that moves to limits which allow its value is still monitored', async () => {
   const evidence = { rule_version: 2, readings: [], allowed_by: 'wider' };
   const alert = track(reading(205.2), { kind: 'cancelled', evidence });
   const setting = { rule: { ...rule, enabled: false }, reason: 'cancelled' } as const;
-  assert.match((await compose(alert, setting)).mail.text, /^Ended by a rule change: .+limits were changed/s);
+  assert.match((await compose(alert, setting)).mail.text, /^Ended by a change of limits: .+other limits now apply/s);
 });
 
 test('deleting a rule while no worker runs is no false alarm either', async () => {

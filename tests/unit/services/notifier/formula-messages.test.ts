@@ -80,9 +80,9 @@ test('an edit, or the other end of a range, is no recovery', async () => {
     const cleared = { ...formulaChange(edited, { supply, return: 45 }, edited.clear_limit), kind: 'cleared' } as const;
     return (await textOf([first, cleared], { rule: edited })).split(':')[0];
   };
-  assert.equal(await titleAfter({ limit: 30, clear_limit: 28 }, 68), 'Ended by a rule change');
-  assert.equal(await titleAfter({ formula: 'r - s' }, 68), 'Ended by a rule change');
-  assert.equal(await titleAfter({ formula: 'r / 10' }, 68), 'Ended by a rule change');
+  assert.equal(await titleAfter({ limit: 30, clear_limit: 28 }, 68), 'Ended by a change of limits');
+  assert.equal(await titleAfter({ formula: 'r - s' }, 68), 'Ended by a change of limits');
+  assert.equal(await titleAfter({ formula: 'r / 10' }, 68), 'Ended by a change of limits');
   assert.equal(await titleAfter({ formula: 'r - s' }, 50), 'Resolved');
   const inKelvin = { s: { metric: 'supply', unit: 'K' }, r: { metric: 'return', unit: 'K' } };
   assert.equal(await titleAfter({ inputs: inKelvin }, 50), 'Resolved');
