@@ -37,6 +37,18 @@ const en = {
   isOutside: 'outside the limits',
   unchecked: (count: number) => `Too many devices to compare all values: ${count} not checked.`,
   unsaved: 'Your changes are not saved yet. Leave this page?',
+  target: {
+    limit: (target: string) => `Limit for ${target}`,
+    exemption: (target: string) => `Exemption for ${target}`,
+    all: 'all devices',
+    site: (name: string) => `the site ${name}`,
+    device: (id: string) => `the device ${id}`,
+  },
+  exemption: {
+    title: 'Exemption',
+    effect:
+      'While it is enabled, it replaces the limit further up, and never alerts. Disable or delete it to go back to that limit.',
+  },
   conditions: {
     exempt: 'exempt: replaces the limit further up, and never alerts',
     outside: (range: string) => `outside ${range}`,
@@ -89,6 +101,18 @@ const es: typeof en = {
   isOutside: 'fuera de los límites',
   unchecked: (count) => `Hay demasiados dispositivos para comparar todos los valores: ${count} sin comprobar.`,
   unsaved: 'Los cambios aún no están guardados. ¿Salir de esta página?',
+  target: {
+    limit: (target) => `Límite para ${target}`,
+    exemption: (target) => `Exención para ${target}`,
+    all: 'todos los dispositivos',
+    site: (name) => `el sitio ${name}`,
+    device: (id) => `el dispositivo ${id}`,
+  },
+  exemption: {
+    title: 'Exención',
+    effect:
+      'Mientras está activada, sustituye al límite superior en la jerarquía y nunca avisa. Desactívela o elimínela para volver a ese límite.',
+  },
   conditions: {
     exempt: 'exento: sustituye al límite superior en la jerarquía y nunca avisa',
     outside: (range) => `fuera de ${range}`,

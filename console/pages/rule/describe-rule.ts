@@ -9,7 +9,7 @@ import { texts, userLocale } from '../../i18n/texts.ts';
 import { capitalise } from '../../live/health.ts';
 import { isBooleanOperator, operatorOf } from './condition.ts';
 import { getAtPath, type RuleDraft } from './definition.ts';
-import { isOfflineDraft, namesOf } from './fields.ts';
+import { isExemptionDraft, isOfflineDraft, namesOf } from './fields.ts';
 import { formatResult } from './formula/format-result.ts';
 import { alertsWhileTrue, formulaOf, resultTypeOf } from './formula/formula-draft.ts';
 
@@ -25,7 +25,7 @@ const describeState = (value: boolean, metric: string): string =>
 /** `Outside 2 to 8 °C for 10 min`. A kind from a newer server is only named. */
 export function describeCondition(rule: RuleDraft): string {
   const t = limitTexts.value.conditions;
-  if (rule['exempt'] === true) return capitalise(t.exempt);
+  if (isExemptionDraft(rule)) return capitalise(t.exempt);
   const { locale } = userLocale.value;
   const number = (path: string): number => Number(getAtPath(rule, path) ?? 0);
   const duration = (path: string): string => formatDurationText(number(path));

@@ -122,3 +122,7 @@ export function withIntensityThreshold(draft: RuleDraft, severity: string, inten
 /** Whether the draft is an offline switch, which has no metrics to choose. */
 export const isOfflineDraft = (draft: RuleDraft): boolean =>
   draft['kind'] === 'absence' && namesOf(getAtPath(draft, 'scope/metrics')).includes(ANY_METRIC);
+
+export const isLimitDraft = (rule: RuleDraft): boolean => rule['limit_for'] !== undefined;
+
+export const isExemptionDraft = (rule: RuleDraft): boolean => rule['exempt'] === true;

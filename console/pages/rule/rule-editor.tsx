@@ -12,7 +12,8 @@ import { ruleFormTexts } from '../../i18n/rule-form/texts.ts';
 import { texts } from '../../i18n/texts.ts';
 import { BacktestPanel } from './backtest-panel.tsx';
 import type { RuleDraft, FieldDifference } from './definition.ts';
-import { namesOf } from './fields.ts';
+import { isExemptionDraft, namesOf } from './fields.ts';
+import { ExemptionPanel } from './limit-target.tsx';
 import { MuteButtons, MuteStatus } from './mute-control.tsx';
 import { QuorumStatus, RuleWarnings, useRuleChecks } from './rule-checks.tsx';
 import { RuleForm } from './rule-form.tsx';
@@ -53,6 +54,7 @@ export function RuleEditor({ current: loaded }: { readonly current: RuleResponse
     return from && to ? { from, to } : 'day';
   });
   const mayChange = currentUser.value?.role !== 'viewer';
+  const isExemption = isExemptionDraft(current.definition);
   const allRules = useApi(rulesApi.list, { query: { limit: 1000 }, enabled: current.kind === 'quorum' });
   const isDisabledTrigger = ({ id, enabled }: { readonly id: string; readonly enabled: boolean }): boolean =>
     !current.enabled && !enabled && namesOf(definition['triggers']).includes(id);
@@ -73,7 +75,8 @@ export function RuleEditor({ current: loaded }: { readonly current: RuleResponse
   // Also while the check is pending, so that no click on Save is ignored.
   const isValid = errors.length === 0;
   useUnsavedWarning(mayChange && (isChanged || isSaving));
-  const backtest = useBacktest(check !== undefined && isValid && mayChange ? definition : undefined, period);
+  const canBacktest = check !== undefined && isValid && mayChange && !isExemption;
+  const backtest = useBacktest(canBacktest ? definition : undefined, period);
   const remove = async (): Promise<void> => {
     await callApi(rulesApi.delete, { params: { id: current.id } });
     navigate('/rules');
@@ -106,13 +109,13 @@ export function RuleEditor({ current: loaded }: { readonly current: RuleResponse
                 onSubmit={remove}
               />
             )}
-            {current.enabled && <MuteButtons rule={current} onChanged={draft.reload} />}
+            {current.enabled && !isExemption && <MuteButtons rule={current} onChanged={draft.reload} />}
             {current.enabled && (
               <button class="btn" disabled={isSaving} onClick={() => void draft.save(false)}>
                 {t.disable}
               </button>
             )}
-            {current.enabled ? (
+            {current.enabled && !isExemption && (
               <button
                 class="btn main"
                 disabled={!isValid || !isChanged || isSaving}
@@ -120,7 +123,8 @@ export function RuleEditor({ current: loaded }: { readonly current: RuleResponse
               >
                 {t.saveAs(current.version + 1)}
               </button>
-            ) : (
+            )}
+            {!current.enabled && (
               <>
                 {isChanged && (
                   <button class="btn" disabled={!isValid || isSaving} onClick={() => void draft.save(false)}>
@@ -143,42 +147,46 @@ export function RuleEditor({ current: loaded }: { readonly current: RuleResponse
           <FieldDifferences differences={conflict.differences} />
         </section>
       )}
-      <div class="cols">
-        <div class="stack">
-          <RuleForm
-            draft={definition}
-            stored={current.definition}
-            errors={errors}
-            watched={check?.watched}
-            change={draft.change}
-          />
-          <JsonEditor definition={definition} change={draft.change} />
-        </div>
-        {mayChange && (
+      {isExemption ? (
+        <ExemptionPanel rule={current.definition} />
+      ) : (
+        <div class="cols">
           <div class="stack">
-            {current.kind === 'quorum' && !current.read_only && (
-              <div class="panel summary">
-                <QuorumStatus check={check} />
-                {disabledTriggers.length > 0 && (
-                  <p class="notice">
-                    {ruleFormTexts.value.enablesTriggers(
-                      texts.value.and(disabledTriggers.map(({ headline }) => headline)),
-                    )}
-                  </p>
-                )}
-              </div>
-            )}
-            <RuleWarnings checks={check && [check]} />
-            <WatchedDevices check={check} draft={definition} />
-            <BacktestPanel
-              {...{ backtest, period, setPeriod, definition }}
+            <RuleForm
+              draft={definition}
               stored={current.definition}
+              errors={errors}
+              watched={check?.watched}
               change={draft.change}
-              isInvalid={errors.length > 0}
             />
+            <JsonEditor definition={definition} change={draft.change} />
           </div>
-        )}
-      </div>
+          {mayChange && (
+            <div class="stack">
+              {current.kind === 'quorum' && !current.read_only && (
+                <div class="panel summary">
+                  <QuorumStatus check={check} />
+                  {disabledTriggers.length > 0 && (
+                    <p class="notice">
+                      {ruleFormTexts.value.enablesTriggers(
+                        texts.value.and(disabledTriggers.map(({ headline }) => headline)),
+                      )}
+                    </p>
+                  )}
+                </div>
+              )}
+              <RuleWarnings checks={check && [check]} />
+              <WatchedDevices check={check} draft={definition} />
+              <BacktestPanel
+                {...{ backtest, period, setPeriod, definition }}
+                stored={current.definition}
+                change={draft.change}
+                isInvalid={errors.length > 0}
+              />
+            </div>
+          )}
+        </div>
+      )}
     </main>
   );
 }

@@ -12,7 +12,14 @@ import { adaptLimitsToMetric } from './change-metric.ts';
 import { isBooleanOperator, operatorOf, withOperator, type Operator } from './condition.ts';
 import { getAtPath, withValueAtPath, type RuleDraft } from './definition.ts';
 import { explainFieldError, isErrorAt, type RuleValidationError } from './field-errors.ts';
-import { DURATION_FIELD, isOfflineDraft, LIMIT_FIELDS, RANGE_FIELDS, RULE_FIELDS_BY_KIND } from './fields.ts';
+import {
+  DURATION_FIELD,
+  isLimitDraft,
+  isOfflineDraft,
+  LIMIT_FIELDS,
+  RANGE_FIELDS,
+  RULE_FIELDS_BY_KIND,
+} from './fields.ts';
 import { FormRow, type RuleFormState } from './form-row.tsx';
 import { CurrentResult } from './formula/current-result.tsx';
 import { inputNamesOf } from './formula/formula-draft.ts';
@@ -20,6 +27,7 @@ import { FormulaField } from './formula/formula-field.tsx';
 import { ConditionFields } from './formula/formula-limits.tsx';
 import { InputRows } from './formula/input-rows.tsx';
 import { useResultType } from './formula/use-result-type.ts';
+import { LimitTarget } from './limit-target.tsx';
 import { ScopeFields, scopeOf, TriggerPicker } from './scope-fields.tsx';
 import { EarthquakeFields, SeverityFields } from './severity-fields.tsx';
 import { RuleUnitSelect, ThresholdFields } from './threshold-fields.tsx';
@@ -38,6 +46,7 @@ export function RuleForm({ title, draft, stored, errors, watched, change }: Rule
   const t = texts.value.rule;
   const kind = String(draft['kind']);
   const isOffline = isOfflineDraft(draft);
+  const isLimit = isLimitDraft(draft);
   const scope = scopeOf(draft);
   const { summary } = useDeviceScope(scope);
   const metric = summary?.metrics.find(({ name }) => name === scope.metrics?.[0]);
@@ -87,7 +96,8 @@ export function RuleForm({ title, draft, stored, errors, watched, change }: Rule
   const fields = isRuleKind(kind) ? RULE_FIELDS_BY_KIND[kind] : [];
   const hasLevels = kindHas(kind, 'hasLimit') && !isBoolean;
   const shownPaths = [
-    ...['headline', 'scope', 'triggers', 'intensity_levels', 'strong_motion/intensity'],
+    ...(isLimit ? [] : ['scope']),
+    ...['headline', 'triggers', 'intensity_levels', 'strong_motion/intensity'],
     ...(hasOperator ? [...LIMIT_FIELDS, ...RANGE_FIELDS, DURATION_FIELD] : fields).map(({ path }) => path),
     ...(kind === 'formula' ? formulaPathsOf(draft) : []),
     ...(kind === 'threshold' || kind === 'rate' ? ['unit'] : []),
@@ -100,6 +110,7 @@ export function RuleForm({ title, draft, stored, errors, watched, change }: Rule
       </header>
       <div class="form">
         <FormRow field={{ path: 'headline', label: 'headline', input: 'text' }} form={form} />
+        {isLimit && <LimitTarget rule={draft} />}
         {kind === 'quorum' && <TriggerPicker form={form} />}
         {kind === 'formula' && (
           <>
@@ -109,7 +120,7 @@ export function RuleForm({ title, draft, stored, errors, watched, change }: Rule
           </>
         )}
         {isOffline && <p class="soft">{ruleFormTexts.value.offlineSwitch}</p>}
-        {kind !== 'quorum' && kind !== 'geofence' && kind !== 'formula' && !isOffline && (
+        {kind !== 'quorum' && kind !== 'geofence' && kind !== 'formula' && !isOffline && !isLimit && (
           <MetricPicker
             label={t.fields.metrics}
             values={scope.metrics ?? []}

@@ -1,4 +1,5 @@
 import type { ComponentChildren } from 'preact';
+import type { NamedRef } from '../../../contracts/api/common.ts';
 import { rulesApi } from '../../../contracts/api/endpoints/rules.ts';
 import type { RuleResource, RuleTemplate } from '../../../contracts/api/zones-and-rules.ts';
 import { callApi } from '../../api/api.ts';
@@ -10,10 +11,13 @@ import { AsyncList, AsyncContent, LoadingPage } from '../../components/async-con
 import { SeverityBadge } from '../../components/badges.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { PageLayout, Table } from '../../components/layout.tsx';
+import { useZones } from '../../components/use-zones.ts';
 import { pickerTexts } from '../../i18n/pickers.ts';
 import { ruleFormTexts } from '../../i18n/rule-form/texts.ts';
 import { texts } from '../../i18n/texts.ts';
 import { describeCondition } from '../rule/describe-rule.ts';
+import { isExemptionDraft, isLimitDraft } from '../rule/fields.ts';
+import { describeLimitTarget } from '../rule/limit-target.tsx';
 import { MuteButtons, MuteStatus } from '../rule/mute-control.tsx';
 import { initialDrafts, NewRulePage } from './new-rule-page.tsx';
 import { findUnmatchedParts, hasOptionalParts } from './template-defaults.ts';
@@ -131,6 +135,7 @@ interface RuleTableProps {
 
 function RuleTable({ rules, mayChange, reload }: RuleTableProps) {
   const t = texts.value.rules;
+  const { sites } = useZones();
   return (
     <section class="panel" aria-label={t.title}>
       <Table class="cards" columns={[t.rule, texts.value.rule.condition, t.severity, null]}>
@@ -142,26 +147,39 @@ function RuleTable({ rules, mayChange, reload }: RuleTableProps) {
               </a>{' '}
               <span class="mono quiet">{rule.id}</span> <MuteStatus rule={rule} />
             </td>
+            <td>{summariseRule(rule, sites)}</td>
             <td>
-              {describeCondition(rule.definition)}
-              {rule.devices !== undefined && ` · ${pickerTexts.value.devices(rule.devices)}`}
-              {rule.skipped_devices !== undefined && ` · ${ruleFormTexts.value.skips(rule.skipped_devices)}`}
-            </td>
-            <td>
-              {!rule.enabled ? (
-                <span class="quiet">{t.disabled}</span>
-              ) : rule.definition['emits'] === 'trigger' ? (
-                <span class="soft">{t.trigger}</span>
-              ) : (
-                <SeverityBadge severity={rule.severity} status={rule.status} />
-              )}
+              <RuleSeverity rule={rule} />
             </td>
             <td class="row-actions">
-              {mayChange && rule.enabled && !rule.read_only && <MuteButtons rule={rule} onChanged={reload} />}
+              {mayChange && rule.enabled && !rule.read_only && !isExemptionDraft(rule.definition) && (
+                <MuteButtons rule={rule} onChanged={reload} />
+              )}
             </td>
           </tr>
         ))}
       </Table>
     </section>
   );
+}
+
+function summariseRule(
+  { definition, devices, skipped_devices: skipped }: RuleResource,
+  sites: readonly NamedRef[],
+): string {
+  const parts = [
+    describeCondition(definition),
+    isLimitDraft(definition) && describeLimitTarget(definition, sites),
+    devices !== undefined && !isExemptionDraft(definition) && pickerTexts.value.devices(devices),
+    skipped !== undefined && ruleFormTexts.value.skips(skipped),
+  ];
+  return parts.filter(Boolean).join(' · ');
+}
+
+function RuleSeverity({ rule }: { readonly rule: RuleResource }) {
+  const t = texts.value.rules;
+  if (!rule.enabled) return <span class="quiet">{t.disabled}</span>;
+  if (isExemptionDraft(rule.definition)) return null;
+  if (rule.definition['emits'] === 'trigger') return <span class="soft">{t.trigger}</span>;
+  return <SeverityBadge severity={rule.severity} status={rule.status} />;
 }
