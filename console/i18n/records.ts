@@ -50,6 +50,8 @@ const en = {
   coverage: { complete: '', partial: 'Incomplete', none: 'No data', expired: 'No data (past retention)' },
   excursion: 'Excursion',
   approximate: 'Day bounds rounded to the hour',
+  currentMembers: (name: string) =>
+    `${name}: the devices that are there now, including any time that they spent elsewhere`,
   site: (site: string) => `Site: ${site}`,
   added: (time: string) => `Added ${time}`,
   retired: (time: string) => `Retired ${time}`,
@@ -189,6 +191,8 @@ const es: typeof en = {
   coverage: { complete: '', partial: 'Incompleto', none: 'Sin datos', expired: 'Sin datos (plazo vencido)' },
   excursion: 'Desviación',
   approximate: 'Límites del día redondeados a la hora',
+  currentMembers: (name) =>
+    `${name}: los dispositivos que están allí ahora, incluido el tiempo que pasaron en otro lugar`,
   site: (site) => `Sitio: ${site}`,
   added: (time) => `Añadido: ${time}`,
   retired: (time) => `Retirado: ${time}`,

@@ -118,7 +118,7 @@ export function RecordsPage() {
         </Form>
       </Panel>
       {report !== undefined && (
-        <ReportDocument report={report}>
+        <ReportDocument report={report} zone={selection.zone}>
           <ReportActions report={report} selection={selection} onChange={() => void run(showReport)} />
         </ReportDocument>
       )}

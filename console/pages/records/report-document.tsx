@@ -3,15 +3,35 @@ import type { Report, ReportDevice } from '../../../contracts/api/records.ts';
 import { probesOfExcursion } from '../../../core/records/excursion-mkt.ts';
 import { currentUser } from '../../api/session.ts';
 import { Table } from '../../components/layout.tsx';
+import { useZones } from '../../components/use-zones.ts';
 import { recordTexts } from '../../i18n/records.ts';
+import { siteTexts } from '../../i18n/sites.ts';
 import { userLocale } from '../../i18n/texts.ts';
 import { DeviceRecord } from './device-record.tsx';
 import { ScrollingTable } from './metric-record.tsx';
 import { createMetricFormat, createReportClock, formatTimeOutside, splitSilences } from './report-format.ts';
 import { UnbrokenDates } from './unbroken-dates.tsx';
 
+interface ReportDocumentProps {
+  readonly report: Report;
+  /** The id of the site or zone that the report is limited to. */
+  readonly zone: string | undefined;
+}
+
+function ZoneFact({ id }: { readonly id: string }) {
+  const { kinds } = siteTexts.value;
+  const zone = useZones().all.find((each) => each.id === id);
+  const kind = zone?.is_site === true ? kinds.sites : kinds.zones;
+  return (
+    <>
+      <dt>{zone === undefined ? kinds.both.one : kind.one}</dt>
+      <dd>{recordTexts.value.currentMembers(zone?.name ?? id)}</dd>
+    </>
+  );
+}
+
 /** The report, on screen and on paper. Its children are not printed. */
-export function ReportDocument({ report, children }: RenderableProps<{ readonly report: Report }>) {
+export function ReportDocument({ report, zone, children }: RenderableProps<ReportDocumentProps>) {
   const t = recordTexts.value;
   const clock = createReportClock(report.time_zone);
   const { minutes, statistics, alerts } = report.retained_from;
@@ -59,6 +79,7 @@ export function ReportDocument({ report, children }: RenderableProps<{ readonly 
           <dl class="facts">
             <dt>{t.premises}</dt>
             <dd class="flagged">{premises === null ? t.unknown : `${premises.name}, ${premises.address}`}</dd>
+            {zone !== undefined && <ZoneFact id={zone} />}
             <dt>{t.period}</dt>
             <dd>
               <UnbrokenDates>{t.range(clock.time(report.from), clock.time(report.to))}</UnbrokenDates>
