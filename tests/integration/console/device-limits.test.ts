@@ -1,10 +1,13 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
+import { limitInputSchema } from '../../../contracts/api/limits.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { setLimit } from '../../../control/alerting/limits/set-limit.ts';
 import { findVisibleRule } from '../../../control/alerting/rules/visible-rules.ts';
 import { recordCalibration } from '../../../control/fleet/calibrations/record-calibration.ts';
 import { updateDevice } from '../../../control/fleet/devices/change-device.ts';
+import { saveSite } from '../../../control/fleet/zones/save-site.ts';
 import { visibleText, visibleTexts, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
 import { metricName, numberReading } from '../../../testbed/readings/packs.ts';
 import {
@@ -85,7 +88,7 @@ test('the device page leads with the value and sets limits, and the rules state 
   await browser.go(page, '/rules');
   await shows(page, 'Outside', 'tbody');
   assert.deepEqual(await visibleTexts(page, 'tbody td:nth-child(2)'), [
-    'Outside −25 to −15 °C for 10 min · 1 device',
+    'Outside −25 to −15 °C for 10 min · Limit for the device south-1 · 1 device',
     'Outside 2 to 8 °C for 10 min · 1 device',
   ]);
 });
@@ -161,4 +164,25 @@ test('a formula shows its result and its mistakes while it is typed, keeps its l
   await shows(page, 'Version 1 is active');
   await browser.go(page, '/rules');
   await shows(page, 'on * depth + flow is above 30 <i>Cel for 2 min · 1 device');
+});
+
+test("a limit's target is text, an exemption has no form, and a site's report names the site", async () => {
+  resultOf(await saveSite(api.stores, ADMIN, { id: 'cellar', name: 'Cellar' }));
+  resultOf(await updateDevice(api.stores, ADMIN, 'north-1', { site: 'Cellar' }));
+  const set = async (input: object) =>
+    resultOf(await setLimit(api.stores, ADMIN, limitInputSchema.parse({ metric: 'a', ...input }))).rule;
+  const limit = await set({ site: 'cellar', above: 5 });
+  const exemption = await set({ device: 'north-1', exempt: true });
+  page = await browser.open(`/rules#welcome=${await api.createLink('ana')}`);
+  await shows(page, 'Above 5 V · Limit for the site Cellar', 'tbody');
+  const row = (await visibleTexts(page, 'tbody tr')).find((text) => text.includes(exemption));
+  assert.match(row ?? '', /Exemption for the device north-1\s*$/);
+  await browser.go(page, `/rules/${limit}`);
+  await shows(page, 'Limit for the site Cellar. Metric: a.');
+  assert.doesNotMatch(await visibleText(page), /Metrics|Tags/);
+  await browser.go(page, `/rules/${exemption}`);
+  await shows(page, 'Exemption for the device north-1');
+  assert.deepEqual(await visibleTexts(page, 'main :is(button, input)'), ['Delete', 'Disable']);
+  await browser.go(page, '/records?zone=cellar&show');
+  await shows(page, 'Site Cellar: the devices that are there now', '.report');
 });
