@@ -182,7 +182,7 @@ test("a limit's target is text, an exemption has no form, and a site's report na
   assert.doesNotMatch(await visibleText(page), /Metrics|Tags/);
   await browser.go(page, `/rules/${exemption}`);
   await shows(page, 'Exemption for the device north-1');
-  assert.deepEqual(await visibleTexts(page, 'main :is(button, input)'), ['Delete', 'Disable']);
+  assert.deepEqual(await visibleTexts(page, 'main :is(button, input)'), ['Delete…', 'Disable']);
   await browser.go(page, '/records?zone=cellar&show');
   await shows(page, 'Site Cellar: the devices that are there now', '.report');
 });

@@ -311,7 +311,7 @@ test('the end of an alert that another rule took over is no all-clear', async ()
 
 test('the first message of an alert that takes over says that it continues another', async () => {
   const raise = reading(205.2);
-  const evidence = { rule_version: 1, readings: [], ...raise.evidence, replaces: 'wider' };
+  const evidence = { ...raise.evidence, replaces: 'wider' };
   await assertSays(track({ ...raise, evidence }), { rule }, /continues an earlier alert/, /continuación de una alerta/);
   assert.doesNotMatch((await compose(track(raise), { rule })).mail.text, /continues/);
 });
