@@ -310,6 +310,7 @@ test('a cold store is set up and run from the browser', async (t) => {
   await calibrated.send(7.8);
   assertContains(await emails(/Fridge 6/), 'measured 8.3 °C', 'above 8 °C');
   await showsTile('Fridge 6 8.3 °C');
+  await shows(page, 'Fridge 6, Dispensary', 'main a');
 
   // Compare two. Fridge 4 has its minimum from the old sensor and its maximum from the new one.
   await click(page, 'Devices');
