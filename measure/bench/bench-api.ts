@@ -8,6 +8,9 @@ import type { Stack, StackService } from '../../testbed/stack/stack.ts';
 import { valueOf } from '../../testbed/registry/control.ts';
 import { readPeakResidentBytes } from './process-cost.ts';
 
+const SCOPE_OF_ROLE = { viewer: 'read', operator: 'operate' } as const;
+type BenchRole = keyof typeof SCOPE_OF_ROLE;
+
 export type BenchApi = StackService & {
   /** API token with read access to everything. */
   readonly token: string;
@@ -19,9 +22,13 @@ export type BenchApi = StackService & {
   readonly readPeakMb: () => number;
 };
 
-export async function startBenchApi(stack: Stack, options?: ServiceOptions): Promise<BenchApi> {
+export async function startBenchApi(
+  stack: Stack,
+  options?: ServiceOptions,
+  role: BenchRole = 'viewer',
+): Promise<BenchApi> {
   const api = await stack.start('api', options);
-  const token = await createToken(stack);
+  const token = await createToken(stack, role);
   const request = async (path: string, signal: AbortSignal | null = null): Promise<Response> => {
     const response = await fetch(`${api.url}${path}`, { headers: { authorization: `Bearer ${token}` }, signal });
     if (!response.ok) throw new Error(`${path} was answered ${response.status}: ${await response.text()}`);
@@ -35,10 +42,10 @@ export async function startBenchApi(stack: Stack, options?: ServiceOptions): Pro
   });
 }
 
-async function createToken({ database, keyRing }: Stack): Promise<string> {
+async function createToken({ database, keyRing }: Stack, role: BenchRole): Promise<string> {
   const actor = createLocalOperator('bench', 'localhost');
   const handle = `bench-${randomBytes(4).toString('hex')}`;
-  valueOf(await addAccount({ database, keyRing }, actor, { handle, email: null, role: 'viewer', zones: null }));
-  const token = { name: 'bench', scopes: ['read' as const], zones: null, expires_at: null, account: handle };
+  valueOf(await addAccount({ database, keyRing }, actor, { handle, email: null, role, zones: null }));
+  const token = { name: 'bench', scopes: [SCOPE_OF_ROLE[role]], zones: null, expires_at: null, account: handle };
   return valueOf(await addToken({ database }, actor, token)).secret;
 }

@@ -36,6 +36,7 @@ import { runRv32Bench } from './rv32/rv32-bench.ts';
 import { runScrapeBench } from './scrape/scrape-bench.ts';
 import { runSequences } from './sequences/sequences-bench.ts';
 import { runSeriesBench } from './series/series-bench.ts';
+import { runSitesBench } from './sites/sites-bench.ts';
 import { runSizingBench } from './sizing/sizing-bench.ts';
 import { runSmallBench } from './small/small-bench.ts';
 import { runUnitCost } from './unit-cost/unit-cost-bench.ts';
@@ -130,6 +131,10 @@ const BENCH_BY_NAME: Readonly<Record<string, Omit<Bench, 'name'>>> = {
   series: {
     description: 'the current values of 100,000 devices: their size in Redis, and what a rule edit costs other alerts',
     run: runSeriesBench,
+  },
+  sites: {
+    description: 'saving a limit, and listing devices, with 10,000 devices, 500 sites and 5,000 exceptions',
+    run: runSitesBench,
   },
   scrape: {
     description: "Prometheus' scrape of the values of 10,000 devices, and what it costs alerts",

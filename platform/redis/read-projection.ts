@@ -12,25 +12,18 @@ import type { Redis } from './open-redis.ts';
 
 /** Projected rules by id; all of them unless ids are given. */
 export async function readRules(redis: Redis, ids?: readonly string[]): Promise<ReadonlyMap<string, Rule>> {
-  if (ids === undefined) return indexById([...(await readRuleRecords(redis)).values()], parseRuleRecord);
-  const [rules, extensions] = await Promise.all([
-    readFields(redis, redisKeys.rules, ids),
-    readFields(redis, redisKeys.ruleExtensions, ids),
-  ]);
-  const records = rules.map((json, index) => json && mergeRuleExtensionsJson(json, extensions[index]));
-  return indexById(records, parseRuleRecord);
+  return indexById([...(await readRuleRecords(redis, ids)).values()], parseRuleRecord);
 }
 
-/** The JSON of every projected rule, with its extensions, by id. */
-export async function readRuleRecords(redis: Redis): Promise<ReadonlyMap<string, string>> {
-  const [rules, extensions] = await Promise.all([
-    redis.hgetall(redisKeys.rules),
-    redis.hgetall(redisKeys.ruleExtensions),
-  ]);
-  const extensionsById = new Map(Object.entries(extensions));
-  return new Map(
-    Object.entries(rules).map(([id, json]) => [id, mergeRuleExtensionsJson(json, extensionsById.get(id))]),
-  );
+/** The JSON of projected rules, with their extensions, by id; of all of them unless ids are given. */
+export async function readRuleRecords(redis: Redis, ids?: readonly string[]): Promise<ReadonlyMap<string, string>> {
+  const read = async (key: string): Promise<ReadonlyMap<string, string>> => {
+    if (ids === undefined) return new Map(Object.entries(await redis.hgetall(key)));
+    const values = await readFields(redis, key, ids);
+    return new Map([...new Set(ids)].flatMap((id, index) => (values[index] ? [[id, values[index]]] : [])));
+  };
+  const [rules, extensions] = await Promise.all([read(redisKeys.rules), read(redisKeys.ruleExtensions)]);
+  return new Map([...rules].map(([id, json]) => [id, mergeRuleExtensionsJson(json, extensions.get(id))]));
 }
 
 export async function readDevices(redis: Redis, ids: readonly string[]): Promise<ReadonlyMap<string, DeviceRecord>> {

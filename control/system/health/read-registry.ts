@@ -12,7 +12,7 @@ import type { Rule } from '../../../core/detection/rules/rule.ts';
 import type { FleetDevice } from '../../../core/health/finding.ts';
 import { RuleCoverageAnalyser } from '../../../core/health/rule-coverage-analyser.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { readRuleRecords } from '../../../platform/redis/read-projection.ts';
+import { ProjectedRuleReader } from '../../../platform/redis/projected-rules.ts';
 
 const SCAN_COUNT = 1000;
 const PARSE_BATCH_SIZE = 250;
@@ -77,6 +77,7 @@ function parseDevice(json: string): (FleetDevice & { readonly disabled: boolean 
  */
 export class RegistryReader {
   readonly #redis: Redis;
+  readonly #projected: ProjectedRuleReader;
   readonly #devices = new RecordCache(parseDevice);
   readonly #apiKeys = new RecordCache(parseApiKeyRecord);
   readonly #rules = new RecordCache<Rule>(parseRuleRecord);
@@ -85,6 +86,7 @@ export class RegistryReader {
 
   constructor(redis: Redis) {
     this.#redis = redis;
+    this.#projected = new ProjectedRuleReader(redis);
   }
 
   /** Returns the same object until the registry changes. */
@@ -95,7 +97,7 @@ export class RegistryReader {
     const [devices, apiKeys, rules, zones] = await Promise.all([
       scanHash(redis, redisKeys.devices).then((fields) => this.#devices.parse(fields)),
       scanHash(redis, redisKeys.apiKeys).then((fields) => this.#apiKeys.parse(fields)),
-      readRuleRecords(redis).then((fields) => this.#rules.parse(fields)),
+      this.#projected.read().then((fields) => this.#rules.parse(fields)),
       scanHash(redis, redisKeys.zones).then((fields) => this.#zones.parse(fields)),
     ]);
     const keysOf = new Map<string, readonly ApiKeyRecord[]>();

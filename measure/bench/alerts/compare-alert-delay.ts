@@ -18,5 +18,5 @@ export async function compareAlertDelay<Result>(timeAlerts: AlertTimer, seconds:
   };
   const missing = idle.missing + busy.missing;
   const problems = unless(missing === 0, `${missing} alerts were not received`);
-  return { p50: compareAt(50), p99: compareAt(99), results, problems };
+  return { p50: compareAt(50), p99: compareAt(99), max: compareAt(100), results, problems };
 }

@@ -21,7 +21,7 @@ const NEED_DATA = [
   'detection-live',
   'ground-motion',
 ];
-const TAKE_RELEASE = ['api', 'peers', 'waveforms'];
+const TAKE_RELEASE = ['api', 'peers', 'sites', 'waveforms'];
 const SINGLE_BENCH_OPTIONS = ['rules', 'baseline', 'place', 'only', 'rows', 'seconds', 'side', 'load'] as const;
 
 /** Plans the runs of `all`. `--data` is one dataset, or a folder of datasets. */

@@ -13,7 +13,8 @@ import { ignoringUnknownFields } from '../../../core/unknown-fields.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import { readOfficialListings, type OfficialListings } from '../../../platform/redis/official-listings.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { readDevices, readNamedPlaces, readRuleRecords } from '../../../platform/redis/read-projection.ts';
+import { ProjectedRuleReader } from '../../../platform/redis/projected-rules.ts';
+import { readDevices, readNamedPlaces } from '../../../platform/redis/read-projection.ts';
 import { readResidentSettings } from '../../../platform/redis/resident-settings.ts';
 
 const mutesSchema = z.looseObject({ mutes: z.array(ignoringUnknownFields(muteWindowSchema)).min(1) });
@@ -48,6 +49,7 @@ export class NotifierRegistryCache {
   settings: ResidentSettings = residentSettingsSchema.parse({});
   listings: OfficialListings = new Map();
   readonly #redis: Redis;
+  readonly #projected: ProjectedRuleReader;
   readonly #log: Logger;
   readonly #onRules: RulesListener | undefined;
   #isFailing = false;
@@ -57,6 +59,7 @@ export class NotifierRegistryCache {
 
   constructor(redis: Redis, log: Logger, onRules?: RulesListener) {
     this.#redis = redis;
+    this.#projected = new ProjectedRuleReader(redis);
     this.#log = log;
     this.#onRules = onRules;
   }
@@ -80,7 +83,7 @@ export class NotifierRegistryCache {
     const version = `${announced}/${completed}`;
     if (announced === null || version === this.#version) return;
     const [[...projected], places] = await Promise.all([
-      readRuleRecords(this.#redis),
+      this.#projected.read(),
       this.#orElse(readNamedPlaces(this.#redis), this.places),
     ]);
     if (JSON.stringify(places) !== JSON.stringify(this.places)) this.places = places;

@@ -16,11 +16,16 @@ import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { RegistryRecordCache } from '../../../platform/redis/registry-record-cache.ts';
 import { readReportIntervalsUs } from '../../../platform/redis/read-expected-reporting.ts';
 import { readMaintenance } from '../../../platform/redis/read-maintenance.ts';
-import { readRuleRecords } from '../../../platform/redis/read-projection.ts';
+import { ProjectedRuleReader } from '../../../platform/redis/projected-rules.ts';
 
 const MAX_DEVICES = 100_000;
 /** Maximum device records per HMGET. Larger batches block Redis. */
 const MAX_BATCH = 64;
+
+interface ParsedRules {
+  readonly records: ReadonlyMap<string, string>;
+  readonly byId: ReadonlyMap<string, Rule>;
+}
 
 /** One in a sequence of changes to device records. */
 export interface DeviceChange {
@@ -37,8 +42,10 @@ export class DetectionRegistryCache {
   readonly #log: Logger;
   readonly #devices: RegistryRecordCache<DeviceRecord>;
   #rules: RuleIndex | undefined;
-  /** The last loaded rules, with their source text for comparison. */
-  #newest: { readonly text: string; readonly rules: RuleIndex } | undefined;
+  readonly #projected: ProjectedRuleReader;
+  #parsed: ParsedRules = { records: new Map(), byId: new Map() };
+  /** The last index, with what it was made of. */
+  #newest: { readonly parsed: ParsedRules; readonly text: string; readonly rules: RuleIndex } | undefined;
   /** Incremented on every registry change. A load that started before a change is not cached. */
   #changes = 0;
   #deviceChange: DeviceChange = { sequence: 0, devices: undefined };
@@ -49,6 +56,7 @@ export class DetectionRegistryCache {
   constructor(redis: Redis, log: Logger) {
     this.#redis = redis;
     this.#log = log;
+    this.#projected = new ProjectedRuleReader(redis);
     const records = new RedisCallBatcher<string, string | null>({
       redis,
       maxBatch: MAX_BATCH,
@@ -92,24 +100,22 @@ export class DetectionRegistryCache {
 
   async #readRules(): Promise<RuleIndex> {
     const changes = this.#changes;
-    const [byId, maintenance, [version = null, change = null]] = await Promise.all([
-      readRuleRecords(this.#redis),
+    const [records, maintenance, [version = null, change = null]] = await Promise.all([
+      this.#projected.read(),
       readMaintenance(this.#redis),
       this.#redis.mget(redisKeys.registryVersion, redisKeys.registryChange),
     ]);
-    const records = [...byId];
-    const read = records.flatMap(([id, json]) => this.#readRule(id, json) ?? []);
+    const parsed = this.#parseChanged(records);
+    const read = [...parsed.byId.values()];
     const fenced = [...new Set(read.flatMap((rule) => (rule.kind === 'geofence' ? [rule.zone] : [])))];
     const areas = fenced.length === 0 ? [] : await this.#redis.hmget(redisKeys.zones, ...fenced);
     const intervals = read.some(isOfflineSwitch) ? await readReportIntervalsUs(this.#redis) : undefined;
-    const text = JSON.stringify([records, fenced, areas, [...maintenance], [...(intervals ?? [])]]);
+    const text = JSON.stringify([fenced, areas, [...maintenance], [...(intervals ?? [])]]);
     // Reuse the index if the rules are unchanged: devices change far more often, and a new index makes detection scan
     // all states.
-    const rules =
-      this.#newest?.text === text
-        ? this.#newest.rules
-        : new RuleIndex(read, readZones(fenced, areas), maintenance, intervals);
-    this.#newest = { text, rules };
+    const known = this.#newest?.parsed === parsed && this.#newest.text === text ? this.#newest.rules : undefined;
+    const rules = known ?? new RuleIndex(read, readZones(fenced, areas), maintenance);
+    this.#newest = { parsed, text, rules };
     if (changes !== this.#changes) return rules;
     this.#rules = rules;
     if (this.#areDevicesCleared) this.#noteDeviceChange(version, change);
@@ -133,6 +139,18 @@ export class DetectionRegistryCache {
     this.#changes += 1;
     this.#rules = undefined;
     this.onClear?.();
+  }
+
+  #parseChanged(records: ReadonlyMap<string, string>): ParsedRules {
+    const before = this.#parsed;
+    if (records === before.records) return before;
+    const byId = new Map<string, Rule>();
+    for (const [id, json] of records) {
+      const rule = before.records.get(id) === json ? before.byId.get(id) : this.#readRule(id, json);
+      if (rule !== undefined) byId.set(id, rule);
+    }
+    this.#parsed = { records, byId };
+    return this.#parsed;
   }
 
   /** A rule that this release cannot parse, as after a rollback, must not stop the others from being evaluated. */

@@ -95,9 +95,13 @@ export class RegistryProjector {
     // records.
     if (isNew || trust !== this.#trust) await this.#raiseTrust(trust, isNew);
     await this.#redis.set(redisKeys.reportIntervals, await loadReportIntervalsJson(this.#database));
-    const devices = whole || changed === undefined ? undefined : [...changed.devices.keys()];
+    const listed = whole ? undefined : changed;
+    const [devices, rules] = [listed?.devices, listed?.rules].map((records) => records && [...records.keys()]);
     if (projected !== version)
-      await this.#redis.set(redisKeys.registryChange, serialiseRegistryChange(projected ?? '', version, devices));
+      await this.#redis.set(
+        redisKeys.registryChange,
+        serialiseRegistryChange(projected ?? '', version, devices, rules),
+      );
     const isDone = await write.finish(version);
     if (isDone) {
       await this.#redis.set(redisKeys.registryNamedVersion, version);

@@ -61,9 +61,9 @@ const SAME: Readonly<Record<string, readonly string[]>> = {
 
 /** What people change by both ways: the first word of its commands, and the first part of its routes. */
 const COMMANDS =
-  /^(devices|fleet|keys|api-keys|enrol-token|rules|mute|unmute|sites|zones|alerts|accounts|invitations|machine-tokens)\b/;
+  /^(devices|fleet|keys|api-keys|enrol-token|limits|rules|mute|unmute|sites|zones|alerts|accounts|invitations|machine-tokens)\b/;
 const ROUTES =
-  /^(POST|PUT|PATCH|DELETE) \/v1\/(devices|device-actions|api-keys|enrolment-tokens|rules|sites|zones|alerts|accounts|invitations|tokens)\b/;
+  /^(POST|PUT|PATCH|DELETE) \/v1\/(devices|device-actions|api-keys|enrolment-tokens|limits|rules|sites|zones|alerts|accounts|invitations|tokens)\b/;
 const ONLY_READ = /^\S+ (list|history|show|tail|clocks|calibrations|export|test)$/;
 /** People do it for themselves, or nothing is changed by it. */
 const OTHERS = [
