@@ -59,15 +59,21 @@ export class ActiveRuleCache {
   }
 }
 
+/** Parsing thousands of limits takes longer than loading them. */
+const lastParsed = new WeakMap<Pool, ReadonlyMap<string, Rule | undefined>>();
+
+const parseRule = (json: string): Rule | undefined =>
+  ignoringUnknownFields(ruleSchema).safeParse(JSON.parse(json)).data;
+
 /** Loads the enabled rules, skipping any that this release cannot parse. */
 export async function loadActiveRules(database: Pool): Promise<readonly Rule[]> {
-  const { rows } = await database.query<{ definition: unknown }>(
-    `SELECT definition FROM (
+  const { rows } = await database.query<{ json: string }>(
+    `SELECT definition::text AS json FROM (
        SELECT DISTINCT ON (id) definition || jsonb_build_object('version', version, 'enabled', enabled) AS definition, enabled
        FROM ${RULES_WITH_EXTENSIONS_SQL} ORDER BY id, version DESC) newest WHERE enabled`,
   );
-  return rows.flatMap(({ definition }) => {
-    const parsed = ignoringUnknownFields(ruleSchema).safeParse(definition);
-    return parsed.success ? [parsed.data] : [];
-  });
+  const known = lastParsed.get(database);
+  const parsed = new Map(rows.map(({ json }) => [json, known?.get(json) ?? parseRule(json)]));
+  lastParsed.set(database, parsed);
+  return [...parsed.values()].filter((rule) => rule !== undefined);
 }

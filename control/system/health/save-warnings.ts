@@ -121,11 +121,10 @@ async function analyseAsIfSaved(
   saved: readonly Rule[],
 ): Promise<RuleCoverageAnalyser> {
   // Read from PostgreSQL: a trigger rule that was just saved may not be projected yet.
-  const inForce = await loadActiveRules(database);
-  const others = inForce.filter(
-    (rule) => !saved.some(({ id }) => id === rule.id) && (rule.kind === 'quorum' || rule.emits === 'trigger'),
-  );
-  return new RuleCoverageAnalyser({ ...registry, rules: [...others, ...resolveDrafts(saved, inForce)] });
+  const isOfQuorum = (rule: Rule): boolean => rule.kind === 'quorum' || rule.emits === 'trigger';
+  const inForce = saved.some(isOfQuorum) ? await loadActiveRules(database) : [];
+  const others = inForce.filter((rule) => isOfQuorum(rule) && !saved.some(({ id }) => id === rule.id));
+  return new RuleCoverageAnalyser({ ...registry, rules: [...others, ...resolveDrafts(saved, registry.rules)] });
 }
 
 export async function findRouteWarnings(

@@ -7,7 +7,7 @@ import type { DeviceRule } from '../rules/rule.ts';
 import { withoutOutageDelay } from '../evaluation/known-until.ts';
 import { absenceStateOf, evaluateOfflineSwitches } from './offline-message.ts';
 import { reconcile, type ReconcileTime } from './reconcile.ts';
-import type { RuleChanges } from './rule-changes.ts';
+import type { KnownDevice, RuleChanges } from './rule-changes.ts';
 import { SeriesStore } from '../series/series-store.ts';
 import { kindOf } from '../kinds/condition-kinds.ts';
 import { cancelAndReset } from './cancel-alerts.ts';
@@ -272,8 +272,9 @@ export class DeviceRuleEngine {
     return [this.series.devices(), this.#tracker.store.devices()];
   }
 
-  mayBeAffected(device: string, changes: RuleChanges): boolean {
-    return changes.mayAffect(device, this.#tracker.store.recordsOf(device), this.series.valuesOf(device));
+  mayBeAffected(known: KnownDevice, changes: RuleChanges): boolean {
+    const { device } = known;
+    return changes.mayAffect(known, this.#tracker.store.recordsOf(device), this.series.valuesOf(device));
   }
 
   knows(device: string): boolean {

@@ -63,9 +63,9 @@ export async function runSitesBench(context: BenchContext): Promise<Report> {
   await waitForRegistryVersion(redis, await addSitesAndLimits(database, ids, EXCEPTIONS), stop);
   await database.query('ANALYZE');
   await release.stop();
-  await stack.start('notifier');
   await timeAlerts(PHASE_S / 2);
   const [listMs = NaN] = await timeListing([api]);
+  await stack.start('notifier');
 
   progress('timing alerts, and then again while limits are saved');
   const saveNext = await createLimitSaver(stack, api, ids, stop);

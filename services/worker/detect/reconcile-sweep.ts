@@ -31,6 +31,8 @@ export class ReconcileSweep {
   readonly #lastSeen: ReadonlyMap<string, LastSeen>;
   /** Devices that have changed themselves or have an alert. They go before the rest of the fleet. */
   readonly #urgent = new Set<string>();
+  /** The zones of each device when it was last reconciled, which every change of its record causes. */
+  readonly #zones = new Map<string, readonly string[] | undefined>();
   #scan: Scan | undefined;
   /** Collects the changes that arrive during a scan. */
   #nextScan: Pick<Scan, 'ruleChanges'> | undefined;
@@ -59,6 +61,7 @@ export class ReconcileSweep {
     if (changes !== this.#queuedFor?.changes) this.#queueAffected(changes, rules);
     const ids = this.#take(maxDevices);
     const devices = await Promise.all(ids.map(async (id) => ({ id, record: await this.#registry.device(id) })));
+    for (const { id, record } of devices) this.#zones.set(id, record?.zones);
     const output = this.#detector.reconcile(devices, rules, nowUs);
     const absences = rules.deviceRules
       .filter((rule) => rule.kind === 'absence')
@@ -108,7 +111,8 @@ export class ReconcileSweep {
   }
 
   #mayBeAffected(id: string, ruleChanges: RuleChanges | undefined): boolean {
-    return ruleChanges === undefined || this.#detector.states.mayBeAffected(id, ruleChanges);
+    const known = { device: id, zones: this.#zones.get(id) };
+    return ruleChanges === undefined || this.#detector.states.mayBeAffected(known, ruleChanges);
   }
 
   /** A device has a state without having been seen only if its record was lost, or its alert restored. */

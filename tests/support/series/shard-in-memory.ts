@@ -53,7 +53,9 @@ export class ShardInMemory implements ShardUnderTest {
     changes.add(before.rules, this.#rules);
     const states = this.#detector?.states;
     const isAffected =
-      states === undefined || [...states.raisedDevices].length > 0 || states.mayBeAffected(DEVICE, changes);
+      states === undefined ||
+      [...states.raisedDevices].length > 0 ||
+      states.mayBeAffected({ device: DEVICE, zones: device.zones }, changes);
     this.#needsSweep ||= isAffected || before.record !== this.#record;
   }
 
