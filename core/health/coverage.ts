@@ -49,6 +49,8 @@ export class RuleDeviceCoverage {
   readonly devices: readonly FleetDevice[];
   /** All rules by id, including disabled ones. */
   readonly rules: ReadonlyMap<string, Resolved>;
+  /** The work of matching, a step for each device. `devicesOf` does whatever the owner has not done in portions. */
+  readonly steps: Generator<void, void>;
   readonly #byRule = new Map<string, RuleDevicesByEligibility>();
 
   constructor(rules: readonly Rule[], devices: readonly FleetDevice[], disabled: readonly FleetDevice[] = []) {
@@ -61,10 +63,15 @@ export class RuleDeviceCoverage {
       const found = memoise(byKey, inputKeyOf(rule), () => memoise(distinct, rule, noDevices));
       this.#byRule.set(rule.id, found);
     }
+    this.steps = this.#collect(distinct, disabled);
+  }
+
+  *#collect(distinct: ReadonlyMap<ScopedRule, Collected>, disabled: readonly FleetDevice[]): Generator<void, void> {
     const index = new RuleIndex([...distinct.keys()]);
     const selecting = indexSelections([...distinct.keys()].filter((rule) => !isOfflineSwitch(rule)));
     const nearMisses = indexTagNearMisses([...distinct.keys()]);
-    for (const device of devices) {
+    for (const device of this.devices) {
+      yield;
       for (const rule of nearMisses(device)) distinct.get(rule)?.mistagged.push(device);
       const matched = matchRules(index, device);
       for (const [rule, fits] of matched) distinct.get(rule)?.[fits ? 'usable' : 'wrongUnit'].push(device);
@@ -88,6 +95,7 @@ export class RuleDeviceCoverage {
 
   /** The devices of a rule. Rules with the same input share one result object. */
   devicesOf(rule: string): RuleDevicesByEligibility {
+    while (this.steps.next().done !== true);
     return this.#byRule.get(rule) ?? NO_DEVICES;
   }
 

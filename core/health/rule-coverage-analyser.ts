@@ -91,6 +91,11 @@ export class RuleCoverageAnalyser {
       .sort((a, b) => a.id.localeCompare(b.id));
   }
 
+  /** Steps that do in advance what the first check would do all at once. */
+  get preparation(): Iterable<void> {
+    return this.#coverage.steps;
+  }
+
   /** @param states undefined to check only the configuration */
   check(rule: Rule, states: DeviceStates | undefined, nowMs: number): readonly Finding[] {
     const findings =

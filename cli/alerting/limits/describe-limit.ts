@@ -22,7 +22,7 @@ export function describeCondition({
 }: Limit): string {
   if (exempt) return 'never (exempt)';
   const delay = durationS === 0 ? '' : ` for ${formatDuration(durationS * 1000)}`;
-  if (offline) return `silent${delay} and three intervals`;
+  if (offline) return `silent for three intervals and at least ${formatDuration(durationS * 1000)}`;
   if (state !== null) return `${state}${delay}`;
   const sides = [...(below === null ? [] : [`below ${below}`]), ...(above === null ? [] : [`above ${above}`])];
   return `${sides.join(' or ')}${unit === null ? '' : ` ${unit}`}${delay}`;

@@ -18,6 +18,7 @@ import { describeCondition, describeTarget } from './describe-limit.ts';
 
 const OPTION_NAMES = { metric: 'the metric', duration_s: '--for' };
 const DECIMAL_NUMBER = /^[-+]?(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?$/i;
+const OFFLINE_SWITCH = 'offline switch';
 const PAGE_SIZE = 2000;
 
 interface TargetOptions extends OutputOptions, LimitTarget {
@@ -32,7 +33,7 @@ interface SetOptions
   readonly overrideRules?: true;
 }
 
-const valueName = ({ metric }: Pick<Limit, 'metric'>): string => metric ?? 'offline';
+const valueName = ({ metric }: Pick<Limit, 'metric'>): string => metric ?? '--offline';
 
 function parseNumber(option: string, text: string | undefined): number | undefined {
   if (text === undefined) return undefined;
@@ -42,6 +43,8 @@ function parseNumber(option: string, text: string | undefined): number | undefin
 
 export async function setLimit(metric: string | undefined, options: SetOptions): Promise<void> {
   const { site, device, offline, state, exempt, unit, severity, headline } = options;
+  if (metric === 'offline' && (state ?? options.above ?? options.below ?? exempt) === undefined)
+    throw new UsageFailure('write --offline, with two hyphens, for the offline switch');
   const given = {
     ...{ metric, site, device, offline, state, exempt, unit, severity, headline },
     above: parseNumber('--above', options.above),
@@ -58,7 +61,11 @@ export async function setLimit(metric: string | undefined, options: SetOptions):
   const { limit, replaces, warnings } = saved;
   const effect = limit.exempt ? 'exempt, so no limit alerts' : `alerts when ${describeCondition(limit)}`;
   const replaced = replaces.map((each) => `; there it replaces "${each.headline}" (${each.rule})`).join('');
-  printConfirmation(options, saved, `${valueName(limit)}, ${describeTarget(limit)}: ${effect}${replaced}`);
+  printConfirmation(
+    options,
+    saved,
+    `${limit.metric ?? OFFLINE_SWITCH}, ${describeTarget(limit)}: ${effect}${replaced}`,
+  );
   for (const warning of warnings) printNotice(`warning: ${warning}`);
 }
 
@@ -67,7 +74,7 @@ export async function unsetLimit(metric: string | undefined, options: TargetOpti
   if ((metric === undefined) === (offline === undefined))
     throw new UsageFailure('name a metric, such as humidity, or use --offline, but not both');
   requireOneTarget(options);
-  const subject = `${metric ?? 'offline'}, ${describeTarget(options)}`;
+  const subject = `${metric ?? OFFLINE_SWITCH}, ${describeTarget(options)}`;
   const query = { metric: metric ?? ANY_METRIC, site, device };
   await withDatabaseAndOptionalRedis(async ({ database, redis }, redisUrl) => {
     if (redis === undefined)
@@ -78,10 +85,9 @@ export async function unsetLimit(metric: string | undefined, options: TargetOpti
     const effective = async () => (levelOf(options) === 'all' ? undefined : (await loadLimits({ database }, query))[0]);
     if (own === undefined) {
       const other = await effective();
-      const hint = other
-        ? `. "${other.headline}" (${other.rule}) applies: use "limits set --exempt" to be rid of it`
-        : '';
-      throw new CommandFailure(`${subject}: it has no limit of its own${hint}`, { code: 'not-found' });
+      const hint = other ? `. "${other.headline}" (${other.rule}) applies: use "limits set --exempt" to stop that` : '';
+      const spelling = metric === 'offline' ? '. For the offline switch, write --offline' : '';
+      throw new CommandFailure(`${subject}: it has no limit of its own${hint}${spelling}`, { code: 'not-found' });
     }
     const { registryVersion } = unwrapOutcome(await deleteRule({ database, redis }, localOperator(), own.rule));
     await waitForProjection(redisUrl, registryVersion);

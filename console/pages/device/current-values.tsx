@@ -69,6 +69,7 @@ export function CurrentValues({ device, mayChange }: { readonly device: Device; 
       {edited !== undefined && (
         <LimitsDialog
           {...{ device: device.id, name: device.name ?? device.id, probe: edited }}
+          site={device.zones.find(({ id }) => id === device.site_id)}
           present={limits.data.value?.items.find(({ metric }) => metric === editing)}
           onClose={() => {
             setEditing(undefined);

@@ -1,4 +1,5 @@
 import { useState } from 'preact/hooks';
+import type { NamedRef } from '../../../contracts/api/common.ts';
 import type { DeviceLimits } from '../../../contracts/api/device-limits.ts';
 import { limitsApi, rulesApi } from '../../../contracts/api/endpoints/rules.ts';
 import { sideOfBand } from '../../../core/detection/rules/allowed-band.ts';
@@ -6,6 +7,7 @@ import { TEMPERATURE_RANGES } from '../../../core/detection/rules/rule-templates
 import { devicePathParam } from '../../../core/identity/derive-device-id.ts';
 import { ApiError } from '../../api/api-error.ts';
 import { callApi } from '../../api/api.ts';
+import { currentUser } from '../../api/session.ts';
 import { useApi } from '../../api/use-api.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { describeError, showToast } from '../../app/toast.tsx';
@@ -26,10 +28,14 @@ interface Props {
   readonly device: string;
   readonly name: string;
   readonly probe: Probe;
+  readonly site?: NamedRef | undefined;
   /** Undefined for a sensor that was just adopted. */
   readonly present?: DeviceLimits['items'][number] | undefined;
   readonly onClose: () => void;
 }
+
+/** The nearest first. */
+const LEVELS = ['device', 'site', 'all'];
 
 /** Opens `LimitsDialog` with the probe's present limits. */
 export function SetLimitsButton(props: Pick<Props, 'device' | 'name' | 'probe'>) {
@@ -65,15 +71,23 @@ function choicesFor(probe: Probe): readonly SelectOption[] {
   return [['numbers', choices.numbers], ...presets, none];
 }
 
-/** Sets a device's own limit on one value, and shows beforehand what that replaces. */
-export function LimitsDialog({ device, name, probe, present, onClose }: Props) {
+/** Sets the limit on one value for a device, its site or all devices, and shows beforehand what that replaces. */
+export function LimitsDialog({ device, name, probe, site, present, onClose }: Props) {
   const t = limitTexts.value;
   const { fields } = texts.value.rule;
   const [form, setForm] = useState(() => initialForm(probe, present));
+  const [level, setLevel] = useState('device');
   const condition = conditionOf(form);
+  const target =
+    level === 'device' ? { device, override_rules: true } : { site: level === 'site' ? site?.id : undefined };
+  const levels: readonly SelectOption[] = [
+    ['device', t.targets.device],
+    ...(site ? [['site', t.targets.site(site.name)] as const] : []),
+    ...(currentUser.value?.zones ? [] : [['all', t.targets.all] as const]),
+  ];
   const request = {
     query: { language: language.value },
-    body: { metric: probe.metric, device, override_rules: true, ...condition },
+    body: { metric: probe.metric, ...target, ...condition },
   };
   const key = condition && JSON.stringify(request);
   const checked = useResource(key, async (signal) => ({
@@ -87,10 +101,12 @@ export function LimitsDialog({ device, name, probe, present, onClose }: Props) {
     typeof probe.value === 'boolean'
       ? condition?.state === (probe.value ? 'on' : 'off')
       : sideOfBand(convertTo(form.unit, probe.unit, Number(probe.value)), band) !== undefined;
+  const isApplied = LEVELS.indexOf(level) <= LEVELS.indexOf(present?.limit?.limit_for ?? 'all');
   const isForbidden = error instanceof ApiError && error.status === 403;
   const warnings = [
     ...(error === undefined ? [] : [isForbidden ? t.otherZones : describeError(error)]),
-    ...(isOutside ? [t.outside] : []),
+    ...(isOutside && isApplied ? [t.outside] : []),
+    ...(isApplied ? [] : [t.keepsNearer]),
     ...(check?.warnings ?? []),
     ...(present === undefined && check?.detects_silence === false && !check.limit.exempt ? [t.noSilenceRule] : []),
   ];
@@ -138,6 +154,7 @@ export function LimitsDialog({ device, name, probe, present, onClose }: Props) {
           onValueChange={(delay) => setForm({ ...form, delay })}
         />
       )}
+      {levels.length > 1 && <SelectField label={t.target} value={level} onValueChange={setLevel} options={levels} />}
       <div class="field" role="status">
         {warnings.map((warning) => (
           <p key={warning} class="flagged">
@@ -146,7 +163,7 @@ export function LimitsDialog({ device, name, probe, present, onClose }: Props) {
         ))}
         {condition === undefined && <small>{typeof probe.value === 'boolean' ? t.invalidDelay : t.invalid}</small>}
         {check?.replaces.map(({ rule, headline }) => (
-          <small key={rule}>{t.replaces(headline)}</small>
+          <small key={rule}>{(level === 'site' ? t.replacesAtSite : t.replaces)(headline)}</small>
         ))}
       </div>
     </Dialog>

@@ -1,6 +1,7 @@
 import type { LimitRequest } from '../../../core/detection/rules/plan-limits.ts';
 import { successResult } from '../../../core/result.ts';
-import { compatibleUnits, converterBetween } from '../../../core/telemetry/unit-conversion.ts';
+import { familiarUnitOf } from '../../../core/telemetry/familiar-unit.ts';
+import { compatibleUnits, converterBetween, suggestUnit } from '../../../core/telemetry/unit-conversion.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { fieldErrorOutcome, type Outcome } from '../../outcome.ts';
 import type { Queryable } from './load-limits.ts';
@@ -46,7 +47,10 @@ export async function chooseUnit(
   }
   if (isAlways((series) => !series.is_number)) {
     const field = above === undefined ? 'below' : 'above';
-    return fieldErrorOutcome(field, `is for numbers, but ${metric} is none. For an on/off value, use state`);
+    return fieldErrorOutcome(
+      field,
+      `needs a number, but ${metric} is an on/off value or a text. For an on/off value, use state`,
+    );
   }
   const fits = (wanted: string): boolean =>
     !isAlways((series) => series.unit !== null && converterBetween(series.unit, wanted) === undefined);
@@ -54,9 +58,11 @@ export async function chooseUnit(
   if (unit !== undefined) {
     if (fits(unit)) return successResult(unit);
     const [usual = ''] = stored;
-    const fitting = new Set([...sent.filter(fits), ...compatibleUnits(usual)]);
-    const fix = [...fitting].slice(0, MAX_SUGGESTED_UNITS).join(', ');
-    return fieldErrorOutcome('unit', `${unit} measures another quantity than ${metric}: use one of ${fix}`);
+    const meant = suggestUnit(unit);
+    const fitting = new Set([...sent.filter(fits), familiarUnitOf(usual, 1, metric), ...compatibleUnits(usual)]);
+    const listed = [...fitting].slice(0, MAX_SUGGESTED_UNITS).join(', ');
+    const advice = meant !== undefined && fits(meant) ? `write ${meant}` : `use one of ${listed}`;
+    return fieldErrorOutcome('unit', `${unit} is a unit of another quantity than ${metric}: ${advice}`);
   }
   if (inherited !== undefined && fits(inherited)) return successResult(inherited);
   const used = stored.flatMap((primary) => {

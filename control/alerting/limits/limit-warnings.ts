@@ -5,7 +5,9 @@ import { findRuleWarnings } from '../../system/health/save-warnings.ts';
 import { isExemption } from '../../../core/detection/rules/exceptions.ts';
 import { mutesAt } from '../../../core/detection/rules/active-hours.ts';
 import { lintRules } from '../rules/lint-rules.ts';
-import type { LimitPlan, LimitStores } from './plan-limit.ts';
+import type { LimitPlan, LimitStores, UnwatchedSide } from './plan-limit.ts';
+
+const PERCENT_UNITS: ReadonlySet<string | undefined> = new Set(['%', '%RH', '/100']);
 
 const TEXTS = {
   en: {
@@ -13,6 +15,11 @@ const TEXTS = {
       `The route “${route}” names the rule “${title}”, so it will not deliver the alerts of this limit. Fix: add the rule ${id} to the route`,
     otherRoute: (title: string, id: string) =>
       `A route of other zones names the rule “${title}”, so it will not deliver the alerts of this limit. Fix: ask a global admin to add the rule ${id} to it`,
+    unwatched: ({ side, limit }: UnwatchedSide) =>
+      `Values ${side} ${limit} no longer alert there, because a limit replaces both sides of the earlier one. Fix: give both sides`,
+    unreachable: (limit: number) => `A percentage is seldom above 100, so the limit of ${limit} may never alert`,
+    stopUnnoticed: (metric: string) =>
+      `The offline switch notices only watched values, so ${metric} can stop there without an alert while its device goes on`,
     muted: (title: string) => `The rule “${title}” is muted, but this limit is not`,
     stillAlerts: (title: string) =>
       `The rule “${title}” also watches this value, and still alerts at its own limits. Fix: change or delete that rule`,
@@ -22,6 +29,12 @@ const TEXTS = {
       `La ruta «${route}» nombra la regla «${title}», así que no entregará las alertas de este límite. Solución: añada la regla ${id} a la ruta`,
     otherRoute: (title: string, id: string) =>
       `Una ruta de otras zonas nombra la regla «${title}», así que no entregará las alertas de este límite. Solución: pida a un administrador global que le añada la regla ${id}`,
+    unwatched: ({ side, limit }: UnwatchedSide) =>
+      `Los valores por ${side === 'above' ? 'encima' : 'debajo'} de ${limit} ya no avisan ahí, porque un límite sustituye ambos lados del anterior. Solución: indique los dos lados`,
+    unreachable: (limit: number) =>
+      `Un porcentaje rara vez supera 100, así que puede que el límite de ${limit} nunca avise`,
+    stopUnnoticed: (metric: string) =>
+      `La alerta por desconexión solo nota los valores vigilados, así que ${metric} puede dejar de llegar ahí sin aviso mientras su dispositivo siga enviando`,
     muted: (title: string) => `La regla «${title}» está silenciada, pero este límite no`,
     stillAlerts: (title: string) =>
       `La regla «${title}» también vigila este valor, y sigue avisando con sus propios límites. Solución: cambie o elimine esa regla`,
@@ -32,12 +45,16 @@ const TEXTS = {
 export async function findLimitWarnings(
   stores: LimitStores,
   actor: Actor,
-  { rule, replaces, contradicting }: LimitPlan,
+  { rule, replaces, contradicting, unwatchedSides, detectsSilence }: LimitPlan,
   language: HealthLanguage = 'en',
 ): Promise<string[]> {
   const t = TEXTS[language];
   const stillAlerting = contradicting.map(({ headline }) => t.stillAlerts(headline));
-  if (isExemption(rule)) return stillAlerting;
+  const isThreshold = rule.kind === 'threshold';
+  if (isExemption(rule))
+    return [...stillAlerting, ...(isThreshold && detectsSilence ? rule.scope.metrics.map(t.stopUnnoticed) : [])];
+  const isUnreachable = isThreshold && rule.when === 'above' && rule.limit > 100 && PERCENT_UNITS.has(rule.unit);
+  const own = [...unwatchedSides.map(t.unwatched), ...(isUnreachable ? [t.unreachable(rule.limit)] : [])];
   const { rows: routes } = await stores.database.query<{ name: string | null; rule: string }>(
     `SELECT CASE WHEN ${coversZonesSql('$1', 'reach')} THEN coalesce(definition->>'name', id) END AS name, named.rule
      FROM routes CROSS JOIN unnest($2::text[]) AS named (rule)
@@ -53,5 +70,5 @@ export async function findLimitWarnings(
   const linted = (await lintRules([rule], stores, actor.zones)).get(rule.id)?.warnings ?? [];
   // A sensor that was just adopted has not sent its metric yet.
   const health = (await findRuleWarnings(stores, actor, [rule], language, 'metric-missing')).get(rule.id) ?? [];
-  return [...new Set([...stillAlerting, ...missed, ...linted, ...health])];
+  return [...new Set([...own, ...stillAlerting, ...missed, ...linted, ...health])];
 }

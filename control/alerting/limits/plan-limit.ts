@@ -23,10 +23,16 @@ import type { DatabaseStore } from '../../stores.ts';
 import { parseRuleInput } from '../rules/parse-rules.ts';
 import { checkOverrides } from './check-limit-rule.ts';
 import { chooseUnit } from './choose-unit.ts';
-import { findScopeOf, isLimitLike, loadRulesSelecting, type Queryable } from './load-limits.ts';
+import { findScopeOf, isLimitLike, loadRulesSelecting, toLimit, type Queryable } from './load-limits.ts';
 import { detectsSilence, rulesWatching } from './watching-rules.ts';
 
 export type LimitStores = DatabaseStore & { readonly redis?: Redis | undefined };
+
+export interface UnwatchedSide {
+  readonly side: 'above' | 'below';
+  /** With its unit. */
+  readonly limit: string;
+}
 
 export interface LimitPlan {
   readonly rule: LimitRule;
@@ -34,6 +40,8 @@ export interface LimitPlan {
   readonly detectsSilence: boolean;
   /** The limit further up, and the overridden rules. */
   readonly replaces: readonly LimitLike[];
+  /** Sides that the limit in force until now has, and this one lacks. */
+  readonly unwatchedSides: readonly UnwatchedSide[];
   /** Ordinary rules that go on alerting on values that the limit allows. */
   readonly contradicting: readonly ThresholdRule[];
 }
@@ -110,12 +118,21 @@ export async function loadLimitPlan(
       asked.metric,
     ),
     replaces: [...above, ...overridden],
+    unwatchedSides: unwatchedSidesOf(request, inherited),
     contradicting: ordinary.filter((each) => !overridden.includes(each) && isReplacedBy(request, each)),
   });
 }
 
 const unitOf = (rule: LimitLike | undefined): string | undefined =>
   rule?.kind === 'threshold' ? rule.unit : undefined;
+
+function unwatchedSidesOf(request: LimitRequest, before: LimitLike | undefined): readonly UnwatchedSide[] {
+  if (before?.enabled !== true || (request.above ?? request.below) === undefined) return [];
+  const { unit, ...earlier } = toLimit(before);
+  return (['above', 'below'] as const)
+    .filter((side) => request[side] === undefined && earlier[side] !== null)
+    .map((side) => ({ side, limit: `${earlier[side]} ${unit ?? ''}`.trim() }));
+}
 
 /** Drops undefined fields, as storing does. */
 const asStored = (definition: object): Record<string, unknown> =>

@@ -1,5 +1,7 @@
+import type { Pool } from 'pg';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { triggerCompatibilityErrors } from '../../../core/detection/rules/earthquake-fields.ts';
+import { isLimit, isRangeOfDevices } from '../../../core/detection/rules/exceptions.ts';
 import {
   checkRuleAgainstRegistry,
   type KnownRuleReferences,
@@ -10,6 +12,7 @@ import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import type { ZoneScope } from '../../zone-scope.ts';
 import { loadRegistryNames, readMetricsInScope } from './rule-references.ts';
+import { ruleVisibleSql } from './stored-rule.ts';
 import { loadQuorumTriggerRules } from './trigger-sources.ts';
 
 /** Checks each rule's references against the registry. The given rules may refer to each other. */
@@ -32,9 +35,27 @@ export async function lintRules(
       rule.kind === 'quorum'
         ? triggerCompatibilityErrors(rule, await loadQuorumTriggerRules(database, rule, rules, actorZones))
         : [];
-    found.set(rule.id, { errors: [...misfits, ...triggerErrors], warnings: doubts });
+    found.set(rule.id, {
+      errors: [...misfits, ...triggerErrors],
+      warnings: [...doubts, ...(await findLimitsBeside(database, rule, actorZones))],
+    });
   }
   return found;
+}
+
+/** Somebody who adds a threshold for a site may expect it to replace the limit for all devices. */
+async function findLimitsBeside(database: Pool, rule: Rule, actorZones: ZoneScope): Promise<readonly string[]> {
+  if (rule.kind !== 'threshold' || rule.emits !== 'alert' || isLimit(rule) || isRangeOfDevices(rule)) return [];
+  const { rows } = await database.query<{ metric: string }>(
+    `SELECT DISTINCT definition->'scope'->'metrics'->>0 AS metric
+     FROM (SELECT DISTINCT ON (id) * FROM rules WHERE definition->'scope'->'metrics' ?| $2 ORDER BY id, version DESC) r
+     WHERE enabled AND definition ? 'limit_for' AND id <> $3 AND ${ruleVisibleSql('$1')} ORDER BY 1`,
+    [actorZones, rule.scope.metrics, rule.id],
+  );
+  return rows.map(
+    ({ metric }) =>
+      `${metric} has limits, and this rule applies in addition, also to exempt devices. To replace a limit, use Set limits on a device's page, or "telltale limits set"`,
+  );
 }
 
 export async function readSentUnits(redis: Redis | undefined): Promise<KnownRuleReferences['sentUnits']> {

@@ -15,10 +15,12 @@ export async function findSite(
   field = 'site',
 ): Promise<Outcome<NamedRef>> {
   const { rows } = await client.query<NamedRef>(
-    'SELECT id, name FROM zones WHERE is_site AND id = $1 AND ($2::text[] IS NULL OR id = ANY($2))',
+    `SELECT id, name FROM zones WHERE is_site AND (id = $1 OR lower(name) = lower($1)) AND ($2::text[] IS NULL OR id = ANY($2))
+     ORDER BY id = $1 DESC`,
     [id, zones],
   );
   const [site] = rows;
-  if (site !== undefined) return successResult(site);
+  if (site?.id === id) return successResult(site);
+  if (site !== undefined) return fieldErrorOutcome(field, `must be the id of a site, not its name: write ${site.id}`);
   return fieldErrorOutcome(field, `must be the id of a site, and there is no site ${id}: see "telltale sites list"`);
 }

@@ -59,7 +59,9 @@ function findSymptoms(
 ): ReadonlySet<Finding> {
   const suspects = rules.flatMap(({ findings }) => findings).filter(({ code }) => OFFLINE_CODES.has(code));
   if (snapshot.states === undefined || cutOff.size === 0 || suspects.length === 0) return new Set();
-  const restored = assessRuleHealthInZones({ ...snapshot, states: withDevicesOnline(snapshot.states, cutOff) }, zones);
+  const restored = [
+    ...assessRuleHealthInZones({ ...snapshot, states: withDevicesOnline(snapshot.states, cutOff) }, zones),
+  ];
   const remaining = new Set(restored.flatMap(({ findings }) => findings.map(findingKey)));
   return new Set(suspects.filter((finding) => !remaining.has(findingKey(finding))));
 }

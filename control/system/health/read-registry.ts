@@ -13,6 +13,7 @@ import type { FleetDevice } from '../../../core/health/finding.ts';
 import { RuleCoverageAnalyser } from '../../../core/health/rule-coverage-analyser.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { ProjectedRuleReader } from '../../../platform/redis/projected-rules.ts';
+import { collectInTurns } from './in-turns.ts';
 
 const SCAN_COUNT = 1000;
 const PARSE_BATCH_SIZE = 250;
@@ -113,6 +114,7 @@ export class RegistryReader {
       ),
       zones: new Map(zones.flatMap(([id, { value }]) => (value === undefined ? [] : [[id, value] as const]))),
     });
+    await collectInTurns(model.preparation);
     this.#last = { version, model };
     return model;
   }

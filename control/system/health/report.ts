@@ -17,6 +17,7 @@ import { channelVisibleSql } from '../../notifications/channels/channel-scope.ts
 import { zonesOfRoute } from '../../notifications/routes/route-scope.ts';
 import { coversZones, type ZoneScope } from '../../zone-scope.ts';
 import { assessGateways } from './assess-gateways.ts';
+import { collectInTurns } from './in-turns.ts';
 import { findClockSkewProblems } from './read-device-states.ts';
 import type { HealthStores, HealthSnapshot } from './snapshot.ts';
 import { assessRuleHealthInZones, coverageAnalyserForZones } from './zone-view.ts';
@@ -47,7 +48,7 @@ export async function buildHealthReport(
 ): Promise<HealthReport> {
   const { zones } = viewer;
   const model = coverageAnalyserForZones(snapshot.model, zones);
-  const rules = assessRuleHealthInZones(snapshot, zones);
+  const rules = await collectInTurns(assessRuleHealthInZones(snapshot, zones));
   const isRegistryKnown = snapshot.pipeline !== undefined && zones?.length !== 0;
   const gateways = assessGateways(snapshot, zones, rules);
   const isGlobalAdmin = zones === null && hasRole(viewer, 'admin');

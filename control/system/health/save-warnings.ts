@@ -1,6 +1,6 @@
 /** Health findings shown as warnings to the user who saves a change. They never block the change. */
 import type { QuorumReadiness } from '../../../contracts/api/rule-sets.ts';
-import { resolveDrafts } from '../../../core/detection/rules/exceptions.ts';
+import { appliesToDevice, isLimit, resolveDrafts } from '../../../core/detection/rules/exceptions.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { DeliverabilityChecker } from '../../../core/health/delivery.ts';
 import {
@@ -9,7 +9,7 @@ import {
   type HealthLanguage,
   type RuleNames,
 } from '../../../core/health/describe-finding.ts';
-import type { Finding, FindingCode } from '../../../core/health/finding.ts';
+import type { Finding, FindingCode, FleetDevice } from '../../../core/health/finding.ts';
 import { checkStationAvailability } from '../../../core/health/quorum-rule.ts';
 import { RuleCoverageAnalyser } from '../../../core/health/rule-coverage-analyser.ts';
 import type { RouteEntry } from '../../../core/notifications/routing.ts';
@@ -124,7 +124,15 @@ async function analyseAsIfSaved(
   const isOfQuorum = (rule: Rule): boolean => rule.kind === 'quorum' || rule.emits === 'trigger';
   const inForce = saved.some(isOfQuorum) ? await loadActiveRules(database) : [];
   const others = inForce.filter((rule) => isOfQuorum(rule) && !saved.some(({ id }) => id === rule.id));
-  return new RuleCoverageAnalyser({ ...registry, rules: [...others, ...resolveDrafts(saved, registry.rules)] });
+  const drafts = resolveDrafts(saved, registry.rules);
+  // A limit has no findings about devices outside its scope, and most limits are for a few of many.
+  const isConcerned = ({ id, zones, tags }: FleetDevice): boolean =>
+    drafts.some((rule) => !isLimit(rule) || appliesToDevice(rule, { device: id, zones, tags }));
+  return new RuleCoverageAnalyser({
+    ...registry,
+    devices: registry.devices.filter(isConcerned),
+    rules: [...others, ...drafts],
+  });
 }
 
 export async function findRouteWarnings(
@@ -160,7 +168,7 @@ export async function findFleetWarnings({ database, redis }: WarningStores, { zo
   const snapshot = await getHealthMonitor({ database, redis }).invalidate().snapshot();
   const ruleNames = ruleNamesOf(coverageAnalyserForZones(snapshot.model, zones).registry.rules);
   // New devices have not sent anything yet, so only the configuration is checked.
-  return assessRuleHealthInZones({ ...snapshot, states: undefined, delivery: undefined }, zones)
+  return [...assessRuleHealthInZones({ ...snapshot, states: undefined, delivery: undefined }, zones)]
     .filter(({ rule }) => rule.kind === 'quorum' && rule.status === 'Actual')
     .flatMap(({ findings }) =>
       findings.filter(({ code, level }) => level !== 'info' && code !== 'rule-muted' && code !== 'only-simulated'),

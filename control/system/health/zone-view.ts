@@ -1,3 +1,4 @@
+import { withExceptions } from '../../../core/detection/rules/exceptions.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { assessRuleHealth, type RuleHealth } from '../../../core/health/assess.ts';
 import type { Finding } from '../../../core/health/finding.ts';
@@ -17,7 +18,7 @@ export function coverageAnalyserForZones(full: RuleCoverageAnalyser, zones: Zone
   return memoise(cache, JSON.stringify(zones), () => {
     const devices = full.registry.devices.filter((device) => overlapsZones(zones, device.zones));
     const ids = new Set(devices.map(({ id }) => id));
-    const rules = full.registry.rules.filter((rule) => isVisible(rule, zones, ids));
+    const rules = withExceptions(full.registry.rules).filter((rule) => isVisible(rule, zones, ids));
     const disabledDevices = full.registry.disabledDevices?.filter((device) => overlapsZones(zones, device.zones));
     if (cache.size >= MAX_VIEWS) cache.clear();
     return new RuleCoverageAnalyser({ ...full.registry, devices, disabledDevices, rules, unreadableRules: [] });
@@ -34,16 +35,17 @@ function isVisible(rule: Rule, zones: readonly string[], devices: ReadonlySet<st
 }
 
 /** The health of each rule, derived only from devices in these zones. Quorums are global, so only their outcome is shown. */
-export function assessRuleHealthInZones(snapshot: HealthSnapshot, zones: ZoneScope): readonly RuleHealth[] {
+export function* assessRuleHealthInZones(snapshot: HealthSnapshot, zones: ZoneScope): Generator<RuleHealth, void> {
   const model = coverageAnalyserForZones(snapshot.model, zones);
-  if (zones === null) return model.alerting.map((rule) => assessRuleHealth(rule, snapshot));
-  return model.alerting.flatMap((rule) => {
-    if (rule.kind === 'quorum') return [redactQuorum(assessRuleHealth(rule, snapshot))];
+  for (const rule of model.alerting) {
+    if (zones === null) yield assessRuleHealth(rule, snapshot);
+    else if (rule.kind === 'quorum') yield redactQuorum(assessRuleHealth(rule, snapshot));
     // An unscoped rule need not have devices in these zones.
-    if (!model.hasDevices(rule) && rule.scope.zones === undefined && rule.scope.devices === undefined) return [];
-    const health = assessRuleHealth(rule, { ...snapshot, model });
-    return [{ ...health, findings: health.findings.map((finding) => withOwnZones(finding, zones)) }];
-  });
+    else if (model.hasDevices(rule) || rule.scope.zones !== undefined || rule.scope.devices !== undefined) {
+      const health = assessRuleHealth(rule, { ...snapshot, model });
+      yield { ...health, findings: health.findings.map((finding) => withOwnZones(finding, zones)) };
+    }
+  }
 }
 
 const DELIVERY_CODES: ReadonlySet<Finding['code']> = new Set([

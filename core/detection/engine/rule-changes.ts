@@ -29,19 +29,10 @@ export class RuleChanges {
   readonly #absenceRules: DeviceRule[] = [];
 
   add(before: RuleIndex, after: RuleIndex): void {
-    for (const { id } of before.deviceRules) if (after.find(id) === undefined) this.#ids.add(id);
-    // The limits of all sites for one metric share their excepted devices, which are compared once.
-    const compared = new Map<Names, Names>();
-    for (const rule of after.deviceRules) {
-      const earlier = before.find(rule.id);
-      const [were, are] = [earlier?.exceptions?.devices, rule.exceptions?.devices];
-      if (earlier !== undefined && (!compared.has(are) || compared.get(are) !== were)) {
-        compared.set(are, were);
-        for (const device of differenceOf(were, are)) this.#devices.add(device);
-      }
-      const hasSameSites = differenceOf(earlier?.exceptions?.sites, rule.exceptions?.sites).length === 0;
-      if (earlier?.version !== rule.version || !hasSameSites) this.#addRule(rule);
-    }
+    const { removed, changed, excepted } = compareOnce(before, after);
+    for (const id of removed) this.#ids.add(id);
+    for (const device of excepted) this.#devices.add(device);
+    for (const rule of changed) this.#addRule(rule);
   }
 
   #addRule(rule: DeviceRule): void {
@@ -68,6 +59,43 @@ export class RuleChanges {
       this.#byMetric.get(held.metric)?.some((rule) => maySelect(rule) && mayBreach(rule, held)),
     );
   }
+}
+
+interface Comparison {
+  readonly removed: readonly string[];
+  /** Includes the rules that have gained or lost the exception of a site. */
+  readonly changed: readonly DeviceRule[];
+  /** Devices that have become an exception to a rule, or have stopped being one. */
+  readonly excepted: readonly string[];
+}
+
+/** Every shard asks for the same comparison. */
+const comparisons = new WeakMap<RuleIndex, WeakMap<RuleIndex, Comparison>>();
+
+function compareOnce(before: RuleIndex, after: RuleIndex): Comparison {
+  const known = comparisons.get(after) ?? new WeakMap<RuleIndex, Comparison>();
+  const comparison = known.get(before) ?? compare(before, after);
+  comparisons.set(after, known.set(before, comparison));
+  return comparison;
+}
+
+function compare(before: RuleIndex, after: RuleIndex): Comparison {
+  const changed: DeviceRule[] = [];
+  const excepted: (readonly string[])[] = [];
+  // The limits of all sites for one metric share their excepted devices, which are compared once.
+  const compared = new Map<Names, Names>();
+  for (const rule of after.deviceRules) {
+    const earlier = before.find(rule.id);
+    const [were, are] = [earlier?.exceptions?.devices, rule.exceptions?.devices];
+    if (earlier !== undefined && (!compared.has(are) || compared.get(are) !== were)) {
+      compared.set(are, were);
+      excepted.push(differenceOf(were, are));
+    }
+    const hasSameSites = differenceOf(earlier?.exceptions?.sites, rule.exceptions?.sites).length === 0;
+    if (earlier?.version !== rule.version || !hasSameSites) changed.push(rule);
+  }
+  const removed = before.deviceRules.filter(({ id }) => after.find(id) === undefined).map(({ id }) => id);
+  return { removed, changed, excepted: excepted.flat() };
 }
 
 /** The names that only one of the sets has. */

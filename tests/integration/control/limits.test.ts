@@ -99,6 +99,10 @@ test('a limit gets the unit that devices send, and bad input is refused with its
   assert.deepEqual([limit.unit, limit.headline, limit.duration_s], ['ppm', 'CO2 too high', 0]);
   assert.equal((await set({ metric: 'leak', state: 'on' })).limit.state, 'on');
   assert.equal((await set({ metric: 'level', site: 'cellar', below: 10 })).limit.unit, '%');
+  assert.match(
+    (await set({ metric: 'co2', site: 'barn', below: 300 })).warnings.join(),
+    /above 1000 ppm no longer alert/,
+  );
   assert.equal((await set({ offline: true })).limit.duration_s, 300);
   for (const [given, pointer, fix] of [
     [{ metric: 'co2', below: 9, above: 3 }, '/below', /must be less than above/],
@@ -135,6 +139,7 @@ test("an operator of one site cannot weaken the limits of others, nor anybody's 
   await region.send(humid('north-1', 50), humid('south-1', 50));
   await set({ metric: 'humidity', above: 70 });
   await set({ metric: 'humidity', site: 'cellar', above: 65 });
+  assert.match(resultOf(await applyRules(stores, ADMIN, [fire])).warnings[0]?.warning ?? '', /applies in addition/);
   const farmer = actorWith({ role: 'operator', zones: ['barn'] });
   const own = await set({ metric: 'humidity', device: 'north-1', above: 95 }, farmer);
   assert.match(own.warnings.join(), /also watches this value/);
@@ -172,7 +177,10 @@ test('the commands set, list and remove limits, warn of a route that misses one,
     `INSERT INTO routes (id, definition) VALUES ('damp', '{"name": "Damp", "rules": ["limit-humidity"]}')`,
   );
   const telltale = async (line: string) => {
-    const { stdout, stderr } = await runTelltale(line.split(' '), { DATABASE_URL: stores.databaseUrl, REDIS_URL: stores.server.url });
+    const { stdout, stderr } = await runTelltale(line.split(' '), {
+      DATABASE_URL: stores.databaseUrl,
+      REDIS_URL: stores.server.url,
+    });
     return stdout + stderr;
   };
   const saved = await telltale('limits set humidity --site barn --below -5 --above 90');
