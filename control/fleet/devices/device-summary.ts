@@ -9,7 +9,7 @@ import { CURRENT_MAINTENANCE_SQL } from './maintenance-periods.ts';
 import type { FleetPresence } from './presence.ts';
 import { readReportedStatuses } from './reported-status.ts';
 import { toApiSensorProblems, readSensorProblemsForDevices } from './sensor-health.ts';
-import { deviceInZoneSql } from '../zones/device-in-zone.ts';
+import { deviceAtSiteSql, deviceInAreaSql } from '../zones/device-in-zone.ts';
 
 export interface DeviceSummaryRow {
   readonly id: string;
@@ -53,13 +53,16 @@ function lastSeenMs({ id, heard_ms: storedMs }: DeviceSummaryRow, fleet: FleetPr
 }
 
 export interface DeviceListRow extends DeviceSummaryRow {
-  readonly zones: readonly (NamedRef & { readonly is_site: boolean })[];
+  /** Without its site. */
+  readonly zones: readonly NamedRef[];
+  readonly site_id: string | null;
 }
 
-/** The column that a device list row adds to a summary. $1 is the actor's zones; other zones are omitted. */
+/** The columns that a device list row adds to a summary. $1 is the actor's zones; other zones are omitted. */
 export const DEVICE_ZONES_COLUMN = `
-  (SELECT coalesce(json_agg(json_build_object('id', z.id, 'name', z.name, 'is_site', z.is_site) ORDER BY z.name, z.id), '[]')
-   FROM zones z WHERE ${deviceInZoneSql()} AND ($1::text[] IS NULL OR z.id = ANY($1))) AS zones`;
+  (SELECT coalesce(json_agg(json_build_object('id', z.id, 'name', z.name) ORDER BY z.name, z.id), '[]')
+   FROM zones z WHERE ${deviceInAreaSql('z', 'd')} AND ($1::text[] IS NULL OR z.id = ANY($1))) AS zones,
+  (SELECT z.id FROM zones z WHERE ${deviceAtSiteSql()} AND ($1::text[] IS NULL OR z.id = ANY($1))) AS site_id`;
 
 /**
  * Converts rows to API list items, adding sensor problems and the latest rejection if it is newer than the last
@@ -89,9 +92,9 @@ export async function toDeviceListItems(
     return {
       class: row.class,
       status: row.status,
-      zones: row.zones.map(({ id, name }) => ({ id, name })),
+      zones: [...row.zones, ...(row.site_id === null ? [] : [{ id: row.site_id, name: row.site ?? '' }])],
       site: row.site,
-      site_id: row.zones.find((zone) => zone.is_site)?.id ?? null,
+      site_id: row.site_id,
       tags: [...row.tags],
       behind_ms: row.offset_ms,
       refused: isRejected ? newest.code : null,

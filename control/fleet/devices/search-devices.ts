@@ -26,7 +26,7 @@ import type { FleetPresence } from './presence.ts';
 import { listFirmwareInUse, matchesFirmware, readFleetStatuses } from './reported-status.ts';
 import { withOffsets } from '../calibrations/list-calibrations.ts';
 
-interface PageRow extends Pick<DeviceListRow, 'id' | 'zones'> {
+interface PageRow extends Pick<DeviceListRow, 'id' | 'zones' | 'site_id'> {
   readonly series: NamedSeries | null;
   readonly alert: NonNullable<DeviceOverview['alert']> | null;
 }
@@ -89,7 +89,10 @@ async function loadDeviceOverviews(
     toDeviceListItems(
       redis,
       fleet,
-      visible.map((device) => ({ zones: rowById.get(device.id)?.zones ?? [], ...device })),
+      visible.map((device) => {
+        const { zones: own = [], site_id: siteId = null } = rowById.get(device.id) ?? {};
+        return { zones: own, site_id: siteId, ...device };
+      }),
     ),
     loadLatest(
       database,

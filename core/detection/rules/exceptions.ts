@@ -30,7 +30,7 @@ export const isLimit = <R extends Rule>(rule: R): rule is R & LimitRule =>
 export const isExemption = (rule: Rule): boolean => 'exempt' in rule && rule.exempt === true;
 
 /** An ordinary range rule that selects only by device ids. It counts as the limit of each of those devices. */
-export function isRangeOfDevices<R extends Rule>(rule: R): rule is R & ThresholdRule {
+export function isRangeOfDevices<R extends Rule>(rule: R): rule is R & ThresholdRule & { or_below: object } {
   if (rule.kind !== 'threshold' || rule.limit_for !== undefined) return false;
   const { devices, zones, tags } = rule.scope;
   const isRange = rule.when === 'above' && rule.or_below !== undefined;

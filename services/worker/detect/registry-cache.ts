@@ -114,7 +114,7 @@ export class DetectionRegistryCache {
     // Reuse the index if the rules are unchanged: devices change far more often, and a new index makes detection scan
     // all states.
     const known = this.#newest?.parsed === parsed && this.#newest.text === text ? this.#newest.rules : undefined;
-    const rules = known ?? new RuleIndex(read, readZones(fenced, areas), maintenance);
+    const rules = known ?? new RuleIndex(read, readZones(fenced, areas), maintenance, intervals);
     this.#newest = { parsed, text, rules };
     if (changes !== this.#changes) return rules;
     this.#rules = rules;

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { setTimeout as delay } from 'node:timers/promises';
 import { limitInputSchema } from '../../../contracts/api/limits.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { listLimits } from '../../../control/alerting/limits/list-limits.ts';
@@ -177,11 +178,12 @@ test('the commands set, list and remove limits, warn of a route that misses one,
     `INSERT INTO routes (id, definition) VALUES ('damp', '{"name": "Damp", "rules": ["limit-humidity"]}')`,
   );
   const telltale = async (line: string) => {
-    const { stdout, stderr } = await runTelltale(line.split(' '), {
-      DATABASE_URL: stores.databaseUrl,
-      REDIS_URL: stores.server.url,
-    });
-    return stdout + stderr;
+    const settings = { DATABASE_URL: stores.databaseUrl, REDIS_URL: stores.server.url };
+    const running = runTelltale(line.split(' '), settings);
+    let result;
+    do await region.project();
+    while ((result = await Promise.race([running, delay(20)])) === undefined);
+    return result.stdout + result.stderr;
   };
   const saved = await telltale('limits set humidity --site barn --below -5 --above 90');
   assert.match(
@@ -192,4 +194,5 @@ test('the commands set, list and remove limits, warn of a route that misses one,
   assert.match(await telltale('limits list --device north-1'), /humidity +site barn +below -5 or above 90 %RH for 20s/);
   assert.match(await telltale('limits set humidity --above 70%'), /--above must be a number/);
   assert.match(await telltale('migrate --to 0.6.0 --dry-run'), /limit limit-humidity-barn/);
+  assert.match(await telltale('limits unset humidity --site barn'), /that of all devices applies again: above 70 %RH/);
 });

@@ -400,15 +400,17 @@ class HistoryBuilder {
   }
 }
 
-/** A history that measures both metrics starts with a formula, and one with sites with some limits. */
+const WARM_FRIDGE = { kind: 'measure', metric: 'fridge', raw: 14, count: 4 } as Command;
+
+/** A history that measures both metrics starts with a formula, and one with sites with some limits and an alert. */
 function openingOf(weights: Weights): fc.Arbitrary<readonly Command[]> {
   if (weights['measure both'] > 0) return fc.tuple(commandOf('save formula'));
   if (weights.move === 0) return fc.constant([]);
   const limitFor = (target: Target) =>
     commandOf('set limit').map((each) => ({ ...each, limits: { ...each.limits, target, isExempt: false } }));
   return fc
-    .shuffledSubarray<Target>(['all', 'north', 'south'], { minLength: 1 })
-    .chain((targets) => fc.tuple(...targets.map(limitFor)));
+    .shuffledSubarray<Target>(['all', 'north', 'south', 'device'], { minLength: 1 })
+    .chain((targets) => fc.tuple(...targets.map(limitFor), fc.constant(WARM_FRIDGE)));
 }
 
 export function histories(maxCommands: number, weights: Weights = WEIGHTS): fc.Arbitrary<readonly HistoryEvent[]> {

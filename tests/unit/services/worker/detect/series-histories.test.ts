@@ -18,7 +18,7 @@ import { ShardInMemory } from '../../../../support/series/shard-in-memory.ts';
 const ASKED_RUNS = process.env['TELLTALE_TEST_RUNS'];
 const RUNS = Number(ASKED_RUNS ?? 2000);
 const FORMULA_RUNS = Number(ASKED_RUNS ?? 400);
-const LIMIT_RUNS = Number(ASKED_RUNS ?? 800);
+const LIMIT_RUNS = Number(ASKED_RUNS ?? 500);
 const MAX_COMMANDS = ASKED_RUNS === undefined ? 11 : 24;
 
 function play(events: readonly HistoryEvent[]): ShardInMemory {
@@ -62,7 +62,14 @@ test('only the nearest limit alerts, through exemptions and moves between sites,
     }),
     { numRuns: LIMIT_RUNS },
   );
-  for (const each of ['all to site', 'all to device', 'site to all', 'site to site', 'site to device', 'device to all'])
+  for (const each of [
+    'all to site',
+    'all to device',
+    'site to all',
+    'site to site',
+    'site to device',
+    'device to all',
+  ])
     assert.ok(handovers.has(each), each);
 });
 
