@@ -173,8 +173,11 @@ test('a site is renamed, given to selected devices as a label is, and used as a 
   await fill(page, 'Site', 'barn');
   await says(page, '“Barn” already exists');
   await submitDialog();
+  await says(page, 'write "Barn"');
+  await fill(page, 'Site', 'Loft');
+  await submitDialog();
   await eventually(async () =>
-    assert.deepEqual(await query(`SELECT site FROM devices WHERE id = 'nowhere-1'`), [{ site: 'barn' }]),
+    assert.deepEqual(await query(`SELECT site FROM devices WHERE id = 'nowhere-1'`), [{ site: 'Loft' }]),
   );
   await browser.load(page, '/devices?text=nowhere-1');
   await clickOn(page, '.select-all input');
