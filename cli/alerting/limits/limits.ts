@@ -46,7 +46,15 @@ export async function setLimit(metric: string | undefined, options: SetOptions):
   if (metric === 'offline' && (state ?? options.above ?? options.below ?? exempt) === undefined)
     throw new UsageFailure('write --offline, with two hyphens, for the offline switch');
   const given = {
-    ...{ metric, site, device, offline, state, exempt, unit, severity, headline },
+    metric,
+    site,
+    device,
+    offline,
+    state,
+    exempt,
+    unit,
+    severity,
+    headline,
     above: parseNumber('--above', options.above),
     below: parseNumber('--below', options.below),
     duration_s: options.for === undefined ? undefined : parseDurationMs(options.for) / 1000,

@@ -56,7 +56,7 @@ function restrictTemplatesToZones(
   zones: readonly string[] | undefined,
 ): readonly RuleTemplate[] {
   if (zones === undefined) return templates;
-  const limit = (rule: RuleTemplate['rules'][number]) => ({
+  const limit = ({ limit_for: _forAllDevices, ...rule }: RuleTemplate['rules'][number]) => ({
     ...rule,
     id: withZoneSuffix(String(rule['id']), zones[0]),
     scope: Object.assign({}, rule['scope'], { zones }),

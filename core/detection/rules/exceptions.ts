@@ -65,7 +65,7 @@ export function withExceptions<R extends Rule>(rules: readonly R[]): readonly Re
     const exceptions = exceptionsOf(rule);
     return exceptions.devices.size + exceptions.sites.size === 0 ? rule : { ...rule, exceptions };
   });
-  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the mark exists only in the type
+  // The mark exists only in the type.
   return resolved as Resolved<R>[];
 }
 
