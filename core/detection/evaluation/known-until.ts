@@ -39,9 +39,15 @@ export function withoutOutageDelay(
   if (delayed.length === 0) return state;
   const metrics = mapMetrics(state, (metric, name) => {
     const { lasting } = metric;
-    const sources = lasting?.inputs?.map((input) => input.metric) ?? [name];
-    const held = delayed.find((each) => sources.includes(each.metric) && each.timeUs === lasting?.timeUs);
-    return lasting && held ? { ...metric, lasting: { ...lasting, countsUs: measuredUsOf(held) } } : metric;
+    if (lasting === undefined) return metric;
+    const sources = lasting.inputs?.map((input) => input.metric) ?? [name];
+    // A formula keeps its last known result while newer inputs give none.
+    const isLastKnown = lasting.unknownFromUs === lasting.timeUs;
+    const dates = ({ timeUs }: HeldValue): boolean =>
+      isLastKnown ? timeUs >= lasting.timeUs : timeUs === lasting.timeUs;
+    const held = delayed.find((each) => sources.includes(each.metric) && dates(each));
+    if (held === undefined) return metric;
+    return { ...metric, lasting: { ...lasting, countsUs: measuredUsOf(held) - (held.timeUs - lasting.timeUs) } };
   });
   return { ...state, metrics };
 }

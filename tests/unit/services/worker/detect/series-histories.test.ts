@@ -52,6 +52,29 @@ test('so do the alerts of formulas, whose inputs arrive together or apart, in ei
     assert.ok(reasons.has(reason), reason);
 });
 
+test("a formula's alert from a backlog returns after maintenance, although its result has become unknown", () => {
+  const limits = { metric: 'fridge', when: 'above', limit: 6, clearLimit: 6, durationS: 0, clearAfterS: 0 } as const;
+  const a = { ...limits, formula: 'a - b + 4', maxAgeS: 120, needsTag: false, enabled: true, version: 1 } as const;
+  const registry = { rules: { a }, hasTag: true, calibrations: [] };
+  const sample = (metric: string, timeS: number, raw: number) => [{ metric, timeS, raw }];
+  const { told } = play([
+    { atS: 2, kind: 'change', registry, isKilled: false },
+    { atS: 6, kind: 'ingest down' },
+    { atS: 226, kind: 'ingest up' },
+    {
+      atS: 228,
+      kind: 'messages',
+      messages: [sample('freezer', 14, 3), sample('fridge', 18, 7), sample('fridge', 222, 3)],
+    },
+    { atS: 306, kind: 'change', registry: { ...registry, maintenance: { fromS: 306, untilS: 316 } }, isKilled: false },
+    { atS: 396, kind: 'wait' },
+  ]);
+  assert.deepEqual(
+    told.map(({ kind }) => kind),
+    ['raised', 'cancelled', 'raised'],
+  );
+});
+
 test('only the nearest limit alerts, through exemptions and moves between sites, and hands its alert over', () => {
   const handovers = new Set<string>();
   const levelOf = (rule: string): string => rule.replace(/-.*/, '').replace(/north|south/, 'site');
@@ -62,14 +85,7 @@ test('only the nearest limit alerts, through exemptions and moves between sites,
     }),
     { numRuns: LIMIT_RUNS },
   );
-  for (const each of [
-    'all to site',
-    'all to device',
-    'site to all',
-    'site to site',
-    'site to device',
-    'device to all',
-  ])
+  for (const each of ['all to site', 'all to device', 'site to all', 'site to site', 'site to device', 'device to all'])
     assert.ok(handovers.has(each), each);
 });
 
