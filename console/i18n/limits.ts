@@ -26,7 +26,7 @@ const en = {
     'A rule that also covers other zones watches this device. Ask an operator of all zones to set its limits.',
   replaces: (title: string) => `For this device it replaces “${title}”, which stays as it is for all others.`,
   replacesAtSite: (title: string) => `At this site it replaces “${title}”, which stays as it is elsewhere.`,
-  target: 'Applies to',
+  appliesTo: 'Applies to',
   targets: { device: 'This device', site: (name: string) => `All devices at ${name}`, all: 'All devices' },
   keepsNearer: 'This device keeps the nearer limit that it has now.',
   remove: 'Remove own limit',
@@ -93,7 +93,7 @@ const es: typeof en = {
     'Una regla que también abarca otras zonas vigila este dispositivo. Pida a un operador de todas las zonas que fije sus límites.',
   replaces: (title) => `En este dispositivo sustituye a «${title}», que no cambia para los demás.`,
   replacesAtSite: (title) => `En este sitio sustituye a «${title}», que no cambia en los demás.`,
-  target: 'Se aplica a',
+  appliesTo: 'Se aplica a',
   targets: {
     device: 'Este dispositivo',
     site: (name) => `Todos los dispositivos de ${name}`,

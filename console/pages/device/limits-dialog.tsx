@@ -154,7 +154,7 @@ export function LimitsDialog({ device, name, probe, site, present, onClose }: Pr
           onValueChange={(delay) => setForm({ ...form, delay })}
         />
       )}
-      {levels.length > 1 && <SelectField label={t.target} value={level} onValueChange={setLevel} options={levels} />}
+      {levels.length > 1 && <SelectField label={t.appliesTo} value={level} onValueChange={setLevel} options={levels} />}
       <div class="field" role="status">
         {warnings.map((warning) => (
           <p key={warning} class="flagged">

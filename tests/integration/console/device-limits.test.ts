@@ -85,7 +85,7 @@ test('the device page leads with the value and sets limits, and the rules state 
   await shows(page, 'For this device it replaces “Temperature out of range”', 'dialog');
   await press(page, 'Save');
   await shows(page, 'Allowed −25 °C to −15 °C');
-  await browser.go(page, '/rules');
+  await click(page, 'Rules');
   await shows(page, 'Outside', 'tbody');
   assert.deepEqual(await visibleTexts(page, 'tbody td:nth-child(2)'), [
     'Outside −25 to −15 °C for 10 min · Limit for the device south-1 · 1 device',
