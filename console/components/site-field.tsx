@@ -1,5 +1,6 @@
 import { useId, useState } from 'preact/hooks';
 import { findCaseVariants } from '../../core/text/case-variants.ts';
+import { closestWord } from '../../core/text/closest-word.ts';
 import { hasGlobalRole } from '../api/permissions.ts';
 import { siteTexts } from '../i18n/sites.ts';
 import { useDeviceScope } from './fleet-pickers.tsx';
@@ -31,6 +32,9 @@ export function SiteField({ value, onChange, emptyLabel }: SiteFieldProps) {
   const usedByOthers = labels.filter(({ name, devices }) => devices > (name === initial ? 1 : 0));
   const known = [...names, ...usedByOthers.map(({ name }) => name)];
   const [variant] = names.includes(typed) ? [] : findCaseVariants(typed, known);
+  const meant = typed === '' || known.includes(typed) ? undefined : closestWord(typed, names);
+  const misspelt = meant === undefined ? undefined : t.misspelt(typed, meant);
+  const warning = variant === undefined ? misspelt : t.caseDiffers(typed, variant);
   const chooseNew = (name: string): void => {
     onChange(name);
     resource.reload();
@@ -59,10 +63,10 @@ export function SiteField({ value, onChange, emptyLabel }: SiteFieldProps) {
         </button>
       )}
       <small id={`${listId}-hint`}>{t.fieldHint}</small>
-      {variant !== undefined && (
+      {warning !== undefined && (
         <p class="notice warning" role="alert">
           <Icon name="moderate" />
-          {t.caseDiffers(typed, variant)}
+          {warning}
         </p>
       )}
       {isAdding && <SiteDialog onSaved={chooseNew} onClose={() => setAdding(false)} />}

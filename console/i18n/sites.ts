@@ -11,6 +11,8 @@ const en = {
   labelled: (name: string) => `${name} (site)`,
   fieldHint: 'Choose a site, or type a label. A label is not a site: rules, routes and users cannot be limited to it.',
   caseDiffers: (typed: string, other: string) => `“${other}” already exists. Case matters: “${typed}” is not the same.`,
+  misspelt: (typed: string, site: string) =>
+    `“${typed}” is only a label, so no site’s limits apply. Did you mean “${site}”?`,
   noSite: 'No site',
   unchanged: 'Unchanged',
   add: 'New site',
@@ -42,6 +44,8 @@ const es: typeof en = {
   fieldHint:
     'Elija un sitio o escriba otro texto. Ese texto no es un sitio: las reglas, las rutas y los usuarios no pueden limitarse a él.',
   caseDiffers: (typed, other) => `Ya existe «${other}». Se distinguen las mayúsculas: «${typed}» no es lo mismo.`,
+  misspelt: (typed, site) =>
+    `«${typed}» es solo una etiqueta, así que no se aplican los límites de ningún sitio. ¿Quería decir «${site}»?`,
   noSite: 'Sin sitio',
   unchanged: 'Sin cambios',
   add: 'Nuevo sitio',

@@ -316,12 +316,12 @@ test('side by side, the status of each set-up foretells whether its event notifi
 });
 
 test('doctor, the released routes and saving say the same, with cause and fix', async () => {
-  const cause = 'cannot reach its quorum: 6 devices share one owner: 1 eligible station of 4 required';
-  const oneOwner = new RegExp(`rule "Earthquake" ${cause}`);
+  const oneOwner =
+    /rule \\?"Earthquake\\?" \(one-owner\) cannot reach its quorum: 6 devices share one owner: 1 eligible station of 4 required/;
   await untilHealth(({ rules }) => rules.some(({ id, can_fire: canFire }) => id === 'fridge' && canFire === 'yes'));
   const diagnosis = await doctor();
   assertFinds(diagnosis, 'health', 'problem', {
-    found: new RegExp(`rule "Earthquake" \\(one-owner\\) ${cause}`),
+    found: oneOwner,
     fix: /each owner and each site counts as one station/,
   });
   assertFinds(diagnosis, 'routes', 'problem', {

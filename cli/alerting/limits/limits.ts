@@ -68,7 +68,7 @@ export async function setLimit(metric: string | undefined, options: SetOptions):
   });
   const { limit, replaces, warnings } = saved;
   const effect = limit.exempt ? 'exempt, so no limit alerts' : `alerts when ${describeCondition(limit)}`;
-  const replaced = replaces.map((each) => `; there it replaces "${each.headline}" (${each.rule})`).join('');
+  const replaced = replaces.map((each) => `; there it replaces the rule ${each.rule} ("${each.headline}")`).join('');
   printConfirmation(
     options,
     saved,

@@ -45,7 +45,9 @@ export function CurrentValues({ device, mayChange }: { readonly device: Device; 
               <span class="soft">{metric}</span>
               <b class={typeof value === 'string' ? 'text' : undefined}>{formatValue(value, unit, metric)}</b>
               {typeof value === 'number' && (
-                <span class="soft">{range || (isProbe && probes.includes(each) && t.choices.none)}</span>
+                <span class="soft">
+                  {range || (isProbe && (probes.includes(each) || each.limit?.exempt) && t.choices.none)}
+                </span>
               )}
               {side !== undefined && (
                 <span class="flagged">

@@ -188,7 +188,7 @@ test('the commands set, list and remove limits, warn of a route that misses one,
   const saved = await telltale('limits set humidity --site barn --below -5 --above 90');
   assert.match(
     saved,
-    /humidity, site barn: alerts when below -5 or above 90 %RH for 20s; there it replaces "Humidity too high"/,
+    /humidity, site barn: alerts when below -5 or above 90 %RH for 20s; there it replaces the rule limit-humidity /,
   );
   assert.match(saved, /route “Damp” .* add the rule limit-humidity-barn/);
   assert.match(await telltale('limits list --device north-1'), /humidity +site barn +below -5 or above 90 %RH for 20s/);
