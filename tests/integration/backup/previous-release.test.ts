@@ -3,18 +3,21 @@ import { existsSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
+import type { Pool } from 'pg';
 import { connectToDatabase } from '../../../cli/system/backup/database.ts';
 import type * as backupDatabase from '../../../cli/system/backup/database.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { ruleSchema } from '../../../core/detection/rules/rule.ts';
+import type * as applying from '../../../control/alerting/rules/apply-rules.ts';
+import type * as registering from '../../../control/fleet/devices/register-devices.ts';
+import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
 import { hashForMosquitto } from '../../../platform/crypto/mosquitto-password.ts';
 import { loadOrCreateSecret } from '../../../runtime/settings/secrets.ts';
 import { parseStackSettings } from '../../../runtime/settings/settings.ts';
 import { LocalStack } from '../../../runtime/stack.ts';
 import { writeBrokerLoginFiles } from '../../../services/broker-logins/write-logins.ts';
 import { numberReading } from '../../../testbed/readings/packs.ts';
+import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
-import { Registry } from '../../../testbed/registry/registry.ts';
 import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
 import { buildRelease } from '../../../testbed/releases/build-release.ts';
 import { PREVIOUS_RELEASE } from '../../../testbed/releases/releases.ts';
@@ -50,6 +53,19 @@ const GATE = `CREATE TABLE gate ();
 let build: ExpandedBuild;
 let release: string;
 
+/** Only the release's own operations are sure to fit its schema. */
+async function applyRules(database: Pool, rules: readonly Rule[]): Promise<void> {
+  const own = (await import(join(release, 'control/alerting/rules/apply-rules.js'))) as typeof applying;
+  valueOf(await own.applyRules({ database }, ADMIN, rules));
+}
+
+/** Returns the registry version. */
+async function registerDevices(database: Pool, ...ids: string[]): Promise<string> {
+  const own = (await import(join(release, 'control/fleet/devices/register-devices.js'))) as typeof registering;
+  const devices = ids.map((id) => deviceRegistration(id));
+  return valueOf(await own.registerDevices({ database }, ADMIN, devices)).registryVersion;
+}
+
 /** Stores that the previous release has created, with one rule, and both versions' command lines. */
 async function openReleasedStores() {
   const { url } = await createEmptyDatabase();
@@ -59,13 +75,13 @@ async function openReleasedStores() {
   const settings = { DATABASE_URL: url, REDIS_URL: stores.server.url, TELLTALE_SHARDS: String(SHARD_COUNT) };
   const released = commandLineOf(release, settings);
   await succeeds(released('migrate'));
-  await new Registry(stores.database).applyRules([thresholdRule()]);
+  await applyRules(stores.database, [thresholdRule()]);
   return Object.assign(stores, { settings, released, current: commandLineOf(build.tree, settings) });
 }
 
 /** A new device sends one reading, which must be stored and raise a stored alert. */
 async function assertStoresAndAlerts({ database, redis }: WorkerStores, device: string): Promise<void> {
-  const version = await new Registry(database).registerDevices([deviceRegistration(device)]);
+  const version = await registerDevices(database, device);
   await eventually(async () => assert.equal(await redis.get(redisKeys.registryVersion), version), START_DEADLINE_MS);
   await appendPack(redis, { device, readings: [numberReading('x', Date.now() * 1000, HOT)] });
   await eventually(async () => {
@@ -109,7 +125,7 @@ describe(`migrations and ${PREVIOUS_RELEASE}`, await needs(PREVIOUS_RELEASE), ()
     const { database, databaseUrl, settings, released, current } = stores;
     const formula = { kind: 'formula', formula: '-x', inputs: { x: { metric: 'level' } }, when: 'above', limit: 0 };
     const named = { id: 'formula', version: 1, severity: 'Minor', headline: 'Negative', clear_limit: 0 };
-    await new Registry(database).applyRules([thresholdRule(), ruleSchema.parse({ ...formula, ...named })]);
+    await applyRules(database, [thresholdRule(), ruleSchema.parse({ ...formula, ...named })]);
     let schema;
     {
       await using _worker = await startService('worker', settings, release);
@@ -158,7 +174,7 @@ describe(`migrations and ${PREVIOUS_RELEASE}`, await needs(PREVIOUS_RELEASE), ()
     await using stores = await openReleasedStores();
     const { database, databaseUrl, redis, current } = stores;
     await succeeds(current('migrate'));
-    await new Registry(database).registerDevices([deviceRegistration('a'), deviceRegistration('b')]);
+    await registerDevices(database, 'a', 'b');
     await database.query(`INSERT INTO shelves (name) VALUES ('top'); UPDATE devices SET shelf = 1;
       CREATE VIEW my_devices AS TABLE devices`);
     await redis.set(redisKeys.registryVersion, '1');
@@ -205,7 +221,7 @@ describe(`migrations and ${PREVIOUS_RELEASE}`, await needs(PREVIOUS_RELEASE), ()
   test('a blocker that is committed while the rollback waits for its table still blocks it', async () => {
     await using stores = await openReleasedStores();
     await succeeds(stores.current('migrate'));
-    await new Registry(stores.database).registerDevices([deviceRegistration('late')]);
+    await registerDevices(stores.database, 'late');
     await using writer = await connectToDatabase(stores.databaseUrl);
     await writer.query(`BEGIN; INSERT INTO shelves (name) VALUES ('top'); UPDATE devices SET shelf = 1`);
     const rollingBack = stores.current(...ROLL_BACK);
@@ -313,7 +329,7 @@ describe(`migrations and ${PREVIOUS_RELEASE}`, await needs(PREVIOUS_RELEASE), ()
   test('a backup that starts during a migration can be restored', async () => {
     await using stores = await openReleasedStores();
     await using scratch = await createScratchFolder();
-    await new Registry(stores.database).registerDevices([deviceRegistration('dev')]);
+    await registerDevices(stores.database, 'dev');
     await using gate = await connectToDatabase(stores.databaseUrl);
     await gate.query(GATE);
     await gate.query('BEGIN; LOCK gate');
