@@ -25,7 +25,8 @@ const EXCEPTIONS = 5000;
 const ALERTING_DEVICES = 100;
 const PHASE_S = 30;
 const SAVE_PAUSE_MS = 1000;
-const LIST_ROUNDS = 30;
+const SETTLE_MS = 5000;
+const LIST_ROUNDS = 20;
 const CLASSES = {
   correctness: { saves_without_effect: { atMost: 0 } },
   regression: { effect_ms: {} },
@@ -58,12 +59,15 @@ export async function runSitesBench(context: BenchContext): Promise<Report> {
   progress('listing devices beside the previous release, before there are sites');
   const api = await startBenchApi(stack, {}, 'operator');
   const release = await startBenchApi(stack, { name: 'release', tree });
+  // Both listings follow the same load, which leaves alerts and sensor states behind.
+  const settle = () => timeAlerts(PHASE_S / 2).then(() => delay(SETTLE_MS));
+  await settle();
   const [withoutSitesMs = NaN, releaseMs = NaN] = await timeListing([api, release]);
   progress(`adding ${SITES} sites with a limit each, and ${EXCEPTIONS} limits of devices`);
   await waitForRegistryVersion(redis, await addSitesAndLimits(database, ids, EXCEPTIONS), stop);
   await database.query('ANALYZE');
   await release.stop();
-  await timeAlerts(PHASE_S / 2);
+  await settle();
   const [listMs = NaN] = await timeListing([api]);
   await stack.start('notifier');
 
