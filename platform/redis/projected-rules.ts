@@ -16,11 +16,13 @@ export class ProjectedRuleReader {
 
   /** The JSON of every rule, by id. Returns the same map for as long as no rule changes. */
   async read(): Promise<RuleRecords> {
-    const last = this.#last;
+    const started = this.#last;
     // The version is written after the records, so they are at least as new.
     const [version = null, change = null] = await this.#redis.mget(redisKeys.registryVersion, redisKeys.registryChange);
-    const ids = changedRulesOf(change, last.version, version);
+    const ids = changedRulesOf(change, started.version, version);
     const read = await readRuleRecords(this.#redis, ids);
+    // Concurrent reads of one version must return one map, or each would cause an index of its own.
+    const last = this.#last.version === version ? this.#last : started;
     if (ids !== undefined && read.size < ids.length) {
       this.#last = { ...last, version: null };
       return await this.read();
