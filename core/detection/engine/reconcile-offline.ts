@@ -30,9 +30,10 @@ export function reconcileOfflineSwitches(
   }
   for (const rule of switches) {
     const record = tracker.store.find(rule.id, target.device);
-    if (record?.state?.kind !== 'absence' || record.state.heardUs === undefined) continue;
-    const state = withStaleAfter(record.state, staleAfterUs());
-    if (state !== record.state) tracker.save(record, rule, state);
+    const before = record && absenceStateOf(record);
+    if (record === undefined || before?.heardUs === undefined) continue;
+    const state = withStaleAfter(before, staleAfterUs());
+    if (state !== before) tracker.save(record, rule, state);
     caused.push(...dropUnwatchedProbes(context, record, rule, state));
   }
   return caused;
@@ -40,7 +41,7 @@ export function reconcileOfflineSwitches(
 
 /** Whether an offline switch has started the record's clock. */
 const isCounting = (record: RuleStateRecord | undefined): boolean =>
-  record?.state?.kind === 'absence' && record.state.staleAfterUs !== undefined;
+  record !== undefined && absenceStateOf(record).staleAfterUs !== undefined;
 
 /** A state from before the rule became a switch also has probes that are not silent. */
 function withStaleAfter(state: AbsenceRuleState, staleAfterUs: number): AbsenceRuleState {

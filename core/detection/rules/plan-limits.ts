@@ -92,19 +92,21 @@ export function planLimit(request: LimitRequest, { id, own, replaced, overrides,
   };
 }
 
-function absenceFieldsOf(request: LimitRequest, own: LimitRule | undefined, replaced: LimitLike | undefined) {
+/** The fields that an earlier limit passes on. It has only those of its kind. */
+type Settings = Partial<Omit<AbsenceRule, 'kind'> & Omit<ThresholdRule, 'kind'>> | undefined;
+
+function absenceFieldsOf(request: LimitRequest, own: Settings, replaced: Settings) {
   return {
     kind: 'absence',
     per_metric: true,
-    absent_s: request.duration_s ?? (replaced?.kind === 'absence' ? replaced.absent_s : DEFAULT_OFFLINE_S),
-    removed_probes: own?.kind === 'absence' ? own.removed_probes : undefined,
+    absent_s: request.duration_s ?? replaced?.absent_s ?? DEFAULT_OFFLINE_S,
+    removed_probes: own?.removed_probes,
   };
 }
 
-function thresholdFieldsOf(request: LimitRequest, own: LimitRule | undefined, replaced: LimitLike | undefined) {
-  const before = replaced?.kind === 'threshold' ? replaced : undefined;
+function thresholdFieldsOf(request: LimitRequest, own: Settings, before: Settings) {
   const condition = conditionOf(request);
-  const hasSameLevels = own?.kind === 'threshold' && own.when === condition.when && own.unit === request.unit;
+  const hasSameLevels = own?.when === condition.when && own.unit === request.unit;
   return {
     kind: 'threshold',
     unit: request.unit,
