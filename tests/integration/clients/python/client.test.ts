@@ -219,6 +219,8 @@ for (const python of PYTHONS) {
     );
     assert.equal(await device.evaluate('d.flush()'), true, device.log.join('\n'));
     await eventually(async () => assert.equal((await board.stored()).length, 4));
+    // Ingest can name the stored unit only once it is projected.
+    await projectNow(platform.stores, createProjector(platform.stores));
     await device.run(`
 for n in range(2, 40):
     d.add("a", n, "s"); d.add("c", n, "Celsius"); d.add("b", n); d.add("b", float("nan")); d.add("b", None)`);
