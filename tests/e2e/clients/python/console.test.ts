@@ -58,7 +58,7 @@ test('one paste from the console leads to an alert, and works again for replaced
   await page.waitForSelector('dialog[open] .btn.main:enabled');
   await click(page, 'Save');
   await shows(page, 'Limits saved');
-  await shows(page, /4.5 °C Set limits/, '.wait');
+  await shows(page, '4.5 °C Severe Temperature out of range Set limits', '.wait');
   await appendFile(join(folder, 'sensor.py'), '# My edit\n');
   {
     await using script = paste(commands.replace(', 4.5,', ', 6.5,'), home);
