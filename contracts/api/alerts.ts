@@ -97,7 +97,7 @@ export const excursionSchema = z.object({
   metric: z.string().nullable(),
   /** For a rule with `per_metric`, the silent probes. After the alert, those of its start and its end. */
   silent_metrics: z.array(z.string()).optional(),
-  /** For an offline switch: the device is offline, or was at the alert's start or end. The time of its last message. */
+  /** For an offline switch: the time of the device's last message. Present if it is offline, or was at the alert's start or end. */
   offline_since: timestampSchema.optional(),
   /** For the active alert of an offline switch: the device goes on without the values in `silent_metrics`. */
   still_reporting: z.literal(true).optional(),

@@ -29,7 +29,8 @@ export class ProjectedRuleReader {
     }
     const isComplete = ids !== undefined || read.size === last.records.size;
     const isSame = isComplete && [...read].every(([id, json]) => last.records.get(id) === json);
-    const records = isSame ? last.records : new Map([...(ids === undefined ? [] : last.records), ...read]);
+    const unread = ids === undefined ? [] : last.records;
+    const records = isSame ? last.records : new Map([...unread, ...read]);
     this.#last = { version, records };
     return records;
   }

@@ -24,6 +24,8 @@ export function describeCondition({
   const delay = durationS === 0 ? '' : ` for ${formatDuration(durationS * 1000)}`;
   if (offline) return `silent for three intervals and at least ${formatDuration(durationS * 1000)}`;
   if (state !== null) return `${state}${delay}`;
-  const sides = [...(below === null ? [] : [`below ${below}`]), ...(above === null ? [] : [`above ${above}`])];
+  const sides: string[] = [];
+  if (below !== null) sides.push(`below ${below}`);
+  if (above !== null) sides.push(`above ${above}`);
   return `${sides.join(' or ')}${unit === null ? '' : ` ${unit}`}${delay}`;
 }

@@ -78,8 +78,8 @@ export function LimitsDialog({ device, name, probe, site, present, onClose }: Pr
   const [form, setForm] = useState(() => initialForm(probe, present));
   const [level, setLevel] = useState('device');
   const condition = conditionOf(form);
-  const target =
-    level === 'device' ? { device, override_rules: true } : { site: level === 'site' ? site?.id : undefined };
+  const siteId = level === 'site' ? site?.id : undefined;
+  const target = level === 'device' ? { device, override_rules: true } : { site: siteId };
   const levels: readonly SelectOption[] = [
     ['device', t.targets.device],
     ...(site ? [['site', t.targets.site(site.name)] as const] : []),
@@ -103,8 +103,9 @@ export function LimitsDialog({ device, name, probe, site, present, onClose }: Pr
       : sideOfBand(convertTo(form.unit, probe.unit, Number(probe.value)), band) !== undefined;
   const isApplied = LEVELS.indexOf(level) <= LEVELS.indexOf(present?.limit?.limit_for ?? 'all');
   const isForbidden = error instanceof ApiError && error.status === 403;
+  const describeFailure = (): string => (isForbidden ? t.otherZones : describeError(error));
   const warnings = [
-    ...(error === undefined ? [] : [isForbidden ? t.otherZones : describeError(error)]),
+    ...(error === undefined ? [] : [describeFailure()]),
     ...(isOutside && isApplied ? [t.outside] : []),
     ...(isApplied ? [] : [t.keepsNearer]),
     ...(check?.warnings ?? []),

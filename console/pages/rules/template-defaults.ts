@@ -1,4 +1,4 @@
-/** What a template's form proposes. An enabled rule that cannot fire is a problem for health, so none is proposed. */
+/** The defaults of a template's form. They enable no rule that cannot fire, because health would report it as a problem. */
 import type { RuleSetCheck } from '../../../contracts/api/rule-sets.ts';
 
 type Check = Pick<RuleSetCheck['items'][number], 'watched' | 'quorum'>;

@@ -51,11 +51,11 @@ export interface PlanOptions {
   readonly sentUnits: ReadonlyMap<string, readonly string[]>;
   /** Of a title that has to be made. */
   readonly language?: HeadlineLanguage | undefined;
-  /** Chooses the delay from that of the replaced rule, in place of the input's. */
+  /** Computes the limit's delay from the replaced rule's. If given, the input's `duration_s` is ignored. */
   readonly delayFrom?: ((replacedS: number | undefined) => number) | undefined;
 }
 
-/** Leaves room for a number. */
+/** A rule's id has at most 64 characters, and a duplicate needs a suffix such as `-2`. */
 const MAX_ID_LENGTH = 58;
 
 export async function loadLimitPlan(

@@ -79,7 +79,8 @@ export async function checkDeviceLimits(
 }
 
 function changesOf({ rule: { id, headline }, change }: LimitPlan): LimitChanges['changes'] {
-  return change === 'none' ? [] : [{ rule: id, headline, change: change === 'created' ? change : 'joined' }];
+  if (change === 'none') return [];
+  return [{ rule: id, headline, change: change === 'created' ? change : 'joined' }];
 }
 
 async function toLimitRequest({ database }: DatabaseStore, actor: Actor, id: string, input: SetLimits) {

@@ -39,7 +39,7 @@ export function reconcileOfflineSwitches(
   return caused;
 }
 
-/** Whether an offline switch has started the record's clock. */
+/** Whether the record belongs to an offline switch that is timing the device's silence. */
 const isCounting = (record: RuleStateRecord | undefined): boolean =>
   record !== undefined && absenceStateOf(record).staleAfterUs !== undefined;
 

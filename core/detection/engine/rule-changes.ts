@@ -86,7 +86,8 @@ function compare(before: RuleIndex, after: RuleIndex): Comparison {
   const compared = new Map<Names, Names>();
   for (const rule of after.deviceRules) {
     const earlier = before.find(rule.id);
-    const [were, are] = [earlier?.exceptions?.devices, rule.exceptions?.devices];
+    const were = earlier?.exceptions?.devices;
+    const are = rule.exceptions?.devices;
     if (earlier !== undefined && (!compared.has(are) || compared.get(are) !== were)) {
       compared.set(are, were);
       excepted.push(differenceOf(were, are));

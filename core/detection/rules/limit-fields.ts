@@ -5,7 +5,7 @@ import { ruleIdSchema } from './rule-parts.ts';
 export const limitLevelSchema = z.enum(['all', 'site', 'device']);
 
 export const limitFields = {
-  /** Replaces the limits further up for the same metric. The scope must match. */
+  /** Makes the rule a limit, which overrides broader limits on its metric. `scope` must name that site or device, or neither. */
   limit_for: limitLevelSchema.optional(),
   /** Replaces them, but watches nothing. */
   exempt: z.boolean().optional(),

@@ -129,7 +129,7 @@ function conditionOf({ above, below, state, unit }: LimitRequest) {
   if (above !== undefined)
     return { when: 'above', ...bound(above, -1), ...(below !== undefined && { or_below: bound(below, 1) }) };
   if (below !== undefined) return { when: 'below', ...bound(below, 1) };
-  // An exemption needs a condition too, which is never evaluated.
+  // An exemption also ends up here: the schema requires a threshold, although it is never evaluated.
   return { when: state === 'off' ? 'below' : 'above', limit: BOOLEAN_LIMIT, clear_limit: BOOLEAN_LIMIT };
 }
 
