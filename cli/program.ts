@@ -41,6 +41,7 @@ import { addGatewayAdminCommands } from './fleet/gateways/commands.ts';
 import { addDataCentreCommands } from './alerting/data-centres/commands.ts';
 import { addPlaceCommands } from './alerting/places/commands.ts';
 import { addSiteCommands } from './fleet/sites/commands.ts';
+import { addVoidCommands } from './fleet/voids/commands.ts';
 import { addZoneCommands } from './fleet/zones/commands.ts';
 
 const AFTER_HELP = `
@@ -83,6 +84,7 @@ export function createProgram(openBackupStores?: StoreOpener): Command {
   addNotificationCommands(program);
   addSendCommands(program);
   addReadingCommands(program);
+  addVoidCommands(program);
   addBacktestCommands(program);
   addBlockCommands(program);
   addDeadLetterCommands(program);

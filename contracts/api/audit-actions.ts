@@ -29,6 +29,8 @@ export const AUDIT_ACTIONS = [
   'enrolment-token.add',
   'metric.correct-unit',
   'reading.export',
+  'reading.void',
+  'reading.restore',
   'report.change',
   'report.review',
   'zone.add',

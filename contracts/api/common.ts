@@ -46,7 +46,10 @@ export const tokenNameField = { token_name: z.string().optional() };
 
 /** Query parameter of the endpoints that return readings. */
 export const correctedField = {
-  corrected: z.stringbool().optional().describe('Adds to each value the calibration offset in force at its time.'),
+  corrected: z
+    .stringbool()
+    .optional()
+    .describe('Adds to each value the calibration offset in force at its time, and leaves out deleted readings.'),
 };
 
 export const staleSchema = z

@@ -7,6 +7,7 @@ import { calibrationSchema } from './calibrations.ts';
 import { repeatableQueryParam, singleLineSchema, timestampSchema } from './common.ts';
 import { deviceIdSchema } from './devices.ts';
 import { maintenanceSchema } from './maintenance.ts';
+import { voidSchema } from './voids.ts';
 
 /** Records: `/v1/readings/export` and `/v1/readings/report`. */
 
@@ -133,6 +134,15 @@ const reportDaySchema = z.object({
 });
 export type ReportDay = z.infer<typeof reportDaySchema>;
 
+/** What a void hides in the report's period. Where only hourly statistics remain, its bounds are widened to whole hours. */
+const reportVoidSchema = voidSchema.omit({ device: true, metric: true, unit: true }).extend({
+  readings: summary.readings,
+  min: summary.min,
+  max: summary.max,
+  out_of_range_s: summary.out_of_range_s,
+});
+export type ReportVoid = z.infer<typeof reportVoidSchema>;
+
 const reportMetricSchema = z.object({
   metric: z.string(),
   unit: z.string().nullable(),
@@ -157,6 +167,8 @@ const reportMetricSchema = z.object({
   days: z.array(reportDaySchema),
   /** Readings this far apart always have a gap between them. */
   gap_minutes: z.number(),
+  /** Deleted readings, oldest first. The figures leave them out, and the time for which they would count is a gap. */
+  voids: z.array(reportVoidSchema),
   /** Whole minutes in which no reading counts. */
   gaps: z.array(z.object({ from: timestampSchema, to: timestampSchema })),
 });

@@ -40,6 +40,7 @@ export const OPERATION_ERROR_STATUS = {
   'nothing-to-export': 404,
   'unit-unchanged': 409,
   'too-many-metrics': 409,
+  'too-many-voids': 409,
   unauthorized: 401,
   /** The password was correct; complete the sign-in with `challenge` and a two-factor code. */
   'second-factor-needed': 401,

@@ -67,3 +67,17 @@ export function holdReadings({ starts, ends, means }: Timeline, [start, end]: Mi
   }
   return { starts, means, weights, gaps, gapMinutes };
 }
+
+/** Cuts gaps to a range, orders them, and joins those that touch. */
+export function joinGaps(gaps: readonly MinuteRange[], [start, end]: MinuteRange): MinuteRange[] {
+  const joined: MinuteRange[] = [];
+  for (const gap of gaps.toSorted((a, b) => a[0] - b[0])) {
+    const from = Math.max(gap[0], start);
+    const to = Math.min(gap[1], end);
+    if (from >= to) continue;
+    const last = joined.at(-1);
+    if (last === undefined || last[1] < from) joined.push([from, to]);
+    else joined[joined.length - 1] = [last[0], Math.max(last[1], to)];
+  }
+  return joined;
+}

@@ -1,6 +1,7 @@
 import { BYTE_ORDER_MARK, formatCsvLine } from '../text/format-csv.ts';
 import { createUtcOffsetLookup, formatUtcOffset } from '../time/utc-offset.ts';
 import { addOffset, offsetAt, type OffsetPeriod } from './calibration.ts';
+import { findVoidAt, type Period } from './voids.ts';
 
 const COLUMNS = ['local_time', 'utc_offset', 'device', 'device_name', 'metric', 'value', 'unit', 'sum', 'time'];
 
@@ -10,6 +11,7 @@ export interface CsvSeries {
   readonly name: string;
   readonly unit: string | null;
   readonly calibrations?: readonly OffsetPeriod[];
+  readonly deleted?: readonly (Period & { readonly reason: string })[];
 }
 
 export interface CsvReading {
@@ -27,19 +29,23 @@ export class ReadingsCsvFormatter {
   readonly #separator: string;
   readonly #offsetAt: (unixMs: number) => number;
   readonly #hasOffsets: boolean;
+  readonly #hasVoids: boolean;
   /** The cells before and after the value, which are the same for a whole series. */
   readonly #seriesCells = new WeakMap<CsvSeries, readonly [string, string]>();
   /** The time cells of the last formatted second. */
   #clock = { second: NaN, local: '', utc: '' };
 
-  constructor(timeZone: string, separator: 'comma' | 'semicolon', hasOffsets = false) {
+  constructor(timeZone: string, separator: 'comma' | 'semicolon', hasOffsets = false, hasVoids = false) {
+    this.#hasVoids = hasVoids;
     this.#hasOffsets = hasOffsets;
     this.#separator = separator === 'comma' ? ',' : ';';
     this.#offsetAt = createUtcOffsetLookup(timeZone);
   }
 
   get header(): string {
-    const columns = this.#hasOffsets ? [...COLUMNS, 'offset', 'corrected_value'] : COLUMNS;
+    const columns = [...COLUMNS];
+    if (this.#hasOffsets) columns.push('offset', 'corrected_value');
+    if (this.#hasVoids) columns.push('void');
     return `${BYTE_ORDER_MARK}${columns.join(this.#separator)}\r\n`;
   }
 
@@ -52,7 +58,9 @@ export class ReadingsCsvFormatter {
       const fraction = String(Math.floor(timeUs - second * 1e6)).padStart(6, '0');
       const { local, utc } = this.#clock;
       text += `${local}${before}${this.#cell(value)}${after}${this.#cell(sum)}${this.#separator}${utc}.${fraction}Z`;
-      text += this.#hasOffsets ? `${this.#offsetCells(series, timeUs, value)}\r\n` : '\r\n';
+      if (this.#hasOffsets) text += this.#offsetCells(series, timeUs, value);
+      if (this.#hasVoids) text += `${this.#separator}${this.#cell(findVoidAt(series.deleted, timeUs)?.reason ?? null)}`;
+      text += '\r\n';
     }
     return text;
   }

@@ -52,6 +52,7 @@ const MEANINGS: Readonly<Record<OperationErrorCode, string>> = {
   'too-many-keys': 'two keys are active or will be: revoke one first',
   'network-too-wide': 'repeat the request with `force` to confirm',
   'alert-over': 'the alert has ended or was cancelled',
+  'too-many-voids': 'the metric has reached its limit of voids',
   'metric-unknown': 'the device has no such metric',
   'readings-deleted': 'the export would be empty: its readings are past their retention period',
   'readings-pending': 'the export would be empty: the readings of the earthquake are not stored yet',

@@ -23,11 +23,13 @@ const READABLE_TABLES = [
   'readings_minute',
   'rules',
   'security_events',
+  'voided_hours',
   'zones',
 ];
 
-/** What calibrated values need. Excludes certificates and the names of operators. */
+/** What calibrated values need. Excludes certificates, reasons and the names of operators. */
 const OFFSET_COLUMNS = 'id, device_id, metric_id, value_offset, in_force_from, replaced_at';
+const VOID_COLUMNS = 'device_id, metric_id, from_at, to_at';
 
 /**
  * Grants SELECT to the reader role, if the role exists. Also makes `readings` and `readings_minute` mean their complete
@@ -43,6 +45,7 @@ export async function grantSelectToReaderRole(client: pg.Client): Promise<void> 
   if (rows[0] === undefined) return;
   await client.query(`GRANT SELECT ON ${READABLE_TABLES.join(', ')} TO ${READER_ROLE}`);
   await client.query(`GRANT SELECT (${OFFSET_COLUMNS}) ON calibrations TO ${READER_ROLE}`);
+  await client.query(`GRANT SELECT (${VOID_COLUMNS}) ON reading_voids TO ${READER_ROLE}`);
   if (!rows[0].can_add_view) return;
   for (const [table, complete] of Object.entries({ readings: 'all_readings', readings_minute: 'all_minutes' })) {
     const view = `${READER_ROLE}.${table}`;

@@ -31,6 +31,7 @@ import { addScheduleRoutes } from './fleet/records/schedule-routes.ts';
 import type { RunningExports } from './fleet/records/running-exports.ts';
 import { addRolloutRoutes } from './fleet/rollout-routes.ts';
 import { addSiteRoutes } from './fleet/site-routes.ts';
+import { addVoidRoutes } from './fleet/void-routes.ts';
 import { addZoneRoutes } from './fleet/zone-routes.ts';
 import type { HttpOnlyCookie } from './http/http-only-cookie.ts';
 import { OperationRouter, type RouterOptions } from './http/operation.ts';
@@ -118,6 +119,7 @@ export async function addApiRoutes(server: FastifyInstance, parts: ApiParts): Pr
   addRolloutRoutes(operations, fleet);
   addZoneRoutes(operations, fleet);
   addSiteRoutes(operations, fleet);
+  addVoidRoutes(operations, fleet);
   addPlaceRoutes(operations, fleet, jobs);
   addDataCentreRoutes(server, operations, fleet, config);
   addRuleRoutes(operations, fleet, jobs);

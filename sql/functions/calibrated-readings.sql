@@ -1,4 +1,4 @@
--- Calibrated values for Grafana and other SQL clients. They must equal those of the API with `corrected=true`.
+-- Calibrated values without voided readings, for Grafana and other SQL clients. They must equal those of the API with `corrected=true`.
 --
 -- This is a repeatable migration: it runs after the numbered ones whenever its text has changed, so edit it in place.
 -- The bodies are strings, so they do not depend on the tables that a restore drops. All run with the caller's rights.
@@ -17,7 +17,49 @@ CREATE OR REPLACE FUNCTION add_offset(raw double precision, value_offset double 
   SELECT CASE WHEN value_offset <> 0 THEN to_char(raw + value_offset, '9.99999999999EEEE')::float8 ELSE raw END
 $$;
 
--- The uncorrected parts of a series, each with a single offset. `time` is that of the point, and `at` that of the offset.
+-- The times at which a series' readings are voided.
+CREATE OR REPLACE FUNCTION voided_times(device text, metric integer) RETURNS tstzmultirange LANGUAGE sql STABLE AS $$
+  SELECT coalesce(range_agg(tstzrange(v.from_at, v.to_at)), '{}') FROM reading_voids v WHERE v.device_id = device AND v.metric_id = metric
+$$;
+
+-- A series' hourly rollups without their voided minutes. An hour that a void touches is left out if its minutes have expired,
+-- unless its remainder was stored before.
+CREATE OR REPLACE FUNCTION kept_hours(device text, metric integer, from_time timestamptz, to_time timestamptz)
+  RETURNS TABLE ("time" timestamptz, numbers bigint, sum double precision, min double precision, max double precision)
+  LANGUAGE plpgsql STABLE SET plan_cache_mode = force_custom_plan SET jit = off AS $$
+DECLARE
+  voids tstzmultirange := voided_times(device, metric);
+  is_outdated boolean;
+BEGIN
+  FOR "time", numbers, sum, min, max, is_outdated IN
+    SELECT h.time, coalesce(k.numbers, h.numbers), CASE WHEN k.time IS NULL THEN h.sum ELSE k.sum END,
+      CASE WHEN k.time IS NULL THEN h.min ELSE k.min END, CASE WHEN k.time IS NULL THEN h.max ELSE k.max END,
+      k.time IS NULL AND voids && whole
+    FROM readings_hour h CROSS JOIN LATERAL tstzrange(h.time, h.time + interval '1 hour') AS whole
+    LEFT JOIN voided_hours k ON k.device_id = device AND k.metric_id = metric AND k.time = h.time AND k.stored_readings = h.readings
+    WHERE h.device_id = device AND h.metric_id = metric AND h.time >= from_time AND h.time < to_time AND NOT voids @> whole
+  LOOP
+    IF is_outdated THEN
+      SELECT coalesce(sum(m.numbers), 0), sum(m.sum ORDER BY m.time), min(m.min), max(m.max) INTO numbers, sum, min, max
+      FROM minutes_between(device, metric, kept_hours."time", kept_hours."time" + interval '1 hour') m WHERE NOT voids @> m.time;
+    END IF;
+    RETURN NEXT;
+  END LOOP;
+END $$;
+
+-- Whether a metric was deleted and has not been sent since.
+CREATE OR REPLACE FUNCTION is_deleted_metric(device text, metric integer)
+  RETURNS boolean LANGUAGE plpgsql STABLE SET plan_cache_mode = force_custom_plan SET jit = off AS $$
+DECLARE
+  deleted_at timestamptz := (SELECT max(v.to_at) FROM reading_voids v
+                             WHERE v.device_id = device AND v.metric_id = metric AND v.from_at = '-infinity');
+BEGIN
+  IF deleted_at IS NULL THEN RETURN false; END IF;
+  RETURN NOT EXISTS (SELECT FROM readings_hour h WHERE h.device_id = device AND h.metric_id = metric AND h.time >= deleted_at)
+    AND NOT EXISTS (SELECT FROM minutes_between(device, metric, deleted_at, deleted_at + interval '1 hour'));
+END $$;
+
+-- The parts of a series that are not voided, before calibration, each with a single offset. `time` is that of the point, and `at` that of the offset.
 CREATE OR REPLACE FUNCTION series_parts(device text, metric text, from_time timestamptz, to_time timestamptz)
   RETURNS TABLE ("time" timestamptz, at timestamptz, numbers bigint, mean double precision,
                  min double precision, max double precision)
@@ -27,13 +69,15 @@ DECLARE
   series record;
   span record;
   hours_with_minutes timestamptz[] := '{}';
+  voids tstzmultirange;
 BEGIN
   SELECT m.metric_id, m.is_number IS FALSE AS is_state INTO series FROM metrics m WHERE m.device_id = device AND m.name = metric;
+  voids := voided_times(device, series.metric_id);
   -- Booleans have no rollups. Fifteen minutes of a 100 Hz metric are 90,000 readings.
   IF series.is_state OR to_time - from_time <= interval '15 minutes' THEN
     RETURN QUERY SELECT r.time, r.time, 1::bigint, number, number, number
       FROM readings_between(device, metric, from_time, to_time) r, coalesce(r.value, r.value_bool::integer) AS number
-      WHERE number IS NOT NULL;
+      WHERE number IS NOT NULL AND NOT voids @> r.time;
     -- Rollups can be retained longer than readings, which stay for at least a day.
     IF FOUND OR series.is_state OR from_time > now() - interval '1 day' THEN RETURN; END IF;
   END IF;
@@ -50,14 +94,15 @@ BEGIN
     LOOP
       "time" := date_bin('1 hour', at, 'epoch');
       IF "time" <> ALL(hours_with_minutes) THEN hours_with_minutes := hours_with_minutes || "time"; END IF;
+      CONTINUE WHEN voids @> at;
       IF NOT is_hourly THEN "time" := at; END IF;
       IF is_hourly OR (at > from_time - interval '1 minute' AND at < to_time) THEN RETURN NEXT; END IF;
     END LOOP;
   END LOOP;
   -- In a short range, these are the hours whose minutes have expired.
-  RETURN QUERY SELECT h.time, h.time, h.numbers, h.sum / h.numbers, h.min, h.max FROM readings_hour h
-    WHERE h.device_id = device AND h.metric_id = series.metric_id AND h.numbers > 0 AND h.time <> ALL(hours_with_minutes)
-      AND h.time >= date_bin('1 hour', from_time, 'epoch') AND h.time < to_time;
+  RETURN QUERY SELECT h.time, h.time, h.numbers, h.sum / h.numbers, h.min, h.max
+    FROM kept_hours(device, series.metric_id, date_bin('1 hour', from_time, 'epoch'), to_time) h
+    WHERE h.numbers > 0 AND h.time <> ALL(hours_with_minutes);
 END $$;
 
 -- One metric's readings, minutes or hours, by the length of the range, merged into buckets of `step` if it is given.
@@ -82,20 +127,26 @@ CREATE OR REPLACE FUNCTION calibrated_latest(
   LANGUAGE plpgsql STABLE ROWS 1 SET plan_cache_mode = force_custom_plan SET jit = off AS $$
 DECLARE
   series_id integer := (SELECT m.metric_id FROM metrics m WHERE m.device_id = device AND m.name = metric);
+  kept record;
   span record;
   last_minutes timestamptz;
 BEGIN
-  -- The readings of the last hour, or of the last minute, may all be after the range, so the one before is searched too.
-  FOR span IN
-    SELECT h.time AS first_at, least(h.time + interval '1 hour', to_time) AS end_at FROM readings_hour h
-    WHERE h.device_id = device AND h.metric_id = series_id AND h.time > from_time - interval '1 hour' AND h.time < to_time
-    ORDER BY h.time DESC LIMIT 2
+  FOR kept IN
+    SELECT lower(part) AS from_at, upper(part) AS to_at
+    FROM unnest(multirange(tstzrange(from_time, greatest(from_time, to_time))) - voided_times(device, series_id)) AS part ORDER BY 1 DESC
   LOOP
-    SELECT m.time INTO last_minutes FROM minutes_between(device, series_id, span.first_at, span.end_at) m ORDER BY 1 DESC OFFSET 1 LIMIT 1;
-    RETURN QUERY SELECT r.time, add_offset(r.value, c.value_offset), r.value_string, r.value_bool, r.value_sum
-      FROM (SELECT * FROM readings_between(device, metric, greatest(from_time, span.first_at, last_minutes), span.end_at) newest
-            ORDER BY newest.time DESC LIMIT 1) r
-      LEFT JOIN offset_periods(device, metric) c ON r.time >= c.from_at AND r.time < c.to_at;
-    EXIT WHEN FOUND;
+    -- The readings of the last hour, or of the last minute, may all be after the range, so the one before is searched too.
+    FOR span IN
+      SELECT h.time AS first_at, least(h.time + interval '1 hour', kept.to_at) AS end_at FROM readings_hour h
+      WHERE h.device_id = device AND h.metric_id = series_id AND h.time > kept.from_at - interval '1 hour' AND h.time < kept.to_at
+      ORDER BY h.time DESC LIMIT 2
+    LOOP
+      SELECT m.time INTO last_minutes FROM minutes_between(device, series_id, span.first_at, span.end_at) m ORDER BY 1 DESC OFFSET 1 LIMIT 1;
+      RETURN QUERY SELECT r.time, add_offset(r.value, c.value_offset), r.value_string, r.value_bool, r.value_sum
+        FROM (SELECT * FROM readings_between(device, metric, greatest(kept.from_at, span.first_at, last_minutes), span.end_at) newest
+              ORDER BY newest.time DESC LIMIT 1) r
+        LEFT JOIN offset_periods(device, metric) c ON r.time >= c.from_at AND r.time < c.to_at;
+      IF FOUND THEN RETURN; END IF;
+    END LOOP;
   END LOOP;
 END $$;

@@ -2,7 +2,7 @@ import { listReadings, type StoredReading } from '../../../control/fleet/reading
 import { formatTimestamptz } from '../../../platform/postgres/readings/series-query.ts';
 import { CommandFailure, UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
-import { parseDurationMs } from '../../options/duration.ts';
+import { parseTimeOption, parseTimestampUs } from '../../options/time-option.ts';
 import { formatCsv } from '../../../core/text/format-csv.ts';
 import { formatTable } from '../../output/table.ts';
 import { printNotice, printResult, type OutputOptions } from '../../output/print.ts';
@@ -12,7 +12,6 @@ import { parseLimit } from '../../options/parse-limit.ts';
 
 const MAX_LIMIT = 100_000;
 const HEADERS = ['time', 'metric', 'value', 'unit', 'received_at', 'late'];
-const TIME = /^\d{4}-\d{2}-\d{2}T\d{2}:\d{2}(?::\d{2}(?:\.\d+)?)?(?:Z|[+-]\d{2}:\d{2})$/;
 
 interface ReadingOptions extends OutputOptions {
   readonly metric?: readonly string[];
@@ -60,23 +59,7 @@ function table(readings: readonly StoredReading[]): readonly string[] {
     reading.metric,
     String(reading.value ?? reading.sum),
     reading.unit ?? '',
-    reading.late ? 'late' : '',
+    [reading.late && 'late', reading.void && 'deleted'].filter(Boolean).join(', '),
   ]);
   return formatTable(['time', 'metric', 'value', 'unit', ''], rows);
-}
-
-/** `Date.parse` drops the digits after the milliseconds. */
-function parseTimestampUs(text: string): number {
-  return Date.parse(text) * 1000 + Number((/\.\d{3}(\d{1,3})/.exec(text)?.[1] ?? '').padEnd(3, '0'));
-}
-
-/** Parses a timestamp, or a duration before now such as `1h`, into Unix microseconds. */
-function parseTimeOption(option: string, text: string | undefined, nowMs: number): number | undefined {
-  if (text === undefined) return undefined;
-  const timeUs = TIME.test(text) ? parseTimestampUs(text) : NaN;
-  if (!Number.isNaN(timeUs)) return timeUs;
-  if (/^\d+[smhd]$/.test(text)) return (nowMs - parseDurationMs(text)) * 1000;
-  throw new UsageFailure(
-    `${option} ${text} is not a valid time: use a timestamp with an offset, such as 2026-11-22T10:00:00Z, or a duration, such as 1h`,
-  );
 }

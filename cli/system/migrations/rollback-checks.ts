@@ -24,6 +24,11 @@ export const ROLLBACK_BLOCKERS: readonly RollbackBlocker[] = [
     remedy: 'add an ordinary rule that watches its devices, then delete it with "telltale rules delete"',
   },
   {
+    migration: '0085_reading_voids',
+    sql: `SELECT 'void ' || id || ' of the device ' || device_id AS object FROM reading_voids ORDER BY id`,
+    remedy: 'undo it with "telltale voids undo", as its readings would count again without a trace in reports',
+  },
+  {
     migration: '0084_report_schedule_sites',
     sql: `SELECT 'the report schedule for ' || array_to_string(sites, ', ') AS object FROM report_schedules
           WHERE sites <> '{}' ORDER BY created_at`,

@@ -2,7 +2,7 @@ import type { BacktestResult } from '../../../contracts/api/jobs.ts';
 import type { Rule, ThresholdRule } from '../../../core/detection/rules/rule.ts';
 import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
 import { HOUR_S } from '../../../core/time/units.ts';
-import { rollupsSql } from '../../../platform/postgres/readings/minutes.ts';
+import { keptRollupsSql } from '../../../platform/postgres/readings/voided-rollups.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { runThrottled, type DatabaseBudget } from './database-budget.ts';
 
@@ -47,7 +47,7 @@ export async function loadPeakReadings(
       database.query<PeakRow>(
         `SELECT (floor(extract(epoch FROM r.time) / $5::float8) * $5 * 1000)::float8 AS at_ms, m.unit,
            min(r.min + coalesce(c.value, 0)), max(r.max + coalesce(c.value, 0))
-         FROM metrics m CROSS JOIN LATERAL ${rollupsSql(rollup, atS * 1000, series)} r
+         FROM metrics m CROSS JOIN LATERAL ${keptRollupsSql(rollup, atS * 1000, series)} r
          LEFT JOIN LATERAL (SELECT CASE WHEN replaced_at <= r.time THEN 0 ELSE value_offset END AS value FROM calibrations
            WHERE device_id = m.device_id AND metric_id = m.metric_id AND in_force_from <= r.time ORDER BY id DESC LIMIT 1) c ON true
          WHERE m.device_id = ANY($1) AND m.name = ANY($2) AND r.numbers > 0

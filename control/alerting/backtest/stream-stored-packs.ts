@@ -17,6 +17,7 @@ import {
 import type { ProbeOffset } from '../../../core/records/calibration.ts';
 import { DEVICE_OFFSETS_SQL } from '../../fleet/calibrations/list-calibrations.ts';
 import { deviceZonesSql } from '../../fleet/zones/device-in-zone.ts';
+import { withVoids } from '../../fleet/voids/list-voids.ts';
 
 /** The window is halved after returning more than `MANY_ROWS` and doubled after fewer than `FEW_ROWS`. */
 const MANY_ROWS = 50_000;
@@ -67,7 +68,7 @@ export async function loadBacktestFleet({ database }: DatabaseStore, { zones: ow
   };
 }
 
-/** Lists the series that match the filter, of the devices that the actor may see. */
+/** Lists the series that match the filter, of the devices that the actor may see, with their voids. */
 export async function listHistorySeries(
   { database }: DatabaseStore,
   { zones }: Actor,
@@ -79,7 +80,7 @@ export async function listHistorySeries(
        AND ($3::text[] IS NULL OR EXISTS (SELECT 1 FROM devices d WHERE d.id = m.device_id AND ${deviceVisibleSql('$3')}))`,
     [metrics, positions, zones],
   );
-  return rows;
+  return await withVoids(database, rows);
 }
 
 /** Streams the readings of a period (see period-history.ts) as the packs they arrived in, in arrival order. */

@@ -20,6 +20,7 @@ import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { withOffsets } from '../../fleet/calibrations/list-calibrations.ts';
 import { loadActiveRules } from './active-rules.ts';
 import { deviceZonesSql } from '../../fleet/zones/device-in-zone.ts';
+import { withVoids } from '../../fleet/voids/list-voids.ts';
 
 /** Devices whose latest readings are compared with a draft's limits. This runs after every edit. */
 const MAX_CHECKED = 1000;
@@ -146,7 +147,7 @@ export async function listWatchedDevices(database: Pool, { zones }: Actor, draft
     const isCompared = hasTrait(rule, 'hasRange');
     const checked = watched.slice(0, isCompared ? MAX_CHECKED : MAX_LISTED);
     const series = checked.flatMap((target) => target.series);
-    const readings = await readLatestReadings(database, await withOffsets(database, series));
+    const readings = await readLatestReadings(database, await withVoids(database, await withOffsets(database, series)));
     const readingOf = new Map(series.map((each, index) => [each, readings[index]]));
     const items = checked.map((target): WatchedDevice => {
       const latest = target.series.flatMap((each) => {

@@ -10,6 +10,8 @@ import { CURRENT_MAINTENANCE_SQL, isoTimeSql as iso } from './maintenance-period
 import { deviceNotFound } from './stored-device.ts';
 import { withOffsets } from '../calibrations/list-calibrations.ts';
 import { deviceAtSiteSql, deviceInAreaSql, deviceInZoneSql } from '../zones/device-in-zone.ts';
+import { isDeletedMetric } from '../../../core/records/voids.ts';
+import { withVoids } from '../voids/list-voids.ts';
 
 /** A device as the CLI prints it, so the field names are public. Times are ISO 8601. */
 export interface DeviceListEntry {
@@ -151,11 +153,11 @@ export async function findDeviceRecord(
     `SELECT id, ${VALIDITY} FROM api_keys WHERE device_id = $1 ORDER BY created_at, id`,
     [id],
   );
-  const series = await listSeries(database, [id]);
+  const series = await withVoids(database, await listSeries(database, [id]));
   const newest = await readLatestReadings(database, corrected ? await withOffsets(database, series) : series);
-  const metrics = series.map(({ name: metric, unit }, index) => {
+  const metrics = series.flatMap(({ name: metric, unit, voids }, index): DeviceRecord['metrics'][number] | [] => {
     const reading = newest[index];
-    if (reading === undefined) return { metric, unit, time: null, value: null };
+    if (reading === undefined) return isDeletedMetric(voids) ? [] : { metric, unit, time: null, value: null };
     return { metric, unit, time: formatTimestamptz(reading.timeUs), value: reading.value ?? reading.sum };
   });
   return successResult({

@@ -4,6 +4,8 @@ import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { readSeriesBuckets } from '../../../platform/postgres/readings/aggregate-series.ts';
 import type { NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
 import type { DeviceStores } from './presence.ts';
+import { keptRollupsSql } from '../../../platform/postgres/readings/voided-rollups.ts';
+import { withVoids } from '../voids/list-voids.ts';
 
 /** Maximum readings scanned per query, across all devices. More would block the embedded database for too long. */
 const MAX_SCANNED_READINGS = 30_000;
@@ -33,13 +35,19 @@ const METRICS = `
       SELECT min(f.metric_id) FROM metrics f WHERE f.device_id = m.device_id AND f.is_number IS NOT false))
   ORDER BY m.device_id, m.metric_id`;
 
+const LAST_HOUR = [
+  's.device_id',
+  's.metric_id',
+  'to_timestamp($3::float8)',
+  `to_timestamp($3::float8 + ${60 * STEPS})`,
+] as const;
+
 /** An hour of minute rollups from $3 (Unix seconds), for each series. */
 const BY_MINUTES = `
   SELECT (
     SELECT coalesce(jsonb_agg(jsonb_build_array(
       ((extract(epoch FROM time) - $3::float8) / 60)::integer, min, max, sum / numbers) ORDER BY time), '[]')
-    FROM readings_minute WHERE device_id = s.device_id AND metric_id = s.metric_id AND numbers > 0
-      AND time >= to_timestamp($3::float8) AND time < to_timestamp($3::float8 + ${60 * STEPS})) AS steps
+    FROM ${keptRollupsSql('minute', Infinity, LAST_HOUR)} r WHERE numbers > 0) AS steps
   FROM unnest($1::text[], $2::smallint[]) WITH ORDINALITY AS s (device_id, metric_id, ordinal) ORDER BY ordinal`;
 
 /**
@@ -62,7 +70,7 @@ export async function loadRecentDevicePeaks(
   const fromS = Math.floor(Date.now() / 1000 / stepS - STEPS) * stepS;
   const { rows: series } = await database.query<NamedSeries>(METRICS, [devices, actor.zones]);
   const steps = await (stepS === 1
-    ? loadSeconds(database, series, fromS, queries)
+    ? loadSeconds(database, await withVoids(database, series), fromS, queries)
     : loadMinutes(database, series, fromS));
   const rows = series.map(({ device, name, unit }, index) => ({
     device,

@@ -5,7 +5,7 @@ import { successResult } from '../../../core/result.ts';
 import { MINUTE_MS } from '../../../core/time/units.ts';
 import { readSeriesBuckets } from '../../../platform/postgres/readings/aggregate-series.ts';
 import { readBooleanChanges } from '../../../platform/postgres/readings/boolean-changes.ts';
-import { readLatestReadings, readSeries } from '../../../platform/postgres/readings/read-series.ts';
+import { readLatestReadings, readSeries, type NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
 import { formatTimestamptz, type SeriesKey } from '../../../platform/postgres/readings/series-query.ts';
 import { rollupsSql } from '../../../platform/postgres/readings/minutes.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
@@ -13,8 +13,10 @@ import { encodePageCursor, decodePageCursor } from '../../cursor.ts';
 import { type Outcome, fieldErrorOutcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { deviceNotFound } from './stored-device.ts';
-import { addOffset, offsetAt, splitByOffset, type OffsetPeriod } from '../../../core/records/calibration.ts';
+import { addOffset, offsetAt, splitByOffset } from '../../../core/records/calibration.ts';
 import { withOffsets } from '../calibrations/list-calibrations.ts';
+import { keptRollupsSql } from '../../../platform/postgres/readings/voided-rollups.ts';
+import { withVoids } from '../voids/list-voids.ts';
 
 /** Aggregation of a series: raw readings, buckets of a given number of milliseconds, or the minute or hour rollups. */
 type SeriesResolution = 'raw' | 'minute' | 'hour' | `step-${number}`;
@@ -68,12 +70,10 @@ export interface SeriesQuery {
   readonly after?: string | undefined;
 }
 
-interface SelectedMetric {
-  readonly id: number;
-  readonly name: string;
-  readonly unit: string | null;
+interface SelectedMetric extends NamedSeries {
   readonly isNumber: boolean;
-  readonly offsets?: readonly OffsetPeriod[] | undefined;
+  readonly isCalibrated: boolean;
+  readonly hasVoids: boolean;
   readonly boolean?: { readonly initial: number | null };
 }
 
@@ -109,10 +109,8 @@ export async function loadSeries(
   if (span.toMs - span.fromMs > MAX_RANGE_MS) return fieldErrorOutcome('from', 'is more than ten years before to');
   const cursor = decodePageCursor(cursorSchema, after);
   if (!cursor.ok) return cursor;
-  const raw = await findMetrics(database, actor, span, names);
-  if (raw === undefined) return deviceNotFound(device);
-  const named = raw.map((metric) => ({ ...metric, device }));
-  const metrics = corrected === true ? await withOffsets(database, named) : raw;
+  const metrics = await findMetrics(database, actor, span, names, corrected === true);
+  if (metrics === undefined) return deviceNotFound(device);
 
   const resumeAt = cursor.value;
   const resolution = resumeAt?.[0] ?? (await selectRetainedResolution(database, span, metrics, prefersRaw));
@@ -127,7 +125,7 @@ export async function loadSeries(
             points: await loadPoints(database, rest, metric, resolution, pointsPerMetric + 2),
             truncatedAtMs: undefined,
           }
-        : await loadBooleanChanges(database, rest, metric.id);
+        : await loadBooleanChanges(database, rest, metric);
     // A boolean can end a page within a bucket, which that page then has already returned.
     const fresh = resumeAt === undefined ? points : points.filter((point) => point.at_ms >= rest.fromMs - 0.001);
     found.push([...fresh]);
@@ -162,26 +160,35 @@ async function findMetrics(
   actor: Actor,
   { device, fromMs }: Span,
   names: readonly string[] | undefined,
+  isCorrected: boolean,
 ): Promise<readonly SelectedMetric[] | undefined> {
   const { rows } = await database.query<{ metrics: readonly SelectedMetric[] }>(
     `SELECT (SELECT coalesce(jsonb_agg(jsonb_build_object(
-                'id', m.metric_id, 'name', m.name, 'unit', m.unit, 'isNumber', m.is_number IS NOT false) ORDER BY m.metric_id), '[]')
+                'device', d.id, 'metricId', m.metric_id, 'name', m.name, 'unit', m.unit, 'isNumber', m.is_number IS NOT false,
+                'isCalibrated', m.metric_id IN (SELECT metric_id FROM calibrations WHERE device_id = $1),
+                'hasVoids', m.metric_id IN (SELECT metric_id FROM reading_voids WHERE device_id = $1)) ORDER BY m.metric_id), '[]')
              FROM metrics m WHERE m.device_id = d.id AND (m.name = ANY($3) OR $3::text[] IS NULL)) AS metrics
      FROM devices d WHERE d.id = $1 AND ${deviceVisibleSql('$2')}`,
     [device, actor.zones, names ?? null],
   );
-  const metrics = rows[0]?.metrics;
-  if (metrics === undefined) return undefined;
+  const raw = rows[0]?.metrics;
+  if (raw === undefined) return undefined;
+  const metrics = isCorrected ? await withCorrections(database, raw) : raw;
   const others = metrics.filter(({ isNumber }) => !isNumber);
-  const keys = others.map(({ id }) => ({ device, metricId: id }));
-  const newest = await readLatestReadings(database, keys);
-  const earlier = await readLatestReadings(database, keys, { toUs: Math.round(fromMs * 1000) });
+  const newest = await readLatestReadings(database, others);
+  const earlier = await readLatestReadings(database, others, { toUs: Math.round(fromMs * 1000) });
   return metrics.flatMap((metric) => {
     const index = others.indexOf(metric);
     if (typeof newest[index]?.value !== 'boolean') return metric.isNumber || names !== undefined ? metric : [];
     const initial = earlier[index]?.value;
     return { ...metric, boolean: { initial: typeof initial === 'boolean' ? Number(initial) : null } };
   });
+}
+
+/** Most devices have no corrections, and need no statement for them. */
+async function withCorrections(database: Pool, raw: readonly SelectedMetric[]): Promise<readonly SelectedMetric[]> {
+  const calibrated = raw.some(({ isCalibrated }) => isCalibrated) ? await withOffsets(database, raw) : raw;
+  return raw.some(({ hasVoids }) => hasVoids) ? await withVoids(database, calibrated) : calibrated;
 }
 
 /** Minute rollups can expire before readings and hourly rollups do, though not within a day. */
@@ -199,7 +206,7 @@ async function selectRetainedResolution(
                   WHERE device_id = $1 AND metric_id = ANY($2) AND time >= $3 AND time < $4 ORDER BY time LIMIT 1) h
      WHERE NOT EXISTS (SELECT FROM ${rollupsSql('minute', span.fromMs - 60 * MINUTE_MS, ['$1', 'h.metric_id', '$3', '$4'])} r
                        WHERE time < h.time + interval '1 hour')`,
-    [span.device, metrics.map(({ id }) => id), ...hours],
+    [span.device, metrics.map(({ metricId }) => metricId), ...hours],
   );
   if (expired.rowCount === 0) return resolution;
   return (await selectResolution(database, span, metrics, true)) === 'raw' ? 'raw' : 'hour';
@@ -224,7 +231,7 @@ async function selectResolution(
        SELECT readings, extract(epoch FROM time)::float8 AS start_s
        FROM ${rollupsSql(rollup, fromMs, ['$1', 'm.id', '$5', 'to_timestamp($4::float8)'])} r) r ON true
      GROUP BY m.id`,
-    [device, metrics.map(({ id }) => id), fromMs / 1000, toMs / 1000, startOfRollup(rollup, fromMs)],
+    [device, metrics.map(({ metricId }) => metricId), fromMs / 1000, toMs / 1000, startOfRollup(rollup, fromMs)],
   );
   const counts = rows.map(({ count }) => count);
   const usual = chooseResolution({ ...size, counts });
@@ -250,8 +257,8 @@ const toPoint = (timeUs: number, value: number): Point => ({
   mean: value,
 });
 
-async function loadBooleanChanges(database: Pool, { device, fromMs, toMs }: Span, metricId: number) {
-  const series = { device, metricId, fromUs: Math.round(fromMs * 1000), toUs: Math.round(toMs * 1000) };
+async function loadBooleanChanges(database: Pool, { fromMs, toMs }: Span, metric: SeriesKey) {
+  const series = { ...metric, fromUs: Math.round(fromMs * 1000), toUs: Math.round(toMs * 1000) };
   const { changes, truncatedAtUs } = await readBooleanChanges(database, series, MAX_SCANNED_READINGS);
   return {
     points: changes.map(({ timeUs, value }) => toPoint(timeUs, Number(value))),
@@ -262,16 +269,16 @@ async function loadBooleanChanges(database: Pool, { device, fromMs, toMs }: Span
 async function loadPoints(
   database: Pool,
   { device, fromMs, toMs }: Span,
-  { id: metricId, boolean, offsets }: SelectedMetric,
+  metric: SelectedMetric,
   resolution: SeriesResolution,
   limit: number,
 ): Promise<readonly Point[]> {
   if (resolution === 'minute' || resolution === 'hour')
-    return await loadRollups(database, { device, fromMs, toMs }, { metricId, offsets }, resolution, limit);
-  const series = [{ device, metricId, offsets, fromUs: Math.round(fromMs * 1000), toUs: Math.round(toMs * 1000) }];
+    return await loadRollups(database, { device, fromMs, toMs }, metric, resolution, limit);
+  const series = [{ ...metric, fromUs: Math.round(fromMs * 1000), toUs: Math.round(toMs * 1000) }];
   const stepMs = stepMsOf(resolution);
   if (stepMs === undefined) {
-    const [readings = []] = await readSeries(database, series, { limit, numbersOnly: boolean === undefined });
+    const [readings = []] = await readSeries(database, series, { limit, numbersOnly: metric.boolean === undefined });
     return readings.map(({ timeUs, value }) => toPoint(timeUs, Number(value) || 0));
   }
   const query = { originUs: 0, widthUs: stepMs * 1000, limit: MAX_SCANNED_READINGS };
@@ -284,13 +291,15 @@ async function loadPoints(
 async function loadRollups(
   database: Pool,
   { device, fromMs, toMs }: Span,
-  { metricId, offsets = [] }: Pick<SeriesKey, 'metricId' | 'offsets'>,
+  series: SeriesKey,
   rollup: 'minute' | 'hour',
   limit: number,
 ): Promise<readonly Rollup[]> {
+  const { metricId, offsets = [] } = series;
+  const sourceSql = series.voids === undefined ? rollupsSql : keptRollupsSql;
   const { rows } = await database.query<Rollup>(
     `SELECT (extract(epoch FROM time) * 1000)::float8 AS at_ms, min, max, sum / numbers AS mean, numbers::float8
-     FROM ${rollupsSql(rollup, fromMs, ['$1', '$2', '$3', 'to_timestamp($4::float8)'])} r
+     FROM ${sourceSql(rollup, fromMs, ['$1', '$2', '$3', 'to_timestamp($4::float8)'])} r
      WHERE numbers > 0 ORDER BY time LIMIT $5`,
     [device, metricId, startOfRollup(rollup, fromMs), toMs / 1000, limit],
   );
@@ -298,7 +307,7 @@ async function loadRollups(
     // An hour in which the offset changes is summed up from its minutes, for as long as those are retained.
     const hour = { device, fromMs: row.at_ms, toMs: row.at_ms + 60 * MINUTE_MS };
     const isMixed = rollup === 'hour' && splitByOffset(offsets, hour.fromMs, hour.toMs).length > 1;
-    const minutes = isMixed ? await loadRollups(database, hour, { metricId, offsets }, 'minute', 60) : [];
+    const minutes = isMixed ? await loadRollups(database, hour, series, 'minute', 60) : [];
     const offset = offsetAt(offsets, row.at_ms);
     for (const field of ['min', 'max', 'mean'] as const) row[field] = addOffset(row[field], offset);
     if (minutes.length === 0) continue;

@@ -25,6 +25,7 @@ import type { SnapshotDevice, SnapshotStores } from './fleet-snapshots.ts';
 import type { FleetPresence } from './presence.ts';
 import { listFirmwareInUse, matchesFirmware, readFleetStatuses } from './reported-status.ts';
 import { withOffsets } from '../calibrations/list-calibrations.ts';
+import { withVoids } from '../voids/list-voids.ts';
 
 interface PageRow extends Pick<DeviceListRow, 'id' | 'zones' | 'site_id'> {
   readonly series: NamedSeries | null;
@@ -62,7 +63,8 @@ async function loadLatest(
   corrected: boolean,
 ): Promise<Map<string, LatestReading>> {
   const latest = new Map<string, LatestReading>();
-  const newest = await readLatestReadings(database, corrected ? await withOffsets(database, series) : series);
+  const kept = await withVoids(database, series);
+  const newest = await readLatestReadings(database, corrected ? await withOffsets(database, kept) : kept);
   for (const [index, { device, name: metric, unit }] of series.entries()) {
     const { value, timeUs = 0 } = newest[index] ?? {};
     const at = new Date(Math.floor(timeUs / 1000)).toISOString();

@@ -16,6 +16,7 @@ import { matchesText, type RosterDevice } from './fleet-roster.ts';
 import type { OverviewStores } from './load-overview.ts';
 import { loadDayHistories, type SeriesHistory } from './series-history.ts';
 import { withOffsets } from '../calibrations/list-calibrations.ts';
+import { withVoids } from '../voids/list-voids.ts';
 
 type TileAlert = NonNullable<SensorTile['alert']>;
 type KeyedMetric = Omit<TileMetric, 'stale'> & SeriesKey;
@@ -122,7 +123,8 @@ export class SensorTileService {
   async #loadMetrics(devices: readonly RosterDevice[], corrected: boolean) {
     const { database } = this.#stores;
     const { candidates: raw, counts, fenced } = await this.#listCandidates(devices);
-    const candidates = corrected ? await withOffsets(database, raw) : raw;
+    const kept = await withVoids(database, raw);
+    const candidates = corrected ? await withOffsets(database, kept) : kept;
     const latest = await readLatestReadings(database, candidates);
     const read = candidates.map((metric, index): KeyedMetric => {
       const reading = latest[index];
@@ -146,7 +148,9 @@ export class SensorTileService {
         .filter(({ band }, index) => index === 0 || band !== null)
         .slice(0, MAX_HISTORIES),
     );
-    const key = plotted.map(({ device, metricId, offsets }) => `${device} ${metricId} ${offsets?.length}`).join();
+    const key = JSON.stringify(
+      plotted.map(({ device, metricId, offsets, voids }) => [device, metricId, offsets?.length, voids]),
+    );
     const histories = await this.#histories.get(key, async () => await loadDayHistories(database, plotted));
     const shown = byDevice.flat().map((metric) => ({ ...metric, history: histories[plotted.indexOf(metric)] ?? null }));
     return { shown, counts, watched };

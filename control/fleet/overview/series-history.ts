@@ -3,29 +3,30 @@ import type { TileMetric } from '../../../contracts/api/overview.ts';
 import { DAY_S } from '../../../core/time/units.ts';
 import type { SeriesKey } from '../../../platform/postgres/readings/series-query.ts';
 import { addOffset, offsetAt } from '../../../core/records/calibration.ts';
+import { keptRollupsSql } from '../../../platform/postgres/readings/voided-rollups.ts';
 
 export type SeriesHistory = NonNullable<TileMetric['history']>;
 
 /** A day has 1,440 minute rollups per series. More series than this use the hour rollups, which bounds the scan. */
 const MAX_FINE_SERIES = 16;
-const FINE = { table: 'readings_minute', stepS: 900 };
-const COARSE = { table: 'readings_hour', stepS: 3600 };
+const FINE = { unit: 'minute', stepS: 900 } as const;
+const COARSE = { unit: 'hour', stepS: 3600 } as const;
+const DAY = ['s.device_id', 's.metric_id', '$3::timestamptz', '$4::timestamptz'] as const;
 
 /**
  * Loads the minimum and maximum per bucket over the last 24 hours, in the order of `series`, with one statement.
- * A bucket gets the offset in force at its start.
+ * A bucket gets the offset in force at its start. Voided readings are left out.
  */
 export async function loadDayHistories(database: Pool, series: readonly SeriesKey[]): Promise<SeriesHistory[]> {
   if (series.length === 0) return [];
-  const { table, stepS } = series.length <= MAX_FINE_SERIES ? FINE : COARSE;
+  const { unit, stepS } = series.length <= MAX_FINE_SERIES ? FINE : COARSE;
   const length = DAY_S / stepS + 1;
   const fromS = Math.floor(Date.now() / 1000 / stepS) * stepS - DAY_S;
   const [from, to] = [fromS, fromS + length * stepS].map((s) => new Date(s * 1000).toISOString());
   const { rows } = await database.query<{ buckets: readonly (readonly [number, number, number])[] }>(
     `SELECT (SELECT coalesce(json_agg(json_build_array(index, low, high)), '[]') FROM (
        SELECT floor(date_part('epoch', time - $3::timestamptz) / $5) AS index, min(min) AS low, max(max) AS high
-       FROM ${table} WHERE device_id = s.device_id AND metric_id = s.metric_id AND numbers > 0
-         AND time >= $3::timestamptz AND time < $4::timestamptz GROUP BY 1) b) AS buckets
+       FROM ${keptRollupsSql(unit, fromS * 1000, DAY)} r WHERE numbers > 0 GROUP BY 1) b) AS buckets
      FROM unnest($1::text[], $2::smallint[]) WITH ORDINALITY AS s (device_id, metric_id, ordinal) ORDER BY ordinal`,
     [series.map(({ device }) => device), series.map(({ metricId }) => metricId), from, to, stepS],
   );

@@ -6,6 +6,8 @@ import { withOffsets } from '../calibrations/list-calibrations.ts';
 import type { DeviceStores, FleetPresence } from '../devices/presence.ts';
 import { filterSeries, positionOfSeries, type FilteredSeries, type SeriesFilters } from './filter-series.ts';
 import { readHeldValues } from './read-held-values.ts';
+import { findVoidAt } from '../../../core/records/voids.ts';
+import { withVoids } from '../voids/list-voids.ts';
 
 export interface CurrentValue {
   readonly series: FilteredSeries;
@@ -46,9 +48,11 @@ async function readValues(
   const heldByDevice = await readHeldValues(redis, [...new Set(reporting.map(({ device }) => device))]);
   const current: CurrentValue[] = [];
   const unheld: FilteredSeries[] = [];
-  for (const series of reporting) {
+  for (const series of await withVoids(database, reporting)) {
     const held = heldByDevice.get(series.device)?.find(({ metric }) => metric === series.name);
-    if (held === undefined || held.hasText === true || (held.unit ?? null) !== series.unit) unheld.push(series);
+    const isUsable = held !== undefined && held.hasText !== true && (held.unit ?? null) === series.unit;
+    // Detection knows nothing of voids.
+    if (!isUsable || findVoidAt(series.voids, held.timeUs) !== undefined) unheld.push(series);
     else if (isCurrent(series, held.timeUs)) current.push({ series, value: held.value });
   }
   if (unheld.length === 0) return current;

@@ -5,6 +5,8 @@ import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { listSeries, readSeries } from '../../../platform/postgres/readings/read-series.ts';
 import { formatTimestamptz } from '../../../platform/postgres/readings/series-query.ts';
+import { findVoidAt } from '../../../core/records/voids.ts';
+import { withVoids } from '../voids/list-voids.ts';
 
 /** A reading as returned by the API and printed by the CLI. */
 export interface StoredReading {
@@ -16,6 +18,8 @@ export interface StoredReading {
   readonly unit: string | null;
   readonly received_at: string;
   readonly late: boolean;
+  /** Present if a void covers it. */
+  readonly void?: true;
 }
 
 export interface ReadingsQuery {
@@ -53,11 +57,11 @@ export async function listReadings(
   }
   const series = all.filter(({ name }) => metrics?.includes(name) ?? true).reverse();
   const found = await readSeries(database, series, { fromUs, toUs, limit, newest: true });
-  const readings = series
-    .flatMap(({ name, unit }, index) => (found[index] ?? []).map((reading) => ({ name, unit, reading })))
+  const readings = (await withVoids(database, series))
+    .flatMap(({ name, unit, voids }, index) => (found[index] ?? []).map((reading) => ({ name, unit, voids, reading })))
     .sort((a, b) => a.reading.timeUs - b.reading.timeUs);
   return successResult(
-    readings.slice(Math.max(0, readings.length - limit)).map(({ name, unit, reading }) => {
+    readings.slice(Math.max(0, readings.length - limit)).map(({ name, unit, voids, reading }) => {
       const { timeUs, sum, late, receivedUs, value } = reading;
       return {
         time: formatTimestamptz(timeUs),
@@ -67,6 +71,7 @@ export async function listReadings(
         late,
         received_at: formatTimestamptz(receivedUs),
         value,
+        ...(findVoidAt(voids, timeUs) && { void: true as const }),
       };
     }),
   );

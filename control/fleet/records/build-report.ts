@@ -23,6 +23,7 @@ import { listCalibrations } from '../calibrations/list-calibrations.ts';
 import { listMaintenancePeriods } from '../devices/maintenance-periods.ts';
 import { describeMetricWatch, loadRuleTargets } from '../devices/metric-watch.ts';
 import { DIAGNOSTIC } from '../overview/sensor-tiles.ts';
+import { listVoids } from '../voids/list-voids.ts';
 import { findServiceStartMs, summariseSeries, type ReportPeriod } from './daily-statistics.ts';
 import { loadLimitHistory } from './limit-history.ts';
 import { listExcursions } from './list-excursions.ts';
@@ -81,6 +82,7 @@ export async function buildReport(
     return fieldErrorOutcome('device', `selects ${size}: choose fewer devices, metrics or days`);
   }
   const allCalibrations = await listCalibrations(database, ids);
+  const allVoids = await listVoids(database, ids);
   const devices: ReportDevice[] = [];
   for await (const page of pageSelectedDevices(database, actor, ids)) {
     for (const device of page) {
@@ -96,7 +98,10 @@ export async function buildReport(
         const offsets = allCalibrations.filter((one) => one.device === id && one.metric === each.name);
         const calibrations = selectInForce(offsets, period);
         const probe = { ...each, offsets, excursions: excursions.value };
-        const statistics = await summariseSeries(database, probe, period, query, { ...device, firstMs });
+        const voids = allVoids.filter((one) => one.device === id && one.metric === each.name);
+        const statistics = await summariseSeries(database, probe, voids, period, query, { ...device, firstMs });
+        const wasDeletedEarlier = voids.some((one) => one.from === null) && statistics.voids.length === 0;
+        if (wasDeletedEarlier && statistics.readings === 0 && !watched && query.metric === undefined) continue;
         const later = calibrations.length > 0 ? undefined : await findLater(stores, offsets, each, period);
         metrics.push({ ...statistics, watched, band, limits, calibrations, later_calibration: later });
       }

@@ -1,8 +1,9 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import type { Pool } from 'pg';
 import type { ReportDay, ReportMetric, ReportQuery } from '../../../contracts/api/records.ts';
+import type { ReadingVoid } from '../../../contracts/api/voids.ts';
 import { mktWindowOf, mktWithin, probesOfExcursion } from '../../../core/records/excursion-mkt.ts';
-import { configuredGapMinutes, holdReadings, toIsoRange } from '../../../core/records/held-readings.ts';
+import { configuredGapMinutes, holdReadings, joinGaps, toIsoRange } from '../../../core/records/held-readings.ts';
 import { kineticScaleOf } from '../../../core/records/kinetic-temperature.ts';
 import type { LocalDay } from '../../../core/records/period.ts';
 import { HOUR_MS, MINUTE_MS } from '../../../core/time/units.ts';
@@ -12,6 +13,7 @@ import { loadTimeline } from './load-timeline.ts';
 import type { RetentionLimits } from './retention-limits.ts';
 import type { RecordDevice } from './select-series.ts';
 import { SeriesTotals, type Probe } from './series-totals.ts';
+import { VoidFigures } from './void-figures.ts';
 
 /** The time before a period that is read too, for the value that holds at its start and for the sensor's interval. */
 const LEAD_IN_MS = 48 * HOUR_MS;
@@ -24,14 +26,16 @@ export interface ReportPeriod {
   readonly retention: RetentionLimits;
 }
 
-/** Summarises one series by local day, and sets `mkt_24h` of its excursions. */
+/** Summarises one series by local day, and sets `mkt_24h` of its excursions, which includes voided readings. */
 export async function summariseSeries(
   database: Pool,
   series: NamedSeries & Probe,
-  { days, fromMs, toMs, retention: limits }: ReportPeriod,
+  voids: readonly ReadingVoid[],
+  period: ReportPeriod,
   query: Pick<ReportQuery, 'gap_minutes' | 'chart'>,
   device: Pick<RecordDevice, 'retired_at' | 'report_interval_s'> & { readonly firstMs: number },
 ): Promise<Omit<ReportMetric, 'watched' | 'band' | 'limits' | 'calibrations'>> {
+  const { days, fromMs, toMs, retention: limits } = period;
   const load = (from: number, to: number) => loadTimeline(database, series, from, to, limits.minutes);
   const leadInMs = Math.min(fromMs, Math.max(fromMs - LEAD_IN_MS, limits.minutes));
   const { batches, timeline } = await load(leadInMs, toMs);
@@ -49,11 +53,18 @@ export async function summariseSeries(
   const fixedGap = query.gap_minutes ?? configuredGapMinutes(device.report_interval_s);
   const held = holdReadings(timeline, expected, fixedGap);
   const totals = new SeriesTotals(series, days, toMs);
+  const voided = new VoidFigures(series, voids, period);
+  let added = 0;
   for (const batch of batches) {
     // The same process delivers alerts to the console.
     await yieldToEventLoop();
-    totals.add(batch, held.weights);
+    totals.add(voided.takeFrom({ ...batch, weights: held.weights.slice(added, added + batch.starts.length) }));
+    added += batch.starts.length;
   }
+  const gaps =
+    voided.gaps.length === 0
+      ? held.gaps
+      : joinGaps([...held.gaps, ...voided.gaps], [expected[0], Math.ceil(toMs / MINUTE_MS)]);
   const scale = kineticScaleOf(series.unit);
   for (const excursion of series.excursions) {
     if (!scale || probesOfExcursion(excursion)[0] !== series.name || excursion.measure !== 'value') continue;
@@ -70,7 +81,7 @@ export async function summariseSeries(
   }
   const describeDay = (day: LocalDay): ReportDay => {
     const summary = totals.summarise(day.date);
-    const hasGap = held.gaps.some(([from, to]) => from * MINUTE_MS < day.toMs && to * MINUTE_MS > day.fromMs);
+    const hasGap = gaps.some(([from, to]) => from * MINUTE_MS < day.toMs && to * MINUTE_MS > day.fromMs);
     const isExpired = day.fromMs < retainedFromMs;
     const withReadings = hasGap || isExpired || day.toMs > toMs ? 'partial' : 'complete';
     const withoutReadings = isExpired ? 'expired' : 'none';
@@ -93,7 +104,8 @@ export async function summariseSeries(
     months: Array.from(months, (month) => ({ month, ...totals.summarise(month) })),
     days: listed.map(describeDay),
     gap_minutes: held.gapMinutes,
-    gaps: held.gaps.map(toIsoRange),
+    gaps: gaps.map(toIsoRange),
+    voids: voided.list(),
   };
 }
 

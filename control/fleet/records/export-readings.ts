@@ -15,6 +15,8 @@ import { limitAfter, loadRetentionLimits, type RecordStores } from './retention-
 import { budgetOf, checkSelection, narrowToZone, pageSelectedDevices } from './select-series.ts';
 import type { Calibration } from '../../../contracts/api/calibrations.ts';
 import { listCalibrations } from '../calibrations/list-calibrations.ts';
+import type { ReadingVoid } from '../../../contracts/api/voids.ts';
+import { listVoids, periodOfVoid } from '../voids/list-voids.ts';
 
 /**
  * A statement reads half of the buffer. Small batches keep statements and turns of the event loop short, and are
@@ -93,15 +95,21 @@ async function* generateCsv(
   signal: AbortSignal | undefined,
 ): AsyncGenerator<string> {
   const calibrations: Calibration[] = [];
+  const allVoids: ReadingVoid[] = [];
   for await (const devices of pageSelectedDevices(database, actor, query.device)) {
     const ids = devices.map(({ id }) => id);
     calibrations.push(...(await listCalibrations(database, ids)));
+    for (const each of await listVoids(database, ids)) allVoids.push(each);
   }
+  const voids = allVoids
+    .map((each) => ({ ...each, ...periodOfVoid(each) }))
+    .filter(({ fromUs, toUs }) => fromUs < period.toMs * 1000 && toUs > period.fromMs * 1000)
+    .filter(({ metric }) => query.metric?.includes(metric) ?? true);
   // A later calibration does not change the export of an earlier period.
   const hasOffsets = calibrations.some(
     ({ metric, recorded_at: at }) => Date.parse(at) < period.toMs && (query.metric?.includes(metric) ?? true),
   );
-  const csv = new ReadingsCsvFormatter(query.time_zone, query.separator, hasOffsets);
+  const csv = new ReadingsCsvFormatter(query.time_zone, query.separator, hasOffsets, voids.length > 0);
   const budget = budgetOf(database);
   const stored = await findPartitionSpan(database, ['readings', 'chunks']);
   yield csv.header;
@@ -114,7 +122,12 @@ async function* generateCsv(
       const own = calibrations.filter(({ device }) => device === id);
       const series = all
         .filter(({ device }) => device === id)
-        .map((each) => ({ ...each, deviceName, calibrations: own.filter(({ metric }) => metric === each.name) }));
+        .map((each) => ({
+          ...each,
+          deviceName,
+          calibrations: own.filter(({ metric }) => metric === each.name),
+          deleted: voids.filter(({ device, metric }) => device === id && metric === each.name),
+        }));
       for (let fromMs = startMs; fromMs < endMs && series.length > 0; fromMs += WINDOW_MS) {
         const window = { fromUs: fromMs * 1000, toUs: Math.min(endMs, fromMs + WINDOW_MS) * 1000 };
         const batches = streamReadings(database, series, { ...window, bufferReadings: BUFFER_READINGS });

@@ -27,6 +27,11 @@ export interface Rollups extends Readonly<Record<'counts' | 'lows' | 'highs', re
   readonly means: readonly (number | null)[];
 }
 
+export interface WeightedRollups extends Rollups {
+  /** The minutes for which each one counts. */
+  readonly weights: readonly number[];
+}
+
 /** In Unix minutes, without an end if `to` is null. */
 const spanOf = (from: string, to: string | null) => ({
   start: Math.floor(Date.parse(from) / MINUTE_MS),
@@ -47,7 +52,6 @@ export class SeriesTotals {
   readonly #kinetic;
   readonly #period;
   #day = 0;
-  #added = 0;
   /** The value at which the latest rollup ended. */
   #last = NaN;
 
@@ -79,11 +83,8 @@ export class SeriesTotals {
     this.chart = { step_s: step * 60, ranges: Array.from({ length: Math.ceil(minutes / step) }, () => null) };
   }
 
-  /**
-   * Rollups from before the period count only for as long as they hold within it.
-   * @param weights in minutes, of the rollups of all calls
-   */
-  add({ minutes, starts, counts, means, lows, highs }: Rollups, weights: readonly number[]): void {
+  /** Rollups from before the period count only for as long as they hold within it. */
+  add({ minutes, starts, counts, means, lows, highs, weights }: WeightedRollups): void {
     for (const [index, start] of starts.entries()) {
       while (start >= (this.#days[this.#day]?.end ?? Infinity)) this.#day += 1;
       const day = this.#days[this.#day];
@@ -92,7 +93,7 @@ export class SeriesTotals {
       const mean = addOffset(means[index] ?? NaN, offset);
       const low = addOffset(lows[index] ?? NaN, offset);
       const high = addOffset(highs[index] ?? NaN, offset);
-      const weight = weights[this.#added++] ?? 0;
+      const weight = weights[index] ?? 0;
       // Rollups lack the order of their readings. Assume that a minute's value moved away from the one before.
       const moved = Math.abs(high - this.#last) > Math.abs(low - this.#last) ? high : low;
       this.#last = minutes > 1 || Number.isNaN(this.#last) ? mean : moved;

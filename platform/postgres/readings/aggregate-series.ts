@@ -44,7 +44,7 @@ export async function readSeriesBuckets(
     ? held
     : await querySeries<SeriesBucket>(database, series, numbers, SELECT_BUCKETS, [originUs, widthUs]);
   return parts.map(({ rows, blocks }, at) => {
-    const buckets = new Map(rows.map(({ index, count, sum, min, max }) => [index, { index, count, sum, min, max }]));
+    const buckets = mergeBuckets(rows);
     let bucket: SeriesBucket | undefined;
     for (const { timesUs, values } of blocks) {
       for (let sample = 0; sample < timesUs.length; sample += 1) {
@@ -67,6 +67,22 @@ export async function readSeriesBuckets(
     }
     return [...buckets.values()].sort((a, b) => a.index - b.index);
   });
+}
+
+/** The ranges on both sides of a void can yield the same bucket. */
+function mergeBuckets(rows: readonly SeriesBucket[]): Map<number, SeriesBucket> {
+  const buckets = new Map<number, SeriesBucket>();
+  for (const { index, count, sum, min, max } of rows) {
+    const known = buckets.get(index) ?? { count: 0, sum: 0, min, max };
+    buckets.set(index, {
+      index,
+      count: known.count + count,
+      sum: known.sum + sum,
+      min: Math.min(known.min, min),
+      max: Math.max(known.max, max),
+    });
+  }
+  return buckets;
 }
 
 function readPartsFromWindow(series: WindowedSeries, filter: WindowFilter) {

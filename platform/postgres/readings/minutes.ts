@@ -15,9 +15,9 @@ import {
 export const MINUTES_STORED_MS = 25 * 3_600_000;
 const CLOCK_MARGIN_MS = 1_800_000;
 
-type Unit = 'minute' | 'hour';
+export type Unit = 'minute' | 'hour';
 /** SQL for a device, a metric id, and a range whose end is exclusive. */
-type Selection = readonly [string, string, string, string];
+export type Selection = readonly [string, string, string, string];
 
 const mayBeDropped = (unit: Unit, fromMs: number): boolean =>
   unit === 'minute' && fromMs < Date.now() - MINUTES_STORED_MS + CLOCK_MARGIN_MS;

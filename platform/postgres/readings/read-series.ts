@@ -105,7 +105,8 @@ export async function readLatestReadings(
   const silent = await searchFrom(
     series.map((key, index) => {
       const { fromUs, toUs } = intersectRanges(key, range);
-      const search = { device: key.device, metricId: key.metricId, offsets: key.offsets, index, fromUs, toUs };
+      const { device, metricId, offsets, voids } = key;
+      const search = { device, metricId, offsets, voids, index, fromUs, toUs };
       return [search, Math.floor((Math.min(toUs, nowUs) - DAY_US) / HOUR_US) * HOUR_US];
     }),
   );

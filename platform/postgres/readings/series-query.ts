@@ -10,6 +10,7 @@ import { MAX_BLOCK_SPAN } from '../archive-catalogue.ts';
 import { addArchivedSamples, type CataloguedBlock } from './archived-samples.ts';
 import { decodeChunkBlock, decodePackedBlocks, type SampleBlock } from './sample-blocks.ts';
 import type { OffsetPeriod } from '../../../core/records/calibration.ts';
+import { keptPeriods, type Period } from '../../../core/records/voids.ts';
 
 export type Queryable = Pick<ClientBase, 'query'>;
 
@@ -30,6 +31,8 @@ export interface SeriesKey extends TimeRange {
   readonly metricId: number;
   /** With these, `readSeries`, its callers and `readSeriesBuckets` return corrected values instead of raw ones. */
   readonly offsets?: readonly OffsetPeriod[] | undefined;
+  /** With these, ordered by their starts, the readings that they cover are left out. */
+  readonly voids?: readonly Period[] | undefined;
 }
 
 export interface SeriesFilter extends TimeRange {
@@ -98,9 +101,10 @@ export function formatTimestamptz(unixUs: number): string {
 /**
  * Reads several series from all tables. Returns their parts in the order of `series`.
  *
+ * A series with voids is read as the ranges between them. `selectRows` and `limit` apply to each of those separately.
+ *
  * @param selectRows SQL that selects or aggregates from `scanned`, the matching rows of one series in `readings`
  * @param parameters for `selectRows`, from $12 on
- * @param maxBlocks archived blocks of each series among which a `limit` is expected to be reached
  */
 export async function querySeries<Row extends object>(
   database: Queryable,
@@ -108,6 +112,27 @@ export async function querySeries<Row extends object>(
   filter: SeriesFilter,
   selectRows: string,
   parameters: readonly unknown[] = [],
+): Promise<SeriesRowsAndSamples<Row>[]> {
+  if (series.every(({ voids }) => voids === undefined)) {
+    return await queryRanges(database, series, filter, selectRows, parameters);
+  }
+  const kept = series.map(({ device, metricId, voids, ...own }) =>
+    keptPeriods(intersectRanges(own, filter), voids).map((period) => ({ device, metricId, ...period })),
+  );
+  const found = await queryRanges<Row>(database, kept.flat(), filter, selectRows, parameters);
+  return kept.map(({ length }) => {
+    const parts = found.splice(0, length);
+    return { rows: parts.flatMap(({ rows }) => rows), blocks: parts.flatMap(({ blocks }) => blocks) };
+  });
+}
+
+/** @param maxBlocks archived blocks of each series among which a `limit` is expected to be reached */
+async function queryRanges<Row extends object>(
+  database: Queryable,
+  series: readonly SeriesKey[],
+  filter: SeriesFilter,
+  selectRows: string,
+  parameters: readonly unknown[],
   maxBlocks = 8,
 ): Promise<SeriesRowsAndSamples<Row>[]> {
   if (series.length === 0) return [];
@@ -163,7 +188,7 @@ export async function querySeries<Row extends object>(
   const readers = Array.from({ length: Math.min(ARCHIVE_READERS, catalogued.size) }, readArchive);
   if ((await Promise.all(readers)).every(Boolean)) return parts;
   // Starts again instead of continuing, because blocks may move between two statements.
-  return await querySeries(database, series, filter, selectRows, parameters, 8 * maxBlocks);
+  return await queryRanges(database, series, filter, selectRows, parameters, 8 * maxBlocks);
 }
 
 const ARRIVED = 'received_at >= $8::timestamptz AND received_at < $9::timestamptz';

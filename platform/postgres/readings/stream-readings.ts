@@ -1,5 +1,6 @@
 import { readSeries, type SeriesReading } from './read-series.ts';
-import type { Queryable, SeriesFilter, SeriesKey } from './series-query.ts';
+import { intersectRanges, type Queryable, type SeriesFilter, type SeriesKey } from './series-query.ts';
+import { keptPeriods } from '../../../core/records/voids.ts';
 
 /** Readings held in memory, and the most that one statement reads, unless there are too many series for that. */
 const DEFAULT_BUFFER_READINGS = 20_000;
@@ -64,12 +65,17 @@ async function refill<Series extends SeriesKey>(
   });
   const free = cursors.reduce((rest, { buffer }) => rest - buffer.length, bufferReadings);
   const limit = Math.max(MIN_PAGE_READINGS, Math.floor(free / 2 / Math.max(1, low.length)));
-  const keys = low.map(({ series, readToUs }) => ({ ...series, fromUs: readToUs }));
+  // A page ends at the next void, because every range beyond it would be read up to the limit too.
+  const ahead = low.map(({ series, readToUs }) =>
+    keptPeriods(intersectRanges({ ...series, fromUs: readToUs }, filter), series.voids),
+  );
+  const keys = low.map(({ series, readToUs }, index) => ({ ...series, fromUs: readToUs, ...ahead[index]?.[0] }));
   const pages = await readSeries(database, keys, { ...filter, limit });
   for (const [index, cursor] of low.entries()) {
     const page = pages[index] ?? [];
     cursor.buffer = cursor.buffer.concat(page);
-    cursor.readToUs = (page[limit - 1]?.timeUs ?? Infinity) + 1;
+    const lastOfFull = page[limit - 1];
+    cursor.readToUs = lastOfFull === undefined ? (ahead[index]?.[1]?.fromUs ?? Infinity) : lastOfFull.timeUs + 1;
     cursor.pageLength = limit;
   }
 }

@@ -1,0 +1,85 @@
+import type { PoolClient } from 'pg';
+import { MAX_VOIDS_PER_SERIES, type AddedVoid, type NewVoid, type ReadingVoid } from '../../../contracts/api/voids.ts';
+import { successResult } from '../../../core/result.ts';
+import { formatTimestamptz } from '../../../platform/postgres/readings/series-query.ts';
+import { refreshVoidedHours } from '../../../platform/postgres/readings/voided-rollups.ts';
+import type { Actor } from '../../actor.ts';
+import { changeWithAudit } from '../../change-with-audit.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
+import { deviceAuditSubject } from '../../security/audit/audit-entry.ts';
+import type { DatabaseStore } from '../../stores.ts';
+import { checkUpgradeFinished } from '../../upgrade-unfinished.ts';
+import { findDeviceAndCheckVersion } from '../devices/change-device.ts';
+import type { RecordStores } from '../records/retention-limits.ts';
+import { planVoid } from './check-void.ts';
+import { listVoids, periodOfVoid } from './list-voids.ts';
+
+/** Changes to one device's voids take turns, so that `voided_hours` reflects them all. */
+const lockVoids = (client: PoolClient, device: string) =>
+  client.query(`SELECT pg_advisory_xact_lock(hashtext('reading_voids'), hashtext($1))`, [device]);
+
+/** Deletes readings, or without bounds a metric. Nothing leaves storage, and no alert changes. */
+export async function addVoid(
+  stores: RecordStores,
+  actor: Actor,
+  device: string,
+  { reason, ...selection }: NewVoid,
+): Promise<Outcome<AddedVoid>> {
+  const planned = await planVoid(stores, actor, device, selection);
+  if (!planned.ok) return planned;
+  const unfinished = await checkUpgradeFinished(stores.redis, 'deleting readings');
+  if (unfinished !== undefined) return { ok: false, error: unfinished };
+  const { series, period, check } = planned.value;
+  return await changeWithAudit(stores.database, actor, 'admin', async (client) => {
+    await lockVoids(client, device);
+    const known = await findDeviceAndCheckVersion(client, actor, device);
+    if (!known.ok) return known;
+    const { rows } = await client.query<{ id: number }>(
+      `INSERT INTO reading_voids (device_id, metric_id, from_at, to_at, reason, recorded_by) SELECT $1, $2, $3, $4, $5, $6
+       WHERE (SELECT count(*) FROM reading_voids WHERE device_id = $1 AND metric_id = $2) < ${MAX_VOIDS_PER_SERIES}
+       RETURNING id::float8`,
+      [device, series.metricId, formatTimestamptz(period.fromUs), formatTimestamptz(period.toUs), reason, actor.name],
+    );
+    const added = (await listVoids(client, [device])).find(({ id }) => id === rows[0]?.id);
+    if (added === undefined) {
+      const cause = `${series.name} of ${device} has ${MAX_VOIDS_PER_SERIES} voids, which is the limit`;
+      return errorOutcome('too-many-voids', `${cause}: undo some neighbouring ones, and delete their time as one`);
+    }
+    await refreshVoidedHours(client, series, period);
+    const after = { ...describeForAudit(added), readings: check.readings, min: check.min, max: check.max };
+    return successResult({
+      result: { ...check, ...added },
+      audit: [{ action: 'reading.void', subject: deviceAuditSubject(device), before: null, after }],
+    });
+  });
+}
+
+/** Removes a void. The audit log keeps what it was. */
+export async function undoVoid(
+  { database }: DatabaseStore,
+  actor: Actor,
+  device: string,
+  id: number,
+): Promise<Outcome<ReadingVoid>> {
+  return await changeWithAudit(database, actor, 'admin', async (client) => {
+    await lockVoids(client, device);
+    const known = await findDeviceAndCheckVersion(client, actor, device);
+    if (!known.ok) return known;
+    const undone = (await listVoids(client, [device])).find((each) => each.id === id);
+    const { rows } = await client.query<{ metricId: number }>(
+      'DELETE FROM reading_voids WHERE device_id = $1 AND id = $2 RETURNING metric_id AS "metricId"',
+      [device, id],
+    );
+    if (undone === undefined || rows[0] === undefined) {
+      return errorOutcome('not-found', `${device} has no void ${id}: it may have been undone already`);
+    }
+    await refreshVoidedHours(client, { device, metricId: rows[0].metricId }, periodOfVoid(undone));
+    const before = describeForAudit(undone);
+    return successResult({
+      result: undone,
+      audit: [{ action: 'reading.restore', subject: deviceAuditSubject(device), before, after: null }],
+    });
+  });
+}
+
+const describeForAudit = ({ id, metric, from, to, reason }: ReadingVoid) => ({ void: id, metric, from, to, reason });

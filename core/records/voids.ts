@@ -1,0 +1,34 @@
+/** Unix microseconds. The end is exclusive, and either bound may be infinite. */
+export interface Period {
+  readonly fromUs: number;
+  readonly toUs: number;
+}
+
+/** The first of the periods that contains the time. */
+export const findVoidAt = <Void extends Period>(voids: readonly Void[] | undefined, timeUs: number): Void | undefined =>
+  voids?.find(({ fromUs, toUs }) => fromUs <= timeUs && timeUs < toUs);
+
+/**
+ * The parts of a range that no void covers, oldest first.
+ * @param voids ordered by their starts; they may overlap
+ */
+export function keptPeriods(range: Period, voids: readonly Period[] = []): Period[] {
+  const kept: Period[] = [];
+  let { fromUs } = range;
+  for (const each of voids) {
+    const toUs = Math.min(each.fromUs, range.toUs);
+    if (fromUs < toUs) kept.push({ fromUs, toUs });
+    fromUs = Math.max(fromUs, each.toUs);
+  }
+  if (fromUs < range.toUs) kept.push({ fromUs, toUs: range.toUs });
+  return kept;
+}
+
+/** Widens a period to whole minutes or hours. */
+export const widenPeriod = ({ fromUs, toUs }: Period, unitUs: number): Period => ({
+  fromUs: Math.floor(fromUs / unitUs) * unitUs,
+  toUs: Math.ceil(toUs / unitUs) * unitUs,
+});
+
+/** Whether a void has deleted the metric. It is then unlisted for as long as it has no other reading. */
+export const isDeletedMetric = (voids: readonly Period[] | undefined): boolean => voids?.[0]?.fromUs === -Infinity;
