@@ -1,6 +1,7 @@
 import { readTextFile } from '../../platform/files/read-text-file.ts';
 import { CaptureReplay } from '../../services/gateway/sources/capture-replay.ts';
-import { isWarning, type DecodedReading } from '../../services/gateway/sources/decoder.ts';
+import type { DecodedReading } from '../../services/gateway/sources/decoder.ts';
+import { traitsOf } from '../../services/gateway/sources/drop-codes.ts';
 import { printNotice, printResult, type OutputOptions } from '../output/print.ts';
 import { currentCommandIo } from '../terminal.ts';
 
@@ -31,7 +32,7 @@ export function decodeCapture(file: string, options: OutputOptions): void {
       time,
     }));
     const reasons = new Map(
-      result.dropped.map((reason) => [reason.message, isWarning(reason) ? 'warning' : 'dropped']),
+      result.dropped.map(({ code, message }) => [message, traitsOf(code).kind === 'warning' ? 'warning' : 'dropped']),
     );
     const dropped = [...reasons.keys()];
     const details = [

@@ -35,6 +35,8 @@ export const GATEWAY_LIMITS = {
   messages: 8,
   /** Drop reasons of one sensor. */
   drops: 16,
+  /** Fields of one sensor that were not understood. */
+  notUnderstood: 16,
   droppedValues: 50,
   inputs: 16,
   keysPerRequest: 100,
@@ -97,6 +99,17 @@ export type GatewayStatus = z.output<typeof gatewayStatusSchema>;
 const value = z.union([z.number(), z.boolean(), name]);
 const readingSchema = z.object({ metric: name, value, unit: name.nullable() });
 
+/** A person's mapping, the message or its announcement, or a guess from the field's name. */
+const unitSourceSchema = z.enum(['mapping', 'message', 'guess']);
+export type UnitSource = z.output<typeof unitSourceSchema>;
+
+const heardValueSchema = readingSchema.extend({
+  /** Where the unit comes from. Absent if nothing names one. */
+  unit_source: unitSourceSchema.optional(),
+  /** The field that the value was read from. For a plain sender, a mapping of this field changes its name or unit. */
+  field: name.optional(),
+});
+
 /** The latest reason of one kind for which a sensor's value was dropped or is in doubt, and how often that occurred. */
 const sensorDropSchema = z.object({ code: name, reason: message, count: z.int().min(1), at: time });
 export type SensorDrop = z.output<typeof sensorDropSchema>;
@@ -112,7 +125,12 @@ export const heardSensorSchema = z.object({
   /** Null if it was announced but has sent nothing yet. */
   last_seen: time.nullable(),
   /** Latest value of each metric. */
-  values: z.array(readingSchema).max(GATEWAY_LIMITS.values),
+  values: z.array(heardValueSchema).max(GATEWAY_LIMITS.values),
+  /** Fields whose latest value was not understood, and announced entities that cannot be read. These have no `value`. */
+  not_understood: z
+    .array(z.object({ field: name, value: value.optional(), code: name, reason: message }))
+    .max(GATEWAY_LIMITS.notUnderstood)
+    .optional(),
   /** If present, adoption requires one of these models (Raspberry Shake). */
   models: z.array(name).max(32).optional(),
   /** Decoded fields without units, which a person maps to metrics (LoRaWAN, rtl_433, Shelly). */

@@ -11,7 +11,8 @@ import type { Receipts } from './inputs/receipts.ts';
 import type { GatewayMetrics } from './metrics.ts';
 import type { DiskQueue, QueueRecord } from './queue/disk-queue.ts';
 import type { QueueEntry } from './queue/entry.ts';
-import { isWarning, tooLarge, type DecodedReading, type DecodeResult, type MessageDecoder } from './sources/decoder.ts';
+import { tooLarge, type DecodedReading, type DecodeResult, type MessageDecoder } from './sources/decoder.ts';
+import { traitsOf } from './sources/drop-codes.ts';
 
 export interface MessageRouterOptions {
   readonly decoder: MessageDecoder;
@@ -53,7 +54,8 @@ export class MessageRouter {
     inventory.record(message, at, result);
     message.onDecoded?.(result, (sensor) => adoptions.deviceOf(sensor) !== undefined);
     metrics.messages.labels(result.source ?? 'unknown').inc();
-    for (const reason of result.dropped) if (!isWarning(reason)) metrics.decodeDrops.labels(reason.code).inc();
+    for (const { code } of result.dropped)
+      if (traitsOf(code).kind !== 'warning') metrics.decodeDrops.labels(code).inc();
     const readings = result.readings.filter(({ device }) => adoptions.deviceOf(device) !== undefined);
     if (readings.length > 0) metrics.queued.inc(readings.length);
     const records = result.source === 'raspberry-shake' ? this.#queueChannel(readings) : this.#queue(message, readings);

@@ -1,11 +1,11 @@
 import { GATEWAY_LIMITS, type SensorDrop } from '../../../contracts/protocol/gateway.ts';
-import type { DecodeResult, DropCode } from '../sources/decoder.ts';
+import type { DecodeResult } from '../sources/decoder.ts';
+import { traitsOf } from '../sources/drop-codes.ts';
 
-/** These occur in normal operation: one entry per code, and the first to make room. */
-const ROUTINE_CODES: ReadonlySet<DropCode> = new Set(['repeat', 'retained', 'disabled', 'not_a_reading']);
-/** These lose a value that the sensor meant as its current one. */
-const LOSS_CODES: ReadonlySet<DropCode> = new Set(['text', 'no_value', 'probe_error', 'too_old', 'in_future', 'limit']);
+/** Stands for every metric of a sensor whose latest message could not be read. */
+export const ALL_METRICS = '*';
 const MAX_TOPICS = 4 * GATEWAY_LIMITS.adoptedSensors;
+const MAX_LOST_METRICS = 4 * GATEWAY_LIMITS.values;
 
 /** Why each sensor's values were dropped since the gateway started. A later message does not erase a reason. */
 export class DropLog {
@@ -18,15 +18,16 @@ export class DropLog {
 
   record(topic: string | undefined, atS: number, result: DecodeResult): void {
     const { source, devices, dropped } = result;
-    this.#recordLatest(result);
     // All sensors of an rtl_433 receiver share its topic.
     if (topic !== undefined && devices.length > 0 && source !== 'rtl_433' && !topic.endsWith('/config')) {
       if (this.#senders.size >= MAX_TOPICS) this.#senders.clear();
       this.#senders.set(topic, devices);
     }
     const senders = devices.length > 0 ? devices : (this.#senders.get(topic ?? '') ?? []);
+    this.#recordLatest(result, senders);
     for (const { code, message, device, metric = '' } of dropped) {
-      const key = ROUTINE_CODES.has(code) ? code : `${code} ${metric}`;
+      // What occurs in normal operation gets one entry per code, and is the first to make room.
+      const key = traitsOf(code).kind === 'ignored' ? code : `${code} ${metric}`;
       for (const sensor of device === undefined ? senders : [device]) {
         const drops = this.#drops.get(sensor) ?? new Map<string, SensorDrop>();
         const count = (drops.get(key)?.count ?? 0) + 1;
@@ -58,16 +59,28 @@ export class DropLog {
     for (const sensor of this.#latest.keys()) if (!isKnown(sensor)) this.#latest.delete(sensor);
   }
 
-  #recordLatest({ dropped, readings }: DecodeResult): void {
-    for (const { code, message, device, metric } of dropped) {
-      if (device === undefined || metric === undefined || !LOSS_CODES.has(code)) continue;
-      const reasons = this.#latest.get(device) ?? new Map<string, { reason: string; count: number }>();
-      if (reasons.size < GATEWAY_LIMITS.values || reasons.has(metric))
-        this.#latest.set(
-          device,
-          reasons.set(metric, { reason: message, count: (reasons.get(metric)?.count ?? 0) + 1 }),
-        );
+  #recordLatest({ dropped, readings, fields = [], losses = [] }: DecodeResult, senders: readonly string[]): void {
+    if (this.#latest.size > 0) {
+      for (const { device, metric } of readings) this.#latest.get(device)?.delete(metric);
+      for (const { device } of fields) this.#latest.get(device)?.delete(ALL_METRICS);
     }
-    for (const { device, metric } of readings) this.#latest.get(device)?.delete(metric);
+    for (const { device, metric, message } of losses)
+      if (device !== undefined && metric !== undefined) this.#countLoss(device, metric, message);
+    const unread = fields.length === 0 ? dropped.find(({ code }) => traitsOf(code).hidesFields) : undefined;
+    if (unread === undefined) return;
+    for (const sensor of unread.device === undefined ? senders : [unread.device])
+      this.#countLoss(sensor, ALL_METRICS, unread.message);
+  }
+
+  #countLoss(sensor: string, metric: string, reason: string): void {
+    const reasons = this.#latest.get(sensor) ?? new Map<string, { reason: string; count: number }>();
+    const count = (reasons.get(metric)?.count ?? 0) + 1;
+    reasons.delete(metric);
+    this.#latest.set(sensor, reasons.set(metric, { reason, count }));
+    // Fields that never became metrics must not keep out one that did.
+    for (const oldest of reasons.keys()) {
+      if (reasons.size <= MAX_LOST_METRICS) break;
+      reasons.delete(oldest);
+    }
   }
 }

@@ -16,7 +16,8 @@ import {
   type DropReason,
   type MessageDecoder,
 } from '../sources/decoder.ts';
-import { DropLog } from './drop-log.ts';
+import { ALL_METRICS, DropLog } from './drop-log.ts';
+import { FieldLog } from './field-log.ts';
 import { canRenameMetrics, renameMetric } from './rename-metric.ts';
 
 /** Shares of a sync request. The rest is for the status. */
@@ -55,6 +56,7 @@ export class Inventory {
   readonly #decoder: MessageDecoder;
   readonly #values = new Map<string, Map<string, DecodedReading>>();
   readonly #drops = new DropLog();
+  readonly #fields = new FieldLog();
   #burst = { announcements: 0, lastS: 0 };
   /** Least recently heard first. */
   readonly #topics = new Map<string, HeardTopic>();
@@ -66,14 +68,15 @@ export class Inventory {
   record(message: InputMessage, atS: number, result: DecodeResult): void {
     const { readings, dropped } = result;
     this.#drops.record(message.topic, atS, result);
+    this.#fields.record(result.fields ?? []);
     const latest = new Map<string, DecodedReading>();
     for (const reading of readings) latest.set(`${reading.device} ${reading.metric}`, reading);
     for (const reading of latest.values()) {
       const values = this.#values.get(reading.device) ?? new Map<string, DecodedReading>();
       this.#values.set(reading.device, values.set(reading.metric, reading));
     }
-    if (Math.max(this.#values.size, this.#drops.size) > 2 * MAX_DISCOVERED_DEVICES + GATEWAY_LIMITS.adoptedSensors)
-      this.#forgetEvicted();
+    const sensors = Math.max(this.#values.size, this.#drops.size, this.#fields.size);
+    if (sensors > 2 * MAX_DISCOVERED_DEVICES + GATEWAY_LIMITS.adoptedSensors) this.#forgetEvicted();
     const off = dropped.find(({ code }) => code === 'discovery_off');
     if (off !== undefined) this.discoveryNote = { text: off.message, atS };
     if (message.retained === true && message.topic?.endsWith('/config') === true) this.#countAnnouncement(atS);
@@ -120,7 +123,7 @@ export class Inventory {
   ): DroppedValues {
     return adopted
       .flatMap(({ sensor, device, fields }): DroppedValues =>
-        this.#drops.latestOf(sensor).map(([own, { reason, count }]) => {
+        this.#latestLossesOf(sensor).map(([own, { reason, count }]) => {
           const heard = fields && this.#decoder.device(sensor);
           const metric = fields && heard ? renameMetric(heard, fields, own) : own;
           return { device, metric: clipName(metric), reason: clipMessage(reason), ongoing: count >= ONGOING_DROPS };
@@ -136,16 +139,45 @@ export class Inventory {
     const devices = this.#decoder.devices().sort((one, other) => other.lastSeen - one.lastSeen);
     const sensors = devices.slice(0, GATEWAY_LIMITS.heardSensors).map((device) => this.#describe(device));
     const listed = takeWithin([...stations, ...sensors], GATEWAY_LIMITS.heardSensors, SENSORS_BYTES);
-    // Drop reasons get the room that is left, so that they displace no sensor.
+    // Details get the room that is left, so that they displace no sensor.
     const room = SENSORS_BYTES - Buffer.byteLength(JSON.stringify(listed));
-    const drops = takeWithin(
-      listed.map(({ sensor }) => ({ dropped: this.#drops.of(sensor) })),
+    const details = takeWithin(
+      listed.map((sensor) => this.#detailsOf(sensor)),
       listed.length,
       room,
     );
     return {
-      sensors: listed.map((sensor, index) => (drops[index]?.dropped.length ? { ...sensor, ...drops[index] } : sensor)),
+      sensors: listed.map((sensor, index) => ({ ...sensor, ...details[index] })),
       topics: takeWithin([...this.#topics.values()].reverse(), GATEWAY_LIMITS.topics, TOPICS_BYTES),
+    };
+  }
+
+  /** A message that could not be read counts as a loss of each of its sensor's metrics. */
+  #latestLossesOf(sensor: string): ReturnType<DropLog['latestOf']> {
+    const losses = new Map(this.#drops.latestOf(sensor));
+    const unread = losses.get(ALL_METRICS);
+    if (unread === undefined) return [...losses];
+    losses.delete(ALL_METRICS);
+    for (const { name } of this.#decoder.device(sensor)?.metrics ?? []) losses.set(name, unread);
+    return [...losses];
+  }
+
+  #detailsOf({ sensor, values }: HeardSensor): Partial<HeardSensor> {
+    const dropped = this.#drops.of(sensor);
+    const entities = (this.#decoder.device(sensor)?.notUnderstood ?? []).map(({ entity, reason }) => ({
+      field: clipName(entity),
+      code: 'not_understood',
+      reason: clipMessage(reason),
+    }));
+    const notUnderstood = [...this.#fields.notUnderstoodOf(sensor), ...entities].slice(0, GATEWAY_LIMITS.notUnderstood);
+    return {
+      values: values.map((value) => {
+        const origin = this.#fields.originOf(sensor, value.metric);
+        if (origin === undefined) return value;
+        return { ...value, field: origin.field, ...(origin.unitSource && { unit_source: origin.unitSource }) };
+      }),
+      ...(dropped.length > 0 && { dropped }),
+      ...(notUnderstood.length > 0 && { not_understood: notUnderstood }),
     };
   }
 
@@ -176,6 +208,7 @@ export class Inventory {
   }
 
   #forgetEvicted(): void {
+    this.#fields.retain((sensor) => this.#decoder.device(sensor) !== undefined);
     this.#drops.retain((sensor) => this.#decoder.device(sensor) !== undefined);
     for (const sensor of this.#values.keys())
       if (this.#decoder.device(sensor) === undefined) this.#values.delete(sensor);

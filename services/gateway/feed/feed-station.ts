@@ -10,7 +10,7 @@ import type { RecordHeader } from '../../../platform/seismic-files/record-header
 import type { ChannelEpoch } from '../../../platform/seismic-files/station-xml.ts';
 import { toCompactSeries } from '../forward/series.ts';
 import type { Series } from '../queue/entry.ts';
-import type { DropCode } from '../sources/decoder.ts';
+import type { DropCode } from '../sources/drop-codes.ts';
 
 /** The message continues the sentence "a record of the channel …". */
 type Drop = readonly [code: DropCode, message: string];

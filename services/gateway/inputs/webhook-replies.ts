@@ -1,5 +1,6 @@
 /** What the webhook input answers, in the form that each kind of sender expects. */
-import { isSensorsPath, isWritePath, type DecodeResult, type DropCode } from '../sources/decoder.ts';
+import { isSensorsPath, isWritePath, type DecodeResult } from '../sources/decoder.ts';
+import { traitsOf } from '../sources/drop-codes.ts';
 
 export interface Reply {
   readonly status: number;
@@ -10,16 +11,6 @@ export interface Reply {
 /** The first version of InfluxDB that has both write paths. Clients read it from the reply to a ping. */
 export const INFLUX_VERSION = '1.8.0';
 const CREATE_DATABASE = /^\s*CREATE DATABASE\s/i;
-/** Losses that the sender can prevent. */
-const SENDER_FAULTS: ReadonlySet<DropCode> = new Set([
-  'malformed',
-  'too_old',
-  'in_future',
-  'limit',
-  'conflict',
-  'text',
-  'probe_error',
-]);
 const MAX_REASONS = 8;
 const PATHS_HINT = 'Post flat JSON to /sensors/<device>, and line protocol to /write.';
 
@@ -72,7 +63,7 @@ export function replyToMessage(path: string, result: DecodeResult, isAdopted: (s
   }
   if (source !== 'line-protocol') return { status: 202 };
   if (dropped[0]?.code === 'too_large') return refusal(path, 413, explain(dropped));
-  const faults = dropped.filter(({ code }) => SENDER_FAULTS.has(code));
+  const faults = dropped.filter(({ code }) => traitsOf(code).isSenderFault);
   // Clients do not send a batch again after a 400 with these words.
   return faults.length === 0 ? { status: 204 } : refusal(path, 400, `partial write: ${explain(faults)}`);
 }

@@ -33,7 +33,8 @@ export const decodeChirpStack: Source = (message, context) => {
     }
     case 'status': {
       const hasLevel = json['batteryLevelUnavailable'] !== true && json['externalPowerSource'] !== true;
-      const values = [{ key: 'battery', metric: 'battery', value: hasLevel ? json['batteryLevel'] : null, unit: '%' }];
+      const value = hasLevel ? json['batteryLevel'] : null;
+      const values = [{ field: 'batteryLevel', key: 'battery', metric: 'battery', value, unit: '%' }];
       return { source: SOURCE, reports: [{ ...device, values }], dropped: [] };
     }
     case 'log': {

@@ -4,13 +4,15 @@
  * message-decoder.ts implements it.
  */
 import { unescape } from 'node:querystring';
+import type { UnitSource } from '../../../contracts/protocol/gateway.ts';
+import type { DropCode } from './drop-codes.ts';
 
 /** Larger messages are dropped unparsed. */
 export const MAX_MESSAGE_BYTES = 256 * 1024;
 /** InfluxDB's clients send batches of up to 5,000 lines. This allows 1 KiB for each. */
 const MAX_WRITE_BYTES = 5 * 1024 * 1024;
 const FLAT_JSON_PATH = /^\/sensors\/([^/?]+)\/?(?:\?|$)/;
-const WRITE_PATH = /^(?:\/api\/v2)?\/write(?:\?|$)/;
+const WRITE_PATH = /^\/+(?:write|api\/v2\/write|api\/v3\/write_lp)\/?(?:\?|$)/;
 
 /** Whether an HTTP path is one of those at which InfluxDB takes line protocol. */
 export const isWritePath = (path: string): boolean => WRITE_PATH.test(path);
@@ -71,7 +73,7 @@ export interface JsonMapping {
   readonly device?: string | undefined;
   /** Path of the field that holds the device id. */
   readonly deviceField?: string | undefined;
-  /** Path of the field that holds the time: ISO 8601 with a zone, or Unix seconds or milliseconds. */
+  /** Path of the field that holds the time: ISO 8601 with a zone, or Unix time. */
   readonly timeField?: string | undefined;
   readonly fields?: FieldMap | undefined;
 }
@@ -124,43 +126,27 @@ export interface DecodedReading {
   readonly timeSource: 'source' | 'arrival';
 }
 
-export type DropCode =
-  | 'too_large'
-  | 'malformed'
-  | 'unrecognized'
-  | 'not_a_reading'
-  | 'discovery_off'
-  | 'not_understood'
-  | 'disabled'
-  | 'not_configured'
-  | 'unmapped'
-  | 'source_error'
-  | 'retained'
-  | 'no_value'
-  | 'text'
-  | 'repeat'
-  | 'probe_error'
-  | 'too_old'
-  | 'in_future'
-  | 'late'
-  | 'calibration'
-  | 'bad_timing'
-  | 'limit'
-  | 'conflict'
-  | 'shared_identity'
-  | 'no_time';
-
-/** These reasons are about a value that was kept. */
-export const isWarning = ({ code }: DropReason): boolean => code === 'shared_identity' || code === 'no_time';
-
 export interface DropReason {
   readonly code: DropCode;
   /** An English sentence of at most 300 characters. It may quote the message, so treat it as untrusted text. */
   readonly message: string;
   readonly device?: string | undefined;
   readonly metric?: string | undefined;
-  /** The source's key for the value, if `metric` is only a proposed name. */
-  readonly key?: string | undefined;
+}
+
+/** What became of one field of a message. */
+export interface FieldOutcome {
+  readonly device: string;
+  readonly field: string;
+  /** As it was sent. */
+  readonly value: unknown;
+  readonly outcome: 'stored' | 'ignored' | 'lost';
+  /** The metric that the field was read for. */
+  readonly metric?: string | undefined;
+  /** Why it was not stored. */
+  readonly code?: DropCode | undefined;
+  readonly reason?: string | undefined;
+  readonly unitSource?: UnitSource | undefined;
 }
 
 export interface DiscoveredMetric {
@@ -201,6 +187,10 @@ export interface DecodeResult {
   readonly readings: readonly DecodedReading[];
   /** Empty together with `readings` only for an announcement that was understood. */
   readonly dropped: readonly DropReason[];
+  /** One for each field. Absent or empty if the message was not read as far as its fields. */
+  readonly fields?: readonly FieldOutcome[];
+  /** One for each metric whose last value in the message was lost. Unlike `dropped`, the list is never shortened. */
+  readonly losses?: readonly DropReason[];
   /** On/off values that were dropped as retained. One that differs from the last value sent is a missed change. */
   readonly retainedStates?: readonly DecodedReading[];
   /** Alarm states that were dropped because the source's clock is ahead, with their arrival time. */

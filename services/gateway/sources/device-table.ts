@@ -11,13 +11,12 @@ import {
 } from './decoder.ts';
 import { fingerprint, toDeviceId, toMetricName } from './names.ts';
 import type { TemperatureTrend } from './plausibility.ts';
-import { dateKeptValue, findClockOffset } from './sensor-clock.ts';
+import { dateKeptValue, findClockOffset, type TimeFieldState } from './sensor-clock.ts';
 import { truncate, withLabelInName, type DeviceReport, type SourceValue } from './source.ts';
 import { ValueHistory } from './value-history.ts';
 
 const MAX_LABEL_LENGTH = 100;
 const MAX_KEY_LENGTH = 80;
-const MAX_UNMAPPED_FIELDS = 64;
 const MAX_TOPICS = 4;
 
 const storedMetricSchema = z.object({
@@ -67,6 +66,7 @@ export interface DeviceState extends Omit<StoredDevice, 'metrics'> {
   /** Indexed by each metric's `key`, not by its name. */
   readonly metrics: Map<string, MetricState>;
   unmapped: DiscoveredDevice['unmapped'];
+  timeField?: TimeFieldState | undefined;
   /** The latest message that had values and was no repeat. */
   previous?: { readonly values: string; readonly time: number } | undefined;
 }
@@ -128,12 +128,7 @@ export class DeviceTable {
     }
     if (report.needs !== undefined || report.waveform !== undefined || (report.values?.length ?? 0) > 0)
       device.needs = report.needs;
-    const { unmapped = [], values } = report;
-    if (unmapped.length > 0) {
-      // A sensor may send other fields in each message.
-      const earlier = device.unmapped.filter(({ field }) => !unmapped.some((each) => each.field === field));
-      device.unmapped = [...unmapped, ...earlier].slice(0, MAX_UNMAPPED_FIELDS);
-    }
+    const { values } = report;
     const { topics = [] } = device;
     if (values !== undefined && topic !== undefined && topics.length < MAX_TOPICS && !topics.includes(topic)) {
       device.topics = [...topics, topic];
@@ -146,6 +141,15 @@ export class DeviceTable {
     if (!this.#devices.delete(id)) return;
     this.revision += 1;
     this.#onRemoved(id);
+  }
+
+  /** The metric that `metricOf` would find, without creating one. */
+  findMetric(device: DeviceState, value: Pick<SourceValue, 'key' | 'metric' | 'label'>): MetricState | undefined {
+    const metric = device.metrics.get(metricKeyOf(value));
+    const { label } = value;
+    if (label === undefined) return metric;
+    const labelled = device.metrics.get(metricKeyOf(withLabelInName(value, label.text)));
+    return labelled ?? ((metric?.label ?? label.text) === label.text ? metric : undefined);
   }
 
   /** Finds a value's metric, or fixes a name for it. Returns undefined if the device has no room for another. */
@@ -179,18 +183,20 @@ export class DeviceTable {
   }
 
   snapshot(): StoredDevice[] {
-    return this.all().map(({ metrics, unmapped: _unmapped, previous: _previous, ...device }) => ({
-      ...device,
-      metrics: [...metrics.values()].map(({ key, name, unit, kind, rateHz, label, sourceUnit }) => ({
-        key,
-        name,
-        unit,
-        kind,
-        rateHz,
-        label,
-        sourceUnit,
-      })),
-    }));
+    return this.all().map(
+      ({ metrics, unmapped: _unmapped, previous: _previous, timeField: _timeField, ...device }) => ({
+        ...device,
+        metrics: [...metrics.values()].map(({ key, name, unit, kind, rateHz, label, sourceUnit }) => ({
+          key,
+          name,
+          unit,
+          kind,
+          rateHz,
+          label,
+          sourceUnit,
+        })),
+      }),
+    );
   }
 
   /** Whether the sensor's clock is trusted, and dates the report well before its arrival. */
@@ -241,7 +247,10 @@ function originOf(id: string, hardwareId: string): string | undefined {
   return id === hardwareId ? undefined : fingerprint(hardwareId);
 }
 
-function freeName(device: DeviceState, { metric, fallbackMetric = metric }: Omit<SourceValue, 'value'>): string {
+function freeName(
+  device: DeviceState,
+  { metric, fallbackMetric = metric }: Pick<SourceValue, 'metric' | 'fallbackMetric'>,
+): string {
   const taken = new Set([...device.metrics.values()].map(({ name }) => name));
   let name = toMetricName(metric);
   for (let attempt = 1; taken.has(name); attempt += 1)

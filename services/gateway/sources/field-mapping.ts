@@ -1,37 +1,33 @@
 /** Maps JSON fields to metrics as a person has configured them. The LoRaWAN, rtl_433 and Shelly presets build on it. */
 import type { DropReason, FieldMap, JsonMapping } from './decoder.ts';
-import { fieldByName, formatFieldPath, leavesOf, parseTime, textAt } from './json-fields.ts';
-import { parseScalar } from './scalar.ts';
+import { fieldByName, namedLeavesOf, parseTime, textAt } from './json-fields.ts';
 import {
   dropMessage,
-  explainMissingTime,
   quote,
-  truncate,
   withLabelInName,
-  type DeviceReport,
+  type SkippedField,
   type Source,
   type SourceContext,
-  type SourceResult,
   type SourceValue,
 } from './source.ts';
 import { matchTopic } from './topic-filter.ts';
 
 export const ALARM_METRIC = /^(?:smoke|water_leak|moisture|gas|carbon_monoxide)(?:_|$)/;
-const MAX_FIELD_LENGTH = 100;
-const MAX_LISTED_FIELDS = 5;
 
 export interface MappingInput {
-  readonly device: DeviceReport;
   readonly payload: unknown;
   readonly fields: FieldMap | undefined;
   readonly time?: number | undefined;
   /** Values that a preset has read without a mapping. */
   readonly preset?: readonly SourceValue[];
-  /** Fields that need no mapping. */
-  readonly isKnown?: (field: string) => boolean;
-  /** Values that are offered for mapping, but not reported as dropped, because the preset has them too. */
-  readonly isInPreset?: (value: unknown) => boolean;
   readonly sender?: string | undefined;
+  /** The unit that the format states for a field. */
+  readonly unitOf?: (field: string) => string | undefined;
+}
+
+export interface ReadFields {
+  readonly values: readonly SourceValue[];
+  readonly skipped: readonly SkippedField[];
 }
 
 export function configuredFields(hardwareId: string, context: SourceContext): FieldMap | undefined {
@@ -40,55 +36,46 @@ export function configuredFields(hardwareId: string, context: SourceContext): Fi
   return Object.hasOwn(fields, id) ? fields[id] : undefined;
 }
 
-export function mapFields(input: MappingInput): Omit<SourceResult, 'source'> {
-  const {
-    device,
-    payload,
-    fields = {},
-    time,
-    preset = [],
-    isKnown = () => false,
-    isInPreset = () => false,
-    sender,
-  } = input;
-  const mapped = Object.entries(fields).flatMap(([field, [metric, unit]]): SourceValue[] => {
+export function mapFields({ payload, fields = {}, time, preset = [], sender, unitOf }: MappingInput): ReadFields {
+  const mapped = Object.entries(fields).flatMap(([field, target]) => {
     const value = fieldByName(payload, field);
-    if (value === undefined) return [];
-    const isHumidity = unit === '%' && /humidity/i.test(metric);
-    // The key is the metric, so that a changed mapping takes effect and keeps the name the person chose.
-    return [
-      { key: metric, metric, value, unit: isHumidity ? '%RH' : unit, time, sender, isAlarm: ALARM_METRIC.test(metric) },
-    ];
+    return value === undefined ? [] : [toMappedValue({ field, value, unit: unitOf?.(field), time, sender }, target)];
   });
-  const unmapped = leavesOf(payload).flatMap(({ path, value: given }) => {
-    const [field, value] = [formatFieldPath(path), parseScalar(given)];
-    const isListed = field.length <= MAX_FIELD_LENGTH && !Object.hasOwn(fields, field) && !isKnown(field);
-    if (!isListed || value === 'no_value') return [];
-    return [{ field, value: value === 'text' ? truncate(String(given), MAX_FIELD_LENGTH) : value }];
-  });
-  // Texts go last, so that they do not displace numbers from a full list.
-  unmapped.sort((a, b) => Number(typeof a.value === 'string') - Number(typeof b.value === 'string'));
+  return applyMapping(mapped, preset, fields);
+}
+
+export function toMappedValue(
+  given: Pick<SourceValue, 'field' | 'value' | 'unit' | 'time' | 'sender'>,
+  [metric, unit = null]: FieldMap[string],
+): SourceValue {
+  const mappedUnit = unit === '%' && /humidity/i.test(metric) ? '%RH' : unit;
+  // The key is the metric, so that a changed mapping takes effect and keeps the name the person chose.
+  return { ...given, key: metric, metric, mappedUnit, isAlarm: ALARM_METRIC.test(metric) };
+}
+
+/** Adds a preset's values to the mapped ones. A mapped field takes its metric's name from the preset. */
+export function applyMapping(
+  mapped: readonly SourceValue[],
+  preset: readonly SourceValue[],
+  fields: FieldMap,
+): ReadFields {
+  const targets = Object.entries(fields);
   const values = [...mapped];
-  const dropped: DropReason[] = [];
-  for (const value of preset) {
-    const [field] = Object.entries(fields).find(([, [metric]]) => metric === value.key) ?? [];
-    if (field === undefined) values.push(value);
-    else if (value.label?.mayHavePlainName === false)
-      values.push({ ...value, ...withLabelInName(value, value.label.text) });
-    else if (fieldByName(payload, field) !== value.value) {
-      const message = `The sensor's own ${value.metric} is left out, because ${quote(field)} is mapped to that name.`;
-      dropped.push({ code: 'conflict', message, metric: value.metric });
+  const skipped: SkippedField[] = [];
+  for (const own of preset) {
+    const [rival] = targets.find(([, [metric]]) => metric === own.key) ?? [];
+    const { field, value, isMappable = false } = own;
+    if (rival === undefined) values.push(own);
+    else if (own.label?.mayHavePlainName === false) values.push({ ...own, ...withLabelInName(own, own.label.text) });
+    else if (rival === field) continue;
+    else if (mapped.some((each) => each.field === rival && each.value === value))
+      skipped.push({ field, value, code: 'duplicate', isMappable });
+    else {
+      const reason = `The sensor's own ${own.metric} is left out, because ${quote(rival)} is mapped to that name.`;
+      skipped.push({ field, value, code: 'conflict', reason, isMappable });
     }
   }
-  const unread = unmapped.filter(({ value }) => !isInPreset(value));
-  if (unread.length > 0) {
-    const names = unread.slice(0, MAX_LISTED_FIELDS).map(({ field }) => quote(field));
-    const more = unread.length > names.length ? ` and ${unread.length - names.length} more` : '';
-    dropped.push({ code: 'unmapped', message: `No metric and unit are mapped to ${names.join(', ')}${more}.` });
-  } else if (values.length + dropped.length === 0)
-    dropped.push({ code: 'no_value', message: 'The message has no sensor values.' });
-  const needsFields = values.length === 0 && unmapped.length > 0 && Object.keys(fields).length === 0;
-  return { reports: [{ ...device, values, unmapped, needs: needsFields ? 'fields' : undefined }], dropped };
+  return { values, skipped };
 }
 
 /** Applies every mapping that matches. Of two that name one field, the first is used. */
@@ -126,16 +113,18 @@ export const decodeMappedJson: Source = (message, context) => {
     devices.set(hardwareId, { ...known, fields: { ...known.fields, ...Object.fromEntries(added) } });
     for (const field of [deviceField, timeField, ...added.map(([name]) => name)]) used.add(field);
   }
-  const isKnown = (field: string) =>
-    used.has(field) || [...devices.values()].some(({ fields }) => Object.hasOwn(fields, field));
-  const reports = [...devices].flatMap(([hardwareId, { deviceField, timeField, fields }]) => {
-    const given = timeField === undefined ? undefined : fieldByName(payload, timeField);
-    const [time, sender] = [parseTime(given), deviceField === undefined ? address : undefined];
-    const result = mapFields({ device: { hardwareId }, payload, fields, time, sender, isKnown });
-    const isUndated = timeField !== undefined && time === undefined && result.reports[0]?.values?.length !== 0;
-    const reasons = [...result.dropped, ...(isUndated ? [explainMissingTime(timeField, given)] : [])];
-    dropped.push(...reasons.map((reason) => ({ ...reason, device: context.idOf(hardwareId) })));
-    return result.reports;
+  const reports = [...devices].map(([hardwareId, { deviceField, timeField: field, fields }]) => {
+    const value = field === undefined ? undefined : fieldByName(payload, field);
+    const time = parseTime(value);
+    const sender = deviceField === undefined ? address : undefined;
+    const timeField = field === undefined ? undefined : { field, value, seconds: time };
+    return { hardwareId, timeField, ...mapFields({ payload, fields, time, sender }) };
   });
-  return { source: 'json', reports, dropped };
+  return {
+    source: 'json',
+    reports,
+    dropped,
+    fields: namedLeavesOf(payload),
+    ignores: ({ field }) => (used.has(field) ? 'metadata' : undefined),
+  };
 };

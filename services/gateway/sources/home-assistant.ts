@@ -9,7 +9,7 @@ import {
   skippedEntitySchema,
   type Entity,
 } from './home-assistant-config.ts';
-import { fieldAt, isObject, parseTime } from './json-fields.ts';
+import { fieldAt, formatFieldPath, isObject, namedLeavesOf, parseTime } from './json-fields.ts';
 import { fingerprint, toMetricName } from './names.ts';
 import { parseScalar, parseStateWord } from './scalar.ts';
 import {
@@ -24,6 +24,7 @@ import {
   type TextMessage,
 } from './source.ts';
 import { hasWildcard, matchTopic } from './topic-filter.ts';
+import { UnreadValue } from './unread-value.ts';
 import { matchesPayload, parseValueTemplate, selectValue, type ValueTemplate } from './value-template.ts';
 
 const SOURCE = 'home-assistant';
@@ -44,6 +45,8 @@ const USUAL_NAMES: ReadonlyMap<string, string> = new Map([
   ['binary carbon_monoxide', 'carbon_monoxide'],
   ['numeric carbon_dioxide', 'co2'],
 ]);
+/** The name of a payload that is one value. */
+const BARE_FIELD = 'value';
 const CHIP_TEMPERATURE = /(?:^|[_-])(?:device|chip|cpu|mcu|relay)[_-]?temp/i;
 
 const announcementSchema = z.object({
@@ -185,7 +188,7 @@ export class HomeAssistantSource {
     const byDevice = new Map<string, SourceValue[]>();
     const dropped: DropReason[] = [];
     for (const subscriber of subscribers) {
-      const value = this.#valueOf(subscriber, message, dropped);
+      const value = this.#valueOf(subscriber, message);
       if (value === undefined) continue;
       const { hardwareId } = subscriber.announcement;
       byDevice.set(hardwareId, [...(byDevice.get(hardwareId) ?? []), value]);
@@ -200,7 +203,14 @@ export class HomeAssistantSource {
         ? dropMessage(SOURCE, 'malformed', 'The payload is not JSON, which its announcement says it is.')
         : dropMessage(SOURCE, 'no_value', 'The message has none of the announced fields.');
     }
-    return { source: SOURCE, reports: [...byDevice].map(([hardwareId, values]) => ({ hardwareId, values })), dropped };
+    const isBare = subscribers.every(({ template }) => (template.path?.length ?? 0) === 0);
+    return {
+      source: SOURCE,
+      reports: [...byDevice].map(([hardwareId, values]) => ({ hardwareId, values })),
+      dropped,
+      fields: isBare ? [{ field: BARE_FIELD, value: message.text }] : namedLeavesOf(message.json()),
+      ignores: ({ field }) => (field === 'last_seen' ? 'metadata' : 'unannounced'),
+    };
   }
 
   /** Some programs announce a first identifier that all their devices share, and a unique one after it. */
@@ -222,7 +232,7 @@ export class HomeAssistantSource {
     return { hardwareId: identifier, collision };
   }
 
-  #valueOf(subscriber: Subscriber, message: TextMessage, dropped: DropReason[]): SourceValue | undefined {
+  #valueOf(subscriber: Subscriber, message: TextMessage): SourceValue | undefined {
     const { announcement, entity, template } = subscriber;
     const { key, objectId, payloads, deviceClass = '' } = entity;
     let value = selectValue(template, message);
@@ -236,15 +246,14 @@ export class HomeAssistantSource {
         value = Boolean(parseScalar(value));
       else if (parseScalar(value) !== 'no_value') {
         const reason = `${quote(objectId)} is ${quote(textOf(value))}, which is neither ${quote(payloads.on)} nor ${quote(payloads.off)}.`;
-        const metric = this.#proposeName(announcement.device, entity);
-        dropped.push({ code: 'text', message: reason, device: announcement.device, metric, key });
-        return undefined;
+        value = new UnreadValue('text', reason);
       }
     }
     const isHumidity = deviceClass === '' ? /humidity$/i.test(objectId) : deviceClass === 'humidity';
     // Zigbee2MQTT repeats cached values without the retained flag.
     const time = announcement.isZigbee2Mqtt ? parseTime(fieldAt(message.json(), 'last_seen')) : undefined;
     return {
+      field: formatFieldPath(template.path ?? []) || BARE_FIELD,
       key,
       metric: this.#proposeName(announcement.device, entity),
       fallbackMetric: objectId,

@@ -1,7 +1,8 @@
-/** Parses InfluxDB's line protocol in linear time. Unlike InfluxDB, it accepts CRLF, and recovers from an unclosed quote. */
+/** Parses InfluxDB's line protocol in linear time. Unlike InfluxDB, it accepts CRLF, and recovers from a bad value. */
 import { quote } from './source.ts';
+import { UnreadValue } from './unread-value.ts';
 
-type FieldValue = number | boolean | string;
+type FieldValue = number | boolean | string | UnreadValue;
 
 export interface Point {
   readonly measurement: string;
@@ -11,8 +12,16 @@ export interface Point {
   readonly time: number | undefined;
 }
 
-/** Lines count from 1. */
-export type ParsedLine = { readonly line: number } & ({ readonly point: Point } | { readonly error: string });
+/** Has a point, an error, or both: a bad line's point has an `UnreadValue` in each field that the error costs. */
+export interface ParsedLine {
+  /** Counts from 1. */
+  readonly line: number;
+  readonly point?: Point;
+  readonly error?: string;
+}
+
+/** Nanoseconds per unit, or `auto` to tell the unit from each timestamp's size. */
+type Precision = bigint | 'auto';
 
 /** Nanoseconds in each unit that the parameter `precision` can name. */
 export const PRECISIONS: ReadonlyMap<string, bigint> = new Map(
@@ -25,8 +34,15 @@ export const PRECISIONS: ReadonlyMap<string, bigint> = new Map(
     s: 1_000_000_000n,
     m: 60_000_000_000n,
     h: 3_600_000_000_000n,
+    nanosecond: 1n,
+    microsecond: 1000n,
+    millisecond: 1_000_000n,
+    second: 1_000_000_000n,
   }),
 );
+/** With `auto`, InfluxDB 3 takes the coarsest unit that gives a time before this, in 2128. */
+const MAX_AUTO_NS = 5_000_000_000_000_000_000n;
+const AUTO_UNITS = [1_000_000_000n, 1_000_000n, 1000n];
 
 const FLOAT = /^-?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?$/;
 const INTEGER = /^-?\d{1,30}i$/;
@@ -41,8 +57,23 @@ const BLANKS = ' \t\r';
 
 const isInt64 = (value: bigint): boolean => BigInt.asIntN(64, value) === value;
 
+/** The unit of a request's timestamps, or else its unknown name. */
+export function precisionOf(path: string): Precision | { readonly unknown: string } {
+  const [pathname = '', query] = path.split('?');
+  const name = new URLSearchParams(query).get('precision') || (pathname.includes('/v3/') ? 'auto' : 'ns');
+  return name === 'auto' ? name : (PRECISIONS.get(name) ?? { unknown: name });
+}
+
+/** The point of a line that cannot be used: `error` costs each of its fields. */
+export function withUnreadFields(point: Point, line: number, error: string): Point {
+  const unread = toUnread(line, error);
+  return { ...point, fields: new Map([...point.fields.keys()].map((key) => [key, unread])), time: undefined };
+}
+
+const toUnread = (line: number, error: string): UnreadValue => new UnreadValue('malformed', `Line ${line}: ${error}.`);
+
 /** Yields each line that is neither empty nor a comment. */
-export function* parseLines(text: string, nsPerUnit: bigint): Generator<ParsedLine> {
+export function* parseLines(text: string, precision: Precision): Generator<ParsedLine> {
   let line = 1;
   let start = 0;
   // How far a bad line has read. Strings before it must end on their own line, so that no text is read more than twice.
@@ -52,14 +83,10 @@ export function* parseLines(text: string, nsPerUnit: bigint): Generator<ParsedLi
     const scanner = new Scanner(text, start, start < failedUntil ? end : text.length);
     scanner.skipBlanks();
     if (!scanner.isAtLineEnd() && !scanner.take('#')) {
-      const point = readPoint(scanner, nsPerUnit);
-      if (typeof point === 'string') {
-        failedUntil = Math.max(failedUntil, scanner.position);
-        yield { line, error: point };
-      } else {
-        yield { line, point };
-        for (; end < scanner.position; line += 1) end = lineEndOf(text, end + 1);
-      }
+      const { isBroken = false, ...parsed } = readLine(scanner, line, precision);
+      yield { line, ...parsed };
+      if (isBroken) failedUntil = Math.max(failedUntil, scanner.position);
+      else for (; end < scanner.position; line += 1) end = lineEndOf(text, end + 1);
     }
     start = end + 1;
     line += 1;
@@ -71,8 +98,37 @@ function lineEndOf(text: string, from: number): number {
   return end < 0 ? text.length : end;
 }
 
+/** `isBroken` means that the scanner has not found the line's end. */
+function readLine(
+  scanner: Scanner,
+  line: number,
+  precision: Precision,
+): Omit<ParsedLine, 'line'> & { isBroken?: true } {
+  const series = readSeries(scanner);
+  if (typeof series === 'string') return { error: series, isBroken: true };
+  const fields = new Map<string, FieldValue>();
+  const badValues: string[] = [];
+  const fault = readFields(scanner, fields, (error) => {
+    badValues.push(error);
+    return toUnread(line, error);
+  });
+  const time = fault ?? readTime(scanner, precision);
+  const { measurement, tags } = series;
+  const [badValue] = badValues;
+  if (typeof time !== 'string') {
+    const point = { measurement, tags, fields, time };
+    return badValue === undefined ? { point } : { point, error: badValue };
+  }
+  const error = badValue ?? time;
+  return {
+    point: withUnreadFields({ measurement, tags, fields, time: undefined }, line, error),
+    error,
+    isBroken: true,
+  };
+}
+
 /** Returns a string that explains an invalid line. */
-function readPoint(scanner: Scanner, nsPerUnit: bigint): Point | string {
+function readSeries(scanner: Scanner): Pick<Point, 'measurement' | 'tags'> | string {
   const measurement = scanner.readUntil(', ').replace(NAME_ESCAPE, '$1');
   if (measurement === '') return 'the measurement is missing';
   const tags = new Map<string, string>();
@@ -86,38 +142,46 @@ function readPoint(scanner: Scanner, nsPerUnit: bigint): Point | string {
   }
   scanner.skipBlanks();
   if (scanner.isAtLineEnd()) return 'it has no fields. Write measurement,device=name field=value';
-  const fields = readFields(scanner);
-  if (typeof fields === 'string') return fields;
+  return { measurement, tags };
+}
+
+/** Returns Unix seconds, or a string that explains an invalid line. */
+function readTime(scanner: Scanner, precision: Precision): number | undefined | string {
   scanner.skipBlanks();
-  if (scanner.isAtLineEnd()) return { measurement, tags, fields, time: undefined };
+  if (scanner.isAtLineEnd()) return undefined;
   const timestamp = scanner.readUntil(BLANKS);
   if (!TIMESTAMP.test(timestamp)) return `the timestamp ${quote(timestamp)} is not a whole number`;
-  const timeNs = BigInt(timestamp) * nsPerUnit;
+  const count = BigInt(timestamp);
+  const nsPerUnit = precision === 'auto' ? (AUTO_UNITS.find((ns) => count * ns < MAX_AUTO_NS) ?? 1n) : precision;
+  const timeNs = count * nsPerUnit;
   if (!isInt64(timeNs)) return `the timestamp ${timestamp} is out of range. Check the parameter "precision"`;
   scanner.skipBlanks();
   if (!scanner.isAtLineEnd()) return 'text follows the timestamp. End each line with a line feed';
-  return { measurement, tags, fields, time: Number(timeNs / 1000n) / 1e6 };
+  return Number(timeNs / 1000n) / 1e6;
 }
 
-function readFields(scanner: Scanner): Map<string, FieldValue> | string {
-  const fields = new Map<string, FieldValue>();
+/** Fills `fields`. Returns a string that explains why the rest of the line cannot be read. */
+function readFields(
+  scanner: Scanner,
+  fields: Map<string, FieldValue>,
+  onBadValue: (error: string) => UnreadValue,
+): string | undefined {
   do {
     const key = scanner.readUntil('=, ').replace(NAME_ESCAPE, '$1');
     if (key === '' || !scanner.take('='))
       return `the field ${quote(key)} is not name=value. Use a decimal point, and a backslash before a space in a name`;
     if (scanner.take('"')) {
       const text = scanner.readString();
+      fields.set(key, text ?? '');
       if (text === undefined) return `the text of ${quote(key)} has no closing quote`;
-      fields.set(key, text);
     } else {
       const token = scanner.readUntil(`,${BLANKS}`);
       const value = parseUnquoted(token);
-      if (value === undefined)
-        return `${quote(key)} is ${quote(token)}, which is not a 64-bit number, a boolean or a text in double quotes`;
-      fields.set(key, value);
+      const expected = 'a 64-bit number, a boolean or a text in double quotes';
+      fields.set(key, value ?? onBadValue(`${quote(key)} is ${quote(token)}, which is not ${expected}`));
     }
   } while (scanner.take(','));
-  return fields;
+  return undefined;
 }
 
 function parseUnquoted(token: string): number | boolean | undefined {

@@ -1,6 +1,6 @@
 import { configuredFields, mapFields } from './field-mapping.ts';
-import { isObject, leavesOf } from './json-fields.ts';
-import type { DeviceReport, SourceContext, SourceResult, SourceValue } from './source.ts';
+import { isObject, namedLeavesOf } from './json-fields.ts';
+import type { DeviceReport, SourceContext, SourceField, SourceResult, SourceValue } from './source.ts';
 
 /** The same id in every network server. Undefined for a missing or all-zero EUI. */
 export function idOfEui(eui: string | undefined): string | undefined {
@@ -15,20 +15,26 @@ interface Uplink {
   readonly hasData: boolean;
   /** The values of a normalized payload. */
   readonly preset?: readonly SourceValue[];
+  /** All fields of that payload. */
+  readonly normalized?: readonly SourceField[];
 }
 
 export function mapUplink(
   device: DeviceReport,
-  { payload, time, hasData, preset = [] }: Uplink,
+  { payload, time, hasData, preset = [], normalized = [] }: Uplink,
   context: SourceContext,
 ): Omit<SourceResult, 'source'> {
-  const isDecoded = isObject(payload) && (hasData || leavesOf(payload).length > 0);
-  if (isDecoded) {
+  const decoded = isObject(payload) ? namedLeavesOf(payload) : [];
+  const isDecoded = isObject(payload) && (hasData || decoded.length > 0);
+  if (isDecoded || preset.length > 0) {
     const fields = configuredFields(device.hardwareId, context) ?? context.settings.defaultFields;
-    const isInPreset = (given: unknown) => preset.some(({ value }) => value === given);
-    return mapFields({ device, payload, fields, time, preset, isInPreset });
+    const read = isDecoded ? mapFields({ payload, fields, time, preset }) : { values: preset };
+    const ignores = (field: SourceField) => {
+      if (normalized.includes(field) && typeof field.value !== 'object') return 'metadata';
+      return preset.some(({ value }) => value === field.value) ? 'duplicate' : undefined;
+    };
+    return { reports: [{ ...device, ...read }], dropped: [], fields: [...decoded, ...normalized], ignores };
   }
-  if (preset.length > 0) return { reports: [{ ...device, values: preset }], dropped: [] };
   if (!hasData)
     return { reports: [device], dropped: [{ code: 'not_a_reading', message: 'The uplink has no application data.' }] };
   const message = 'The uplink is not decoded. Set a payload formatter or codec in the network server.';

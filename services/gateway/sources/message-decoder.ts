@@ -1,4 +1,5 @@
 /** Routes each message to the source that knows its format, and applies the common rules to what it returns. */
+import { FieldAccount } from './account-fields.ts';
 import { CHIRPSTACK_TOPICS, decodeChirpStack } from './chirpstack.ts';
 import {
   isWritePath,
@@ -10,19 +11,18 @@ import {
   type DecoderSettings,
   type DecoderSnapshot,
   type DiscoveredDevice,
-  type DropCode,
   type DropReason,
   type MessageDecoder,
   type SourceMessage,
 } from './decoder.ts';
 import { DeviceTable, type DeviceState } from './device-table.ts';
+import { traitsOf, type DropCode } from './drop-codes.ts';
 import { decodeMappedJson } from './field-mapping.ts';
 import { decodeFlatJson, FLAT_JSON_TOPICS } from './flat-json.ts';
 import { DEFAULT_DISCOVERY_PREFIX, HomeAssistantSource } from './home-assistant.ts';
 import { decodeInfluxWrite } from './influx-write.ts';
 import { fieldAt, listOf, parseJson } from './json-fields.ts';
 import { fingerprint } from './names.ts';
-import { normalizeValues, normalizeWaveform } from './normalize.ts';
 import { decodeRaspberryShake, offeredShakeId } from './raspberry-shake.ts';
 import { decodeRtl433, RTL_433_TOPICS } from './rtl-433.ts';
 import { decodeShelly, SHELLY_TOPICS, suggestShellyNames } from './shelly.ts';
@@ -33,7 +33,6 @@ import { hasWildcard, isTopicFilter, matchTopic } from './topic-filter.ts';
 
 const SNAPSHOT_VERSION = 1;
 const MAX_ADDRESS_LENGTH = 1024;
-const MAX_VALUES_PER_DEVICE = 1000;
 const MAX_DROP_REASONS = 64;
 const MAX_REASON_LENGTH = 300;
 /** Mosquitto's default `max_queued_messages`. */
@@ -197,7 +196,9 @@ class SourceRouter implements MessageDecoder {
     return { ...message, isBacklog: reports.some((report) => this.#table.isDelayed(report, message.at)) };
   }
 
-  #normalize(message: SourceMessage, { source, reports, dropped: early }: SourceResult): DecodeResult {
+  #normalize(message: SourceMessage, result: SourceResult): DecodeResult {
+    const { source, reports, dropped: early } = result;
+    const account = new FieldAccount(result);
     const table = this.#table;
     const readings: DecodedReading[] = [];
     const dropped: DropReason[] = [...early];
@@ -205,29 +206,27 @@ class SourceRouter implements MessageDecoder {
     const futureAlarms: DecodedReading[] = [];
     const devices: string[] = [];
     const isBatch = source === 'line-protocol';
-    const maxValues = isBatch ? Infinity : MAX_VALUES_PER_DEVICE;
     // The payload is hashed for each device, and a batch can have thousands.
     const hashed = isBatch ? { ...message, payload: fingerprint(message.payload) } : message;
     for (const report of reports) {
       const device = table.record(source, report, message);
       if (device === undefined) {
-        this.#removeAnnouncements(table.idOf(report.hardwareId));
-        dropped.push({ code: 'limit', message: `The gateway already has ${MAX_DISCOVERED_DEVICES} adopted devices.` });
+        const id = table.idOf(report.hardwareId);
+        const reason = `The gateway already has ${MAX_DISCOVERED_DEVICES} adopted devices.`;
+        this.#removeAnnouncements(id);
+        account.refuse(report, id, reason);
+        dropped.push({ code: 'limit', message: reason });
         continue;
       }
       devices.push(device.id);
-      const { waveform, values = [], sensorTime } = report;
+      const { sensorTime } = report;
       const context = { message: hashed, table, device, sensorTime, readings, dropped, retainedStates, futureAlarms };
-      if (waveform !== undefined) normalizeWaveform(waveform, context);
       // Equal values in quick succession are a radio's repeats, but in a batch they are measurements.
       if (isBatch) device.previous = undefined;
-      if (values.length > maxValues)
-        dropped.push({ code: 'limit', message: `Only the first ${MAX_VALUES_PER_DEVICE} values are read.` });
-      if (values.length > 0) normalizeValues(values.slice(0, maxValues), context);
+      account.add(report, context);
     }
-    const reasons = dropped.slice(0, MAX_DROP_REASONS).map(({ key, ...reason }) => ({
+    const reasons = limitReasons(dropped).map((reason) => ({
       ...reason,
-      ...(key !== undefined && { metric: table.find(reason.device ?? '')?.metrics.get(key)?.name ?? reason.metric }),
       message: truncate(reason.message, MAX_REASON_LENGTH),
       device: reason.device ?? (devices.length === 1 ? devices[0] : undefined),
     }));
@@ -235,6 +234,8 @@ class SourceRouter implements MessageDecoder {
       source,
       readings,
       dropped: reasons,
+      fields: account.outcomes,
+      losses: account.losses,
       devices,
       ...(retainedStates.length > 0 && { retainedStates }),
       ...(futureAlarms.length > 0 && { futureAlarms }),
@@ -276,6 +277,18 @@ class SourceRouter implements MessageDecoder {
       lastSeen,
     };
   }
+}
+
+/** Keeps the first reason of each code, and says how many others are left out. */
+function limitReasons(reasons: readonly DropReason[]): readonly DropReason[] {
+  if (reasons.length <= MAX_DROP_REASONS) return reasons;
+  const kept = new Set(new Map(reasons.toReversed().map((reason) => [reason.code, reason])).values());
+  for (const reason of reasons) if (kept.size < MAX_DROP_REASONS - 1) kept.add(reason);
+  const omitted = reasons.filter((reason) => !kept.has(reason));
+  const example = omitted.find(({ code }) => traitsOf(code).kind === 'lost') ?? omitted[0];
+  const message = `${omitted.length} further reasons are not listed.`;
+  const summary = { code: example?.code ?? 'limit', message, device: example?.device };
+  return [...reasons.filter((reason) => kept.has(reason)), summary];
 }
 
 function decodePayload(payload: Uint8Array | string): string | undefined {

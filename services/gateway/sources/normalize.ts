@@ -1,19 +1,24 @@
-/** The rules for every source: missing values, units, time, retained messages, repeats and implausible values. */
+/** The rules for every source: missing values, conversion, time, retained messages, repeats and implausible values. */
 import { MAX_METRICS_PER_DEVICE } from '../../../core/telemetry/reading.ts';
 import { namesStateTexts, parseStateTexts, STATE_TEXTS_SYNTAX } from '../../../core/telemetry/state-texts.ts';
-import type { DecodedReading, DropCode, DropReason, SourceMessage } from './decoder.ts';
+import type { ChosenUnit } from './choose-unit.ts';
+import type { DecodedReading, DropReason, FieldOutcome, SourceMessage } from './decoder.ts';
 import { metricKeyOf, type DeviceState, type DeviceTable } from './device-table.ts';
-import { fingerprint, toMetricName } from './names.ts';
+import type { DropCode } from './drop-codes.ts';
+import { fingerprint } from './names.ts';
 import { checkPlausibility } from './plausibility.ts';
 import { parseScalar, parseStateWord } from './scalar.ts';
 import { dateKeptValue, type SensorTime } from './sensor-clock.ts';
-import { parseSourceUnit } from '../../../core/telemetry/source-units.ts';
 import { quote, textOf, type SourceValue, type SourceWaveform } from './source.ts';
+import { UnreadValue } from './unread-value.ts';
 
 const MAX_AGE_S = 7 * 86_400;
 const MAX_AHEAD_S = 30;
 const REPEAT_WINDOW_S = 2;
 const RECENT_SPANS = 64;
+/** A temperature that is sent in whole degrees of both °C and °F differs by up to this much. */
+const ROUNDING_K = 0.8;
+const ROUNDING_SHARE = 0.01;
 
 export interface NormalizeContext {
   readonly message: SourceMessage;
@@ -27,25 +32,55 @@ export interface NormalizeContext {
   readonly futureAlarms: DecodedReading[];
 }
 
-interface Candidate {
+export interface NamedValue {
   readonly given: SourceValue;
+  /** The metric's name, or the proposed one before its first reading. */
+  readonly name: string;
+  readonly unit: ChosenUnit;
+}
+
+/** A value without a code was stored. */
+type Verdict = Pick<FieldOutcome, 'metric' | 'code' | 'reason'>;
+
+interface Candidate {
+  /** Its position among the values. */
+  readonly index: number;
+  readonly given: SourceValue;
+  readonly named: NamedValue;
   readonly value: number | boolean;
   readonly unit: string | null;
   readonly time: number;
 }
 
-export function normalizeValues(values: readonly SourceValue[], context: NormalizeContext): void {
+interface Batch {
+  /** The message's fingerprint. */
+  readonly payload: string;
+  /** Its latest value so far, by metric and time. */
+  readonly values: Map<string, Candidate>;
+}
+
+/** Returns a verdict for each value, in their order. */
+export function normalizeValues(values: readonly NamedValue[], context: NormalizeContext): Verdict[] {
   const { message, device } = context;
-  let candidates = values.flatMap((given) => toCandidate(withKeptTime(given, context), context) ?? []);
-  if (message.retained === true) {
-    const alarms = candidates.filter(({ given, value }) => given.isAlarm === true && value === true);
-    if (alarms.length < candidates.length)
-      drop(context, 'retained', 'The message is retained, so its age is unknown. Only alarms that are on are taken.');
-    for (const candidate of candidates) if (!alarms.includes(candidate)) noteRetainedState(candidate, context);
-    candidates = alarms;
+  const candidates: Candidate[] = [];
+  let isAnyRetained = false;
+  const verdicts: Verdict[] = [];
+  for (const [index, named] of values.entries()) {
+    const candidate = toCandidate(index, named, context);
+    if (!('given' in candidate)) verdicts.push(candidate);
+    else if (message.retained === true && !(candidate.given.isAlarm === true && candidate.value === true)) {
+      isAnyRetained = true;
+      noteRetainedState(candidate, context);
+      verdicts.push({ code: 'retained' });
+    } else {
+      candidates.push(candidate);
+      verdicts.push({ code: 'repeat' });
+    }
   }
+  if (isAnyRetained)
+    drop(context, 'retained', 'The message is retained, so its age is unknown. Only alarms that are on are taken.');
   const [first] = candidates;
-  if (first === undefined) return;
+  if (first === undefined) return verdicts;
   const signature = fingerprint(
     candidates
       .map(({ given, value, unit }) => `${given.key} ${given.label?.text}=${value}${unit}`)
@@ -55,18 +90,22 @@ export function normalizeValues(values: readonly SourceValue[], context: Normali
   // The window starts at the last accepted message, or a sensor that sends one value every second would go silent.
   const sincePreviousS = first.time - (device.previous?.time ?? -Infinity);
   const isNearPrevious = Math.abs(sincePreviousS) <= REPEAT_WINDOW_S;
-  if (isNearPrevious && device.previous?.values === signature)
-    return drop(context, 'repeat', 'The message repeats the previous one.');
+  if (isNearPrevious && device.previous?.values === signature) {
+    drop(context, 'repeat', 'The message repeats the previous one.');
+    return verdicts;
+  }
   // A message that was overtaken must not make the next change look like a repeat.
   if (!isNearPrevious || sincePreviousS >= 0) device.previous = { values: signature, time: first.time };
   const batch = { payload: first.given.time === undefined ? '' : fingerprint(message.payload), values: new Map() };
-  for (const candidate of candidates) accept(candidate, batch, context);
+  for (const candidate of candidates) verdicts[candidate.index] = accept(candidate, batch, context);
+  return verdicts;
 }
 
-export function normalizeWaveform(waveform: SourceWaveform, context: NormalizeContext): void {
+export function normalizeWaveform(waveform: SourceWaveform, context: NormalizeContext): Verdict {
   const { metric: name, unit, time: start, rateHz, samples } = waveform;
   const { device, table, readings } = context;
-  if (!isTimeInRange(start, name, context)) return;
+  const untimely = checkTime(start, name, context);
+  if (untimely !== undefined) return untimely;
   const metric = table.metricOf(device, { key: name, metric: name }, { unit, kind: 'number', rateHz });
   if (metric === undefined) return dropExcessMetric(name, context);
   // Half a sample of margin: start times are rounded to milliseconds.
@@ -80,37 +119,48 @@ export function normalizeWaveform(waveform: SourceWaveform, context: NormalizeCo
     else readings.push({ device: device.id, metric: metric.name, value, unit, time, timeSource: 'source' });
   }
   if (repeated < samples.length && metric.recent.push(span) > RECENT_SPANS) metric.recent.shift();
-  if (repeated > 0) drop(context, 'repeat', `${repeated} samples of ${name} were already received.`, name);
-  if (missing > 0) drop(context, 'no_value', `${missing} samples of ${name} are not numbers.`, name);
+  let verdict: Verdict = {};
+  if (repeated > 0) verdict = drop(context, 'repeat', `${repeated} samples of ${name} were already received.`, name);
+  if (missing > 0) verdict = drop(context, 'no_value', `${missing} samples of ${name} are not numbers.`, name);
+  return repeated + missing < samples.length ? { metric: metric.name } : verdict;
 }
 
-function withKeptTime(given: SourceValue, { message, table, device, sensorTime }: NormalizeContext): SourceValue {
+function withKeptTime(named: NamedValue, { message, table, device, sensorTime }: NormalizeContext): SourceValue {
+  const { given } = named;
   const isKept = message.isBacklog === true && message.retained !== true;
   if (!isKept || sensorTime === undefined || device.clockOffsetS === undefined) return given;
   const after = Math.max(table.promptAt, device.metrics.get(metricKeyOf(given))?.history.latestTime ?? 0);
   const time = dateKeptValue(sensorTime, device.clockOffsetS, { after, arrival: message.at });
   if (time === undefined) return given;
   // An alarm that is still on may never be sent again, so an on/off value must not be dropped for its age.
-  return message.at - time > MAX_AGE_S && typeof interpret(given) === 'boolean' ? given : { ...given, time };
+  return message.at - time > MAX_AGE_S && typeof interpret(named) === 'boolean' ? given : { ...given, time };
 }
 
-function toCandidate(given: SourceValue, context: NormalizeContext): Candidate | undefined {
-  const name = context.device.metrics.get(given.key)?.name ?? toMetricName(given.metric);
-  const scalar = interpret(given);
-  // An announcement that loses its unit does not change what the sensor measures.
-  const unit = given.unit || context.device.metrics.get(metricKeyOf(given))?.sourceUnit;
-  const conversion = typeof scalar === 'number' && unit ? parseSourceUnit(unit) : undefined;
+function toCandidate(index: number, named: NamedValue, context: NormalizeContext): Candidate | Verdict {
+  const { name, unit } = named;
+  const given = withKeptTime(named, context);
+  if (given.value instanceof UnreadValue) return dropUnread(given.value, name, context);
+  const scalar = interpret(named);
+  if (typeof scalar === 'number' && unit.fault !== undefined) return drop(context, 'unit', unit.fault, name);
+  const conversion = typeof scalar === 'number' ? unit.conversion : undefined;
   const value = typeof scalar === 'number' && conversion ? parseScalar(conversion.convert(scalar)) : scalar;
-  if (typeof value === 'string') {
-    drop(context, value, `${name} ${value === 'no_value' ? 'has no value' : explainText(given)}.`, name);
-    return undefined;
-  }
+  if (typeof value === 'string')
+    return drop(context, value, `${name} ${value === 'no_value' ? 'has no value' : explainText(named)}.`, name);
   const time = roundTime(given.time ?? context.message.at);
-  if (given.isAlarm === true && time - context.message.at > MAX_AHEAD_S) noteFutureAlarm(given, value, context);
-  return isTimeInRange(time, name, context) ? { given, value, unit: conversion?.unit ?? null, time } : undefined;
+  const untimely = checkTime(time, name, context);
+  if (untimely === undefined) return { index, given, named, value, unit: conversion?.unit ?? null, time };
+  const isFutureAlarm = given.isAlarm === true && untimely.code === 'in_future';
+  return (isFutureAlarm ? noteFutureAlarm(given, value, context) : undefined) ?? untimely;
 }
 
-function interpret({ value, unit, isNumberOnly }: SourceValue): ReturnType<typeof parseScalar> {
+/** The decoder of a batch has summarized its bad lines, and one that finds a conflict has explained it. */
+function dropUnread({ code, reason }: UnreadValue, metric: string, context: NormalizeContext): Verdict {
+  const isReported = code === 'malformed' || code === 'conflict' || context.dropped.at(-1)?.message === reason;
+  return isReported ? { metric, code, reason } : drop(context, code, reason, metric);
+}
+
+function interpret({ given, unit: { spelling: unit, conversion } }: NamedValue): ReturnType<typeof parseScalar> {
+  const { value, isNumberOnly } = given;
   const scalar = parseScalar(value);
   if (isNumberOnly === true && typeof scalar === 'boolean') return 'text';
   if (namesStateTexts(unit)) {
@@ -120,15 +170,15 @@ function interpret({ value, unit, isNumberOnly }: SourceValue): ReturnType<typeo
     return scalar === 'no_value' ? scalar : 'text';
   }
   // A word from a sensor that has a unit is a status, and must not count as 0 or 1.
-  return scalar === 'text' && !(unit && parseSourceUnit(unit)) ? (parseStateWord(value) ?? scalar) : scalar;
+  return scalar === 'text' && conversion === undefined ? (parseStateWord(value) ?? scalar) : scalar;
 }
 
-function explainText({ value, unit }: SourceValue): string {
+function explainText({ given: { value }, unit: { spelling: unit, conversion } }: NamedValue): string {
   if (typeof value === 'object') return 'is a list or an object, which is neither a number nor on or off';
   const what = `is ${quote(textOf(value))}`;
   if (namesStateTexts(unit))
     return `${what}, ${parseStateTexts(unit) ? 'which its mapping names neither as on nor as off' : `and its mapping ${STATE_TEXTS_SYNTAX}`}`;
-  return `${what}, which is ${unit && parseSourceUnit(unit) ? 'not a number' : 'neither a number nor a known word for on or off'}`;
+  return `${what}, which is ${conversion ? 'not a number' : 'neither a number nor a known word for on or off'}`;
 }
 
 function noteRetainedState({ given, value, time }: Candidate, { device, retainedStates }: NormalizeContext): void {
@@ -138,11 +188,11 @@ function noteRetainedState({ given, value, time }: Candidate, { device, retained
   retainedStates.push({ device: device.id, metric, value, unit: null, time, timeSource });
 }
 
-function noteFutureAlarm(given: SourceValue, value: number | boolean, context: NormalizeContext): void {
+function noteFutureAlarm(given: SourceValue, value: number | boolean, context: NormalizeContext): Verdict | undefined {
   const { device, table, message, futureAlarms } = context;
-  if (message.retained === true && value !== true) return;
+  if (message.retained === true && value !== true) return undefined;
   const metric = table.metricOf(device, given, { unit: null, kind: 'boolean' })?.name;
-  if (metric === undefined) return;
+  if (metric === undefined) return undefined;
   futureAlarms.push({
     device: device.id,
     metric,
@@ -151,27 +201,27 @@ function noteFutureAlarm(given: SourceValue, value: number | boolean, context: N
     time: roundTime(message.at),
     timeSource: 'arrival',
   });
+  return { metric };
 }
 
-/** @param batch the message's fingerprint, and its values so far by metric and time */
-function accept(
-  { given, value, unit, time: sourceTime }: Candidate,
-  batch: { readonly payload: string; readonly values: Map<string, number | boolean> },
-  context: NormalizeContext,
-): void {
+function accept(candidate: Candidate, batch: Batch, context: NormalizeContext): Verdict {
+  const { given, value, unit, time: sourceTime } = candidate;
   const { device, table, readings, message } = context;
   const metric = table.metricOf(device, given, { unit, kind: typeof value === 'number' ? 'number' : 'boolean' });
-  if (metric === undefined) return dropExcessMetric(toMetricName(given.metric), context);
+  if (metric === undefined) return dropExcessMetric(candidate.named.name, context);
   if (device.source === 'home-assistant' && given.unit && unit !== null && metric.sourceUnit !== given.unit) {
     metric.sourceUnit = given.unit;
     table.revision += 1;
   }
   const { name, sender = given.sender } = metric;
-  if ((batch.values.get(`${name} ${sourceTime}`) ?? value) !== value) {
-    const reason = `The message has several values of ${name} for one time. Only the first is kept: map each to its own metric.`;
+  const slot = `${name} ${sourceTime}`;
+  const earlier = batch.values.get(slot);
+  if (earlier !== undefined && earlier.given.field !== given.field) {
+    if (isSameMeasurement(earlier, candidate)) return { metric: name, code: 'duplicate' };
+    const reason = `${quote(earlier.given.field)} and ${quote(given.field)} both give ${name}. Only the first is kept: map each to its own metric.`;
     return drop(context, 'conflict', reason, name);
   }
-  batch.values.set(`${name} ${sourceTime}`, value);
+  batch.values.set(slot, candidate);
   metric.sender = sender;
   if (sender !== given.sender && sender !== undefined && given.sender !== undefined) {
     const reason = `${name} comes from both ${quote(sender)} and ${quote(given.sender)}. If these are two sensors, map each to its own device.`;
@@ -183,6 +233,7 @@ function accept(
       retained: message.retained,
       isBacklog: message.isBacklog,
       isTimeout: given.mayTimeOut === true && value === false,
+      isFurther: earlier !== undefined && earlier.value !== value,
     },
   );
   if (time === undefined)
@@ -193,23 +244,33 @@ function accept(
   const raw = unit === null ? value : parseScalar(given.value);
   const converted = typeof raw === 'number' && raw !== value && { raw };
   readings.push({ device: device.id, metric: name, value, unit, time: roundTime(time), timeSource, ...converted });
+  return { metric: name };
 }
 
-function isTimeInRange(time: number, metric: string, context: NormalizeContext): boolean {
+/** Some senders give one measurement in two units, each rounded. */
+function isSameMeasurement(one: Candidate, other: Candidate): boolean {
+  if (one.value === other.value) return true;
+  if (one.unit !== other.unit || one.named.unit.spelling === other.named.unit.spelling) return false;
+  const tolerance = one.unit === 'Cel' ? ROUNDING_K : ROUNDING_SHARE * Math.abs(Number(one.value));
+  return Math.abs(Number(one.value) - Number(other.value)) <= tolerance;
+}
+
+function checkTime(time: number, metric: string, context: NormalizeContext): Verdict | undefined {
   const ageS = context.message.at - time;
-  if (ageS > MAX_AGE_S) drop(context, 'too_old', `${metric} is over 7 days old. Check the source's clock.`, metric);
-  else if (ageS < -MAX_AHEAD_S)
-    drop(context, 'in_future', `${metric} is over 30 s ahead. Check the clocks of source and gateway.`, metric);
-  else return true;
-  return false;
+  if (ageS > MAX_AGE_S)
+    return drop(context, 'too_old', `${metric} is over 7 days old. Check the source's clock.`, metric);
+  if (ageS >= -MAX_AHEAD_S) return undefined;
+  return drop(context, 'in_future', `${metric} is over 30 s ahead. Check the clocks of source and gateway.`, metric);
 }
 
-function dropExcessMetric(metric: string, context: NormalizeContext): void {
-  drop(context, 'limit', `${metric} is left out: a device has at most ${MAX_METRICS_PER_DEVICE} metrics.`, metric);
+function dropExcessMetric(metric: string, context: NormalizeContext): Verdict {
+  const reason = `${metric} is left out: a device has at most ${MAX_METRICS_PER_DEVICE} metrics.`;
+  return drop(context, 'limit', reason, metric);
 }
 
-function drop({ dropped, device }: NormalizeContext, code: DropCode, message: string, metric?: string): void {
+function drop({ dropped, device }: NormalizeContext, code: DropCode, message: string, metric?: string): Verdict {
   dropped.push({ code, message, device: device.id, metric });
+  return { metric, code, reason: message };
 }
 
 function roundTime(seconds: number): number {

@@ -1,60 +1,85 @@
 /** Reads the fields of flat JSON and line protocol, whose senders announce nothing: each field is a metric. */
 import type { FieldMap } from './decoder.ts';
-import { ALARM_METRIC, mapFields, type MappingInput } from './field-mapping.ts';
+import { ALARM_METRIC, applyMapping, toMappedValue, type ReadFields } from './field-mapping.ts';
 import { presetOf } from './rtl-433.ts';
-import { parseScalar, parseStateWord } from './scalar.ts';
-import type { SourceValue } from './source.ts';
+import type { SkippedField, SourceValue } from './source.ts';
+import { findStatedUnits, TEMPERATURE } from './stated-units.ts';
 
-const TEMPERATURE = /temp|dew/i;
 const DEGREES_SUFFIX = /_[CF]$/i;
+const JOINED_DEGREES_SUFFIX = /^temp(?:erature)?[CF]$/i;
 /** These are as often a phase or a direction as a unit: `voltage_C`, `bytes_in`. */
 const AMBIGUOUS_SUFFIX = /_(?:C|F|in)$/;
 /** Rules look for these names, so they are written in lower case and get no prefix. */
 export const USUAL_METRIC =
   /^(?:temperature|humidity|pressure|co2|battery|battery_voltage|door|smoke|water_leak|moisture|gas|carbon_monoxide)$/i;
+const GUESSED_UNITS: ReadonlyMap<string, string> = new Map([
+  ['temperature', 'Cel'],
+  ['temp', 'Cel'],
+  ['humidity', '%RH'],
+  ['moisture', '%'],
+]);
 
-export interface PlainField extends Pick<SourceValue, 'metric' | 'unit' | 'value'> {
-  /** The name under which a person can map it. */
-  readonly field: string;
+export interface PlainField extends Pick<SourceValue, 'field' | 'metric' | 'unit' | 'guessedUnit' | 'value'> {
   /** Added to the metric's name if another series has that name. */
   readonly series?: string;
 }
 
-/** The metric and unit that a field's name suggests. */
-export function suggestMetric(field: string): Pick<SourceValue, 'metric' | 'unit'> {
+export interface PlainFieldOptions {
+  /** The mapping that was set at adoption. */
+  readonly fields: FieldMap | undefined;
+  readonly time?: number | undefined;
+  /** The `unit` tag of a line. */
+  readonly unitTag?: string | undefined;
+}
+
+/** The metric that a field's name suggests, and the unit that its ending states or its name lets one guess. */
+export function suggestMetric(field: string): Pick<SourceValue, 'metric' | 'unit' | 'guessedUnit'> {
   const inUsualCase = (name: string): string => (USUAL_METRIC.test(name) ? name.toLowerCase() : name);
   const name = inUsualCase(field);
-  if (name === 'temperature') return { metric: name, unit: 'Cel' };
+  const guessedUnit = GUESSED_UNITS.get(name.toLowerCase());
+  if (guessedUnit !== undefined) return { metric: name, guessedUnit };
+  if (JOINED_DEGREES_SUFFIX.test(name)) return { metric: name, unit: name.slice(-1).toUpperCase() };
   if (DEGREES_SUFFIX.test(name) && TEMPERATURE.test(name))
     return { metric: inUsualCase(name.slice(0, -2)), unit: name.slice(-1).toUpperCase() };
   const [metric = name, unit] = AMBIGUOUS_SUFFIX.test(name) ? [] : (presetOf(name) ?? []);
   return { metric: inUsualCase(metric), unit };
 }
 
-/** Applies the mapping that was set at adoption, and reads the other fields under their suggested names. */
-export function readPlainFields(
-  given: readonly PlainField[],
-  { device, fields = {}, time }: Pick<MappingInput, 'device' | 'time'> & { readonly fields: FieldMap | undefined },
-): ReturnType<typeof mapFields> {
+/** Makes each field a value, under its mapped or suggested name, unless it states the unit of another. */
+export function readPlainFields(given: readonly PlainField[], options: PlainFieldOptions): ReadFields {
+  const { fields = {}, time, unitTag } = options;
   const mappedNames = new Set(Object.values(fields).map(([metric]) => metric));
-  const preset = given
-    .filter((each) => !Object.hasOwn(fields, each.field) && isMeantAsReading(each))
-    .map(({ metric, unit, series, value }) => {
+  const { units, statements } = findStatedUnits(given, unitTag);
+  const mapped: SourceValue[] = [];
+  const preset: SourceValue[] = [];
+  const skipped: SkippedField[] = [];
+  for (const each of given) {
+    const { field, metric, guessedUnit, series, value } = each;
+    const unit = each.unit ?? units.get(each);
+    const target = Object.hasOwn(fields, field) ? fields[field] : undefined;
+    if (target !== undefined) mapped.push(toMappedValue({ field, value, unit, time }, target));
+    else if (statements.has(each)) skipped.push({ field, value, code: 'metadata' });
+    else {
       const label = series === undefined ? undefined : { text: series, mayHavePlainName: !mappedNames.has(metric) };
       const isAlarm = ALARM_METRIC.test(metric);
-      // `moisture` has a unit as a measurement, but is also a leak detector's state.
-      const isNumberOnly = unit !== undefined && !isAlarm;
-      return { key: metric, metric, unit, label, value, time, isAlarm, isNumberOnly };
-    });
-  const payload = Object.fromEntries(given.map(({ field, value }) => [field, value]));
-  // A text in place of a quantity gets its own reason, so it does not also count as unmapped.
-  const isInPreset = (value: unknown): boolean =>
-    typeof value !== 'string' || parseStateWord(value) !== undefined || preset.some((each) => each.value === value);
-  return mapFields({ device, payload, fields, time, preset, isInPreset });
-}
-
-/** A text in place of a quantity is a fault of the sensor. Other texts, such as a firmware version, are no readings. */
-function isMeantAsReading({ metric, unit, value }: PlainField): boolean {
-  const isQuantity = unit !== undefined || USUAL_METRIC.test(metric);
-  return isQuantity || parseScalar(value) !== 'text' || parseStateWord(value) !== undefined;
+      const hasUnit = (unit ?? guessedUnit) !== undefined;
+      preset.push({
+        field,
+        key: metric,
+        metric,
+        unit,
+        guessedUnit,
+        label,
+        value,
+        time,
+        isAlarm,
+        // `moisture` has a unit as a measurement, but is also a leak detector's state.
+        isNumberOnly: hasUnit && !isAlarm,
+        mayBeFreeText: !hasUnit && !USUAL_METRIC.test(metric),
+        isMappable: true,
+      });
+    }
+  }
+  const read = applyMapping(mapped, preset, fields);
+  return { values: read.values, skipped: [...skipped, ...read.skipped] };
 }

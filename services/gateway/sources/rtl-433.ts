@@ -1,7 +1,7 @@
 /** The JSON events of rtl_433. `time` is local by default. */
 import { deviceOfPath, isSensorsPath } from './decoder.ts';
 import { configuredFields, mapFields } from './field-mapping.ts';
-import { fieldAt, isObject, textAt } from './json-fields.ts';
+import { fieldAt, isObject, namedLeavesOf, textAt } from './json-fields.ts';
 import { parseSensorTime } from './sensor-clock.ts';
 import {
   dropMessage,
@@ -70,11 +70,17 @@ export const decodeRtl433: Source = (message, context) => {
   const fields = configuredFields(hardwareId, context) ?? {};
   const preset = Object.entries(json).flatMap(([field, value]): SourceValue[] => {
     const [metric, unit] = (Object.hasOwn(fields, field) ? undefined : presetOf(field)) ?? [];
-    return metric === undefined ? [] : [{ key: metric, metric, value, unit }];
+    return metric === undefined ? [] : [{ field, key: metric, metric, value, unit }];
   });
-  const isKnown = (field: string): boolean => METADATA.test(field) || presetOf(field) !== undefined;
   const device = { hardwareId, model, family, sensorTime: parseSensorTime(json['time']) };
-  return { source: SOURCE, ...mapFields({ device, payload: json, fields, preset, isKnown }) };
+  const read = mapFields({ payload: json, fields, preset, unitOf: (field) => presetOf(field)?.[1] });
+  return {
+    source: SOURCE,
+    reports: [{ ...device, ...read }],
+    dropped: [],
+    fields: namedLeavesOf(json),
+    ignores: ({ field }) => (METADATA.test(field) ? 'metadata' : undefined),
+  };
 };
 
 /**

@@ -13,6 +13,10 @@ const SUMMER_TIME_S = 3600;
 /** The platform keeps one value per time. */
 const STEP_S = 0.001;
 
+const YEAR_S = 365 * 86_400;
+/** How far an uptime may drift from the time between two arrivals, besides `TOLERANCE_S`. */
+const UPTIME_DRIFT = 0.1;
+
 export interface SensorTime {
   /** Unix time. A local time is read as if it were UTC. */
   readonly seconds: number;
@@ -50,4 +54,24 @@ export function dateKeptValue(
   if (possible === undefined) return undefined;
   const time = Math.max(possible, after + STEP_S);
   return arrival - time > TOLERANCE_S ? time : undefined;
+}
+
+/** The last value of a sender's time field. */
+export interface TimeFieldState {
+  readonly seconds: number;
+  readonly arrival: number;
+  readonly isClock: boolean;
+}
+
+/**
+ * A time that is over a year off is an uptime, or comes from a clock that was never set. After three weeks, an uptime in
+ * milliseconds passes through today's Unix seconds, so a field that goes on counting milliseconds stays an uptime.
+ */
+export function followTimeField(last: TimeFieldState | undefined, seconds: number, arrival: number): TimeFieldState {
+  const isOff = Math.abs(seconds - arrival) > YEAR_S;
+  if (isOff || last === undefined || last.isClock) return { seconds, arrival, isClock: !isOff };
+  const elapsedS = arrival - last.arrival;
+  const countedS = (seconds - last.seconds) / 1000;
+  const isCounting = Math.abs(countedS - elapsedS) <= TOLERANCE_S + UPTIME_DRIFT * elapsedS;
+  return { seconds, arrival, isClock: !isCounting };
 }

@@ -1,8 +1,8 @@
 /** RPC notifications of Shelly Gen2 and later. `ts` is Unix time, or seconds since boot. */
 import { configuredFields, mapFields } from './field-mapping.ts';
-import { fieldAt, formatFieldPath, isObject, textAt, type FieldPath } from './json-fields.ts';
+import { fieldAt, formatFieldPath, isObject, namedLeavesOf, textAt, type FieldPath } from './json-fields.ts';
 import { parseSensorTime } from './sensor-clock.ts';
-import { dropMessage, dropNonObject, quote, type Source, type SourceValue } from './source.ts';
+import { dropMessage, dropNonObject, quote, type Source, type SourceField, type SourceValue } from './source.ts';
 
 const SOURCE = 'shelly';
 /** The topic prefix is free text, and may have several levels. */
@@ -74,8 +74,7 @@ export const decodeShelly: Source = (message, context) => {
   const payload = Object.fromEntries(Object.entries(params).filter(([component]) => COMPONENT.test(component)));
   const configured = Object.entries(configuredFields(hardwareId, context) ?? {});
   const fields = Object.fromEntries(configured.filter(([field]) => isShellyField(field)));
-  const read = new Set<string>();
-  const preset = Object.entries(payload).flatMap(([component, status]) => readComponent(component, status, read));
+  const preset = Object.entries(payload).flatMap(([component, status]) => readComponent(component, status));
   const device = {
     hardwareId,
     model: /^(shelly\w{1,40})-/i.exec(hardwareId)?.[1],
@@ -83,21 +82,26 @@ export const decodeShelly: Source = (message, context) => {
   };
   if (Object.keys(payload).length === 0)
     return { ...dropMessage(SOURCE, 'not_a_reading', 'The notification has no sensor values.'), reports: [device] };
-  const isKnown = (field: string): boolean => read.has(field) || METADATA.test(field);
-  return { source: SOURCE, ...mapFields({ device, payload, fields, preset, isKnown }) };
+  const unitOf = (name: string) => preset.find(({ field }) => field === name)?.unit ?? undefined;
+  const report = { ...device, ...mapFields({ payload, fields, preset, unitOf }) };
+  return { source: SOURCE, reports: [report], dropped: [], fields: namedLeavesOf(params), ignores };
 };
 
-/** @param read receives the paths of the fields that were read */
-function readComponent(component: string, status: unknown, read: Set<string>): SourceValue[] {
+function ignores({ field }: SourceField): 'metadata' | undefined {
+  // A battery's percentage is unread only if the device has external power.
+  return !isShellyField(field) || METADATA.test(field) || field.endsWith('.battery.percent') ? 'metadata' : undefined;
+}
+
+function readComponent(component: string, status: unknown): SourceValue[] {
   const [, type, index] = COMPONENT.exec(component) ?? [];
   return FIELDS.flatMap(({ path, metric: name, unit, type: only = type }) => {
     const value = only === type ? fieldAt(status, ...path) : undefined;
     if (value === undefined) return [];
-    read.add(formatFieldPath([component, ...path]));
+    const field = formatFieldPath([component, ...path]);
     // A device on external power reports an empty battery.
     if (name === 'battery' && value === 0 && fieldAt(status, 'external', 'present') !== false) return [];
     const metric = index === '0' ? name : `${name}_${index}`;
     const key = `${type}_${metric}`;
-    return [{ key, metric, fallbackMetric: key, value, unit, isAlarm: path[0] === 'alarm' }];
+    return [{ field, key, metric, fallbackMetric: key, value, unit, isAlarm: path[0] === 'alarm' }];
   });
 }

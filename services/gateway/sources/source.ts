@@ -1,5 +1,6 @@
-/** What the decoder of one format receives and returns. Rules common to all formats are in normalize.ts. */
-import type { DecoderSettings, DiscoveredDevice, DropCode, DropReason, SourceName } from './decoder.ts';
+/** What the decoder of one format receives and returns. What all formats share follows in account-fields.ts. */
+import type { DecoderSettings, DiscoveredDevice, DropReason, SourceName } from './decoder.ts';
+import type { DropCode } from './drop-codes.ts';
 import { parseTime } from './json-fields.ts';
 import type { SensorTime } from './sensor-clock.ts';
 
@@ -15,8 +16,24 @@ export interface TextMessage {
   json(): unknown;
 }
 
-/** One value as the source sent it. */
-export interface SourceValue {
+export interface SourceField {
+  /** Its place in the message, as a mapping names it. */
+  readonly field: string;
+  /** As the source sent it, or an `UnreadValue`. */
+  readonly value: unknown;
+}
+
+/** A field that a decoder does not read as a value. */
+export interface SkippedField extends SourceField {
+  readonly code: DropCode;
+  /** Reported as a drop reason. */
+  readonly reason?: string | undefined;
+  /** Overrides the code's trait. */
+  readonly isMappable?: boolean | undefined;
+}
+
+/** A field that a decoder reads for a metric. */
+export interface SourceValue extends SourceField {
   /** Identifies the value within its device. The metric name is fixed per key. */
   readonly key: string;
   /** Proposed metric name. */
@@ -27,9 +44,16 @@ export interface SourceValue {
   readonly label?: { readonly text: string; readonly mayHavePlainName: boolean } | undefined;
   /** The topic, if the device id does not rule out that several sensors send this value. */
   readonly sender?: string | undefined;
-  readonly value: unknown;
-  /** In the source's spelling. */
+  /** Only if the message, its announcement or its format states one. In the source's spelling. */
   readonly unit?: string | null | undefined;
+  /** What the field's name suggests. A stated unit must be of the same quantity. */
+  readonly guessedUnit?: string | undefined;
+  /** From a person's mapping: a unit, state texts, or null for none. */
+  readonly mappedUnit?: string | null | undefined;
+  /** An unknown word is no loss, unless the field has been a metric. */
+  readonly mayBeFreeText?: boolean | undefined;
+  /** The field is offered for a mapping, although it is read without one. */
+  readonly isMappable?: boolean | undefined;
   /** Unix seconds; undefined means the arrival time. */
   readonly time?: number | undefined;
   /** The value must be numeric: a boolean is dropped as a sensor error. */
@@ -53,15 +77,16 @@ export interface SourceWaveform {
 }
 
 /** What one message says about one device. */
-export interface DeviceReport extends Partial<
-  Pick<DiscoveredDevice, 'name' | 'model' | 'address' | 'needs' | 'unmapped'>
-> {
+export interface DeviceReport extends Partial<Pick<DiscoveredDevice, 'name' | 'model' | 'address' | 'needs'>> {
   /** The source's identifier, which may contain characters that a device id cannot. */
   readonly hardwareId: string;
   /** Devices of one family may be the same sensor under a new identifier. */
   readonly family?: string | undefined;
   readonly values?: readonly SourceValue[] | undefined;
+  readonly skipped?: readonly SkippedField[] | undefined;
   readonly waveform?: SourceWaveform | undefined;
+  /** The field that dates the values, if a sender may have put anything into it. `seconds` is their `time`. */
+  readonly timeField?: (SourceField & { readonly seconds: number | undefined }) | undefined;
   /** When the message was sent, by a clock that may be wrong. It dates only messages that a broker kept. */
   readonly sensorTime?: SensorTime | undefined;
 }
@@ -70,6 +95,10 @@ export interface SourceResult {
   readonly source: SourceName;
   readonly reports: readonly DeviceReport[];
   readonly dropped: readonly DropReason[];
+  /** All fields of the message, unless the reports list each. One that no report claims is lost as `unmapped`. */
+  readonly fields?: readonly SourceField[] | undefined;
+  /** Why an unclaimed field is left out, if the decoder knows. */
+  readonly ignores?: ((field: SourceField) => DropCode | undefined) | undefined;
 }
 
 export interface SourceContext {
@@ -96,7 +125,8 @@ export function withLabelInName({ key, metric }: Pick<SourceValue, 'key' | 'metr
 
 function explainUnusableTime(value: unknown): string {
   if (value === undefined) return 'is missing';
-  const reason = parseTime(value) === undefined ? 'neither ISO 8601 with a zone nor Unix time' : 'before 2001';
+  const isTime = parseTime(value) !== undefined;
+  const reason = isTime ? 'an uptime, or over a year off' : 'neither ISO 8601 with a zone nor Unix time';
   return `is ${quote(textOf(value))}, which is ${reason}`;
 }
 

@@ -1,7 +1,18 @@
 /** Tasmota's `SENSOR` telemetry, switch actions and discovery. `Time` is local by default, and 1970 until NTP answers. */
 import { z } from 'zod';
 import type { DropReason } from './decoder.ts';
-import { fieldAt, isObject, leavesOf, listOf, textAt, type FieldPath, type JsonObject } from './json-fields.ts';
+import type { DropCode } from './drop-codes.ts';
+import {
+  fieldAt,
+  formatFieldPath,
+  isObject,
+  leavesOf,
+  listOf,
+  namedLeavesOf,
+  textAt,
+  type FieldPath,
+  type JsonObject,
+} from './json-fields.ts';
 import { parseScalar } from './scalar.ts';
 import { parseSensorTime } from './sensor-clock.ts';
 import {
@@ -11,11 +22,13 @@ import {
   truncate,
   type DeviceReport,
   type SourceContext,
+  type SourceField,
   type SourceResult,
   type SourceValue,
   type TextMessage,
 } from './source.ts';
 import { hasWildcard, isTopicFilter } from './topic-filter.ts';
+import { UnreadValue } from './unread-value.ts';
 
 const SOURCE = 'tasmota';
 export const TASMOTA_TOPICS = [
@@ -134,15 +147,19 @@ export class TasmotaSource {
       context.settings.adopted?.includes(context.idOf(hardwareId)) === true;
     const sender = route === undefined || (named !== null && isAdopted(byName) && !isAdopted(route)) ? byName : route;
     const sensorTime = parseSensorTime(fieldAt(message.json(), 'Time'));
-    const reports = readSensors(sender, json).map((report) => ({ ...report, sensorTime }));
+    const reports = readSensors(sender, json, isResult ? '.Action' : '').map((report) => ({ ...report, sensorTime }));
     const [own, ...probes] = reports;
+    const read = { source: SOURCE, fields: namedLeavesOf(message.json()), ignores: explainUnread } as const;
     if (routes.length > 1 && own?.hardwareId === sender.hardwareId) {
       // A mixed series would raise and clear false alerts. Switches are kept, because each change may be an alarm.
-      const switches = own.values?.filter(({ value }) => typeof parseScalar(value) !== 'number') ?? [];
-      const dropped = explainSharedTopic(routes, message.topic, switches.length > 0 ? own.hardwareId : undefined);
-      return { source: SOURCE, reports: [{ ...own, values: switches }, ...probes], dropped };
+      const { values: given = [] } = own;
+      const isSwitch = ({ value }: SourceValue): boolean => typeof parseScalar(value) !== 'number';
+      const dropped = explainSharedTopic(routes, message.topic, given.some(isSwitch) ? own.hardwareId : undefined);
+      const unread = new UnreadValue('conflict', dropped.at(-1)?.message ?? '');
+      const values = given.map((each) => (isSwitch(each) ? each : { ...each, value: unread }));
+      return { ...read, reports: [{ ...own, values }, ...probes], dropped };
     }
-    if (reports.length > 0) return { source: SOURCE, reports, dropped: [] };
+    if (reports.length > 0) return { ...read, reports, dropped: [] };
     return Object.keys(json).some((key) => BRIDGES.test(key))
       ? dropMessage(SOURCE, 'not_understood', 'Messages that Tasmota relays for other devices need a field mapping.')
       : dropMessage(SOURCE, 'no_value', 'The message has no sensor values.');
@@ -190,6 +207,11 @@ export class TasmotaSource {
   }
 }
 
+/** Every field is read, except for metadata and what a bridge relays. */
+function explainUnread({ field }: SourceField): DropCode {
+  return BRIDGES.test(field.split(/[.[]/, 1)[0] ?? '') ? 'not_understood' : 'metadata';
+}
+
 function topicsOf({ sensorTopic, resultTopic }: Route): string[] {
   return resultTopic === undefined ? [sensorTopic] : [sensorTopic, resultTopic];
 }
@@ -230,9 +252,11 @@ function topicOf(config: JsonObject, mac: string, suffix: 'SENSOR' | 'RESULT'): 
   return topic.length <= MAX_TOPIC_LENGTH && isTopicFilter(topic) && !hasWildcard(topic) ? topic : undefined;
 }
 
+/** @param ending the part of each field's name that `json` lacks */
 function readSensors(
   { hardwareId, name = hardwareId, states }: Pick<Route, 'hardwareId' | 'name' | 'states'>,
   json: JsonObject,
+  ending: string,
 ): DeviceReport[] {
   const own: SourceValue[] = [];
   const probes = new Map<string, DeviceReport>();
@@ -243,18 +267,27 @@ function readSensors(
     const state = (isSwitch || path.length === 1) && typeof given === 'string' ? states.indexOf(given) : -1;
     const value = state < 0 ? given : state === 1;
     const quantity = isSwitch || typeof path[1] !== 'string' ? path.slice(0, isSwitch ? 1 : undefined) : path.slice(1);
+    const field = `${formatFieldPath(path)}${ending}`;
     const metric = nameOf(quantity);
-    const unit = unitOf(String(quantity[0]).toLowerCase(), json);
+    const { unit, guessedUnit } = unitOf(String(quantity[0]).toLowerCase(), json);
     const probeId = fieldAt(json, sensor, 'Temperature') === undefined ? undefined : textAt(json, sensor, 'Id');
     if (probeId !== undefined) {
       // Tasmota numbers the probes that answer, so their names swap when one fails.
       const id = `ds18b20-${probeId.toLowerCase()}`;
-      const values = [...(probes.get(id)?.values ?? []), { key: metric, metric, value, unit }];
+      const values = [...(probes.get(id)?.values ?? []), { field, key: metric, metric, value, unit, guessedUnit }];
       probes.set(id, { hardwareId: id, name: `${sensor} on ${name}`, model: sensor.replace(/[-_]\d+$/, ''), values });
     } else {
       const isChip = /^ESP32/.test(sensor) && metric === 'temperature';
       const key = nameOf(path);
-      own.push({ key, metric: isChip ? 'device_temperature' : metric, fallbackMetric: key, value, unit });
+      own.push({
+        field,
+        key,
+        metric: isChip ? 'device_temperature' : metric,
+        fallbackMetric: key,
+        value,
+        unit,
+        guessedUnit,
+      });
     }
   }
   const values = own.map((value) =>
@@ -268,10 +301,13 @@ function nameOf(path: FieldPath): string {
   return path.map((step) => (typeof step === 'number' ? step + 1 : step.toLowerCase())).join('_');
 }
 
-function unitOf(quantity: string, json: JsonObject): string | undefined {
-  if (/^(?:dewpoint|heatindex|objtmp|ambtmp|\w{0,20}temperature)\d*$/.test(quantity))
-    return textAt(json, 'TempUnit') ?? 'C';
-  if (/^(?:sea)?pressure\d*$/.test(quantity)) return textAt(json, 'PressureUnit') ?? 'hPa';
-  if (quantity === 'speed') return textAt(json, 'SpeedUnit');
-  return UNITS.get(quantity) ?? UNITS.get(quantity.replace(/\d$/, ''));
+function unitOf(quantity: string, json: JsonObject): Pick<SourceValue, 'unit' | 'guessedUnit'> {
+  const statedOr = (field: string, guessedUnit?: string) => {
+    const unit = textAt(json, field);
+    return unit === undefined ? { guessedUnit } : { unit };
+  };
+  if (/^(?:dewpoint|heatindex|objtmp|ambtmp|\w{0,20}temperature)\d*$/.test(quantity)) return statedOr('TempUnit', 'C');
+  if (/^(?:sea)?pressure\d*$/.test(quantity)) return statedOr('PressureUnit', 'hPa');
+  if (quantity === 'speed') return statedOr('SpeedUnit');
+  return { unit: UNITS.get(quantity) ?? UNITS.get(quantity.replace(/\d$/, '')) };
 }

@@ -1,12 +1,23 @@
 /** Uplinks of The Things Stack v3, by MQTT or webhook. */
-import { fieldAt, isObject, leavesOf, listOf, parseTime, textAt } from './json-fields.ts';
+import {
+  fieldAt,
+  formatFieldPath,
+  isObject,
+  leavesOf,
+  listOf,
+  parseTime,
+  textAt,
+  type JsonObject,
+} from './json-fields.ts';
 import { idOfEui, mapUplink } from './lorawan.ts';
-import { dropMessage, dropNonObject, truncate, type Source, type SourceValue } from './source.ts';
+import { dropMessage, dropNonObject, truncate, type Source, type SourceField, type SourceValue } from './source.ts';
+import { UnreadValue } from './unread-value.ts';
 
 const SOURCE = 'things-stack';
 export const THINGS_STACK_TOPICS = ['v3/+/devices/+/up'];
 const TOPIC = /(?:^|\/)v3\/[^/]+\/devices\/[^/]+\/(.+)$/;
 const MAX_MEASUREMENTS = 64;
+const TOO_MANY = new UnreadValue('limit', `Only the first ${MAX_MEASUREMENTS} normalized measurements are read.`);
 const MAX_LABEL_LENGTH = 24;
 
 const USUAL_NAMES: ReadonlyMap<string, string> = new Map([
@@ -56,28 +67,44 @@ export const decodeThingsStack: Source = (message, context) => {
   const device = { hardwareId, name, model: textAt(uplink, 'version_ids', 'model_id') };
   // The times in `rx_metadata` come from the radio gateways' clocks.
   const time = parseTime(json['received_at']);
-  const normalized = uplink['normalized_payload'];
-  const preset = (isObject(normalized) ? [normalized] : listOf(normalized))
-    .slice(0, MAX_MEASUREMENTS)
-    .flatMap((measurement) => readMeasurement(measurement, time));
+  const { preset, normalized } = readNormalized(uplink['normalized_payload'], time);
   // Empty fields, and port 0, are omitted.
   const hasData = Boolean(uplink['f_port']) && Boolean(uplink['frm_payload']);
   return {
     source: SOURCE,
-    ...mapUplink(device, { payload: uplink['decoded_payload'], time, hasData, preset }, context),
+    ...mapUplink(device, { payload: uplink['decoded_payload'], time, hasData, preset, normalized }, context),
   };
 };
 
-function readMeasurement(measurement: unknown, receivedAt: number | undefined): SourceValue[] {
-  if (!isObject(measurement)) return [];
+function readNormalized(payload: unknown, receivedAt: number | undefined) {
+  const preset: SourceValue[] = [];
+  const normalized: SourceField[] = [];
+  for (const [index, measurement] of (isObject(payload) ? [payload] : listOf(payload)).entries()) {
+    const name = isObject(payload) ? 'normalized_payload' : `normalized_payload[${index}]`;
+    if (index >= MAX_MEASUREMENTS) normalized.push({ field: name, value: TOO_MANY });
+    else if (!isObject(measurement)) normalized.push({ field: name, value: measurement });
+    else preset.push(...readMeasurement(measurement, { name, receivedAt }, normalized));
+  }
+  return { preset, normalized };
+}
+
+/** @param fields receives all fields of the measurement */
+function readMeasurement(
+  measurement: JsonObject,
+  { name: prefix, receivedAt }: { readonly name: string; readonly receivedAt: number | undefined },
+  fields: SourceField[],
+): SourceValue[] {
   const time = parseTime(measurement['time']) ?? receivedAt;
   return leavesOf(measurement).flatMap(({ path, value }) => {
+    const field = formatFieldPath([prefix, ...path]);
+    fields.push({ field, value });
     if (path[0] === 'time' || (path[0] === 'air' && path[1] === 'location')) return [];
     const name = (path[0] === 'air' && path.length > 1 ? path.slice(1) : path).join('_');
     const metric = USUAL_NAMES.get(name) ?? name;
     const unit = path.includes('temperature') ? 'Cel' : UNITS.get(metric);
     return [
       {
+        field,
         key: metric,
         metric,
         label: labelOf(measurement, path[0]),

@@ -6,6 +6,7 @@ const BURST_S = 1.5;
 /** A source that delivers its values later than this is uploading a log, whose times must be kept. */
 const MAX_LIVE_LAG_S = 30;
 const STEP_S = 0.001;
+const STEP_IN_MESSAGE_S = 1e-6;
 
 /** Times are Unix seconds. */
 export interface ReceivedValue {
@@ -21,6 +22,8 @@ export interface DeliveryTraits {
   readonly isBacklog?: boolean | undefined;
   /** The source may have set this value from a timer, in a message that is identical to an earlier one. */
   readonly isTimeout: boolean;
+  /** The same message has just given another value for this time. */
+  readonly isFurther?: boolean | undefined;
 }
 
 export class ValueHistory {
@@ -38,7 +41,8 @@ export class ValueHistory {
     if (this.#isRepeat(received, traits, isNewest)) return undefined;
     const latest = preceding.toSorted((a, b) => a.time - b.time).at(-1);
     let time = sourceTime;
-    if (latest !== undefined && latest.time >= sourceTime) {
+    if (latest !== undefined && traits.isFurther === true) time = Math.max(time, latest.time + STEP_IN_MESSAGE_S);
+    else if (latest !== undefined && latest.time >= sourceTime) {
       const isLive = isNewest && traits.isBacklog !== true && latest.arrival - latest.time <= MAX_LIVE_LAG_S;
       time = Math.max(latest.time + STEP_S, isLive ? arrival : 0);
     }
@@ -50,6 +54,7 @@ export class ValueHistory {
     const sameTime = this.#entries.filter((entry) => entry.sourceTime === sourceTime);
     const equal = sameTime.filter((entry) => entry.value === value);
     if (equal.length === 0) return false;
+    if (traits.isFurther === true && sameTime.at(-1)?.arrival === arrival) return false;
     if (sameTime.at(-1)?.value === value || !isNewest || traits.retained === true) return true;
     // The value returns to an earlier one. That may be an alarm, or the source's clock may be coarse or stuck.
     const isClockStill = sameTime.some((entry) => entry.arrival - (sameTime[0]?.arrival ?? 0) > BURST_S);

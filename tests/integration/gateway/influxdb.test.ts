@@ -97,8 +97,8 @@ test('the parser accepts the lines that InfluxDB accepts, and reads the same nam
     const response = await influx.post(`/write?db=test&precision=${each.precision}`, line);
     const verdict = `${JSON.stringify(line)}: ${await response.text()}`;
     const [parsed] = parseLines(line, nsPerUnit);
-    assert.equal(parsed !== undefined && 'point' in parsed, response.ok, verdict);
-    if (parsed === undefined || !('point' in parsed)) continue;
+    assert.equal(parsed !== undefined && parsed.error === undefined, response.ok, verdict);
+    if (parsed?.point === undefined || parsed.error !== undefined) continue;
     accepted += 1;
     const { measurement, tags, fields: values, time = NaN } = parsed.point;
     const [stored] = await influx.query(`SELECT * FROM /^m${index}_/ GROUP BY *`);

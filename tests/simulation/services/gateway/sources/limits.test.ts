@@ -15,7 +15,7 @@ test('oversized, binary, deeply nested and prototype-polluting payloads get a re
   assert.deepEqual(read(topic, ' '.repeat(MAX_MESSAGE_BYTES + 1)), ['!too_large']);
   assert.deepEqual(read(topic, Uint8Array.of(0xff, 0x7b)), ['!malformed']);
   assert.deepEqual(read(topic, '"\\'.repeat(100_000)), ['!malformed']);
-  assert.deepEqual(read(topic, `{"a":${'['.repeat(100_000)}${']'.repeat(100_000)},"b":1}`), ['b=1']);
+  assert.deepEqual(read(topic, `{"a":${'['.repeat(100_000)}${']'.repeat(100_000)},"b":1}`), ['b=1', '!limit']);
   assert.deepEqual(read(topic, '{"__proto__":{"polluted":1,"big":1e999}}'), ['polluted=1', '!no_value']);
   assert.equal('polluted' in {}, false);
 });

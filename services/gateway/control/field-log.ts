@@ -1,0 +1,88 @@
+import { GATEWAY_LIMITS, type UnitSource } from '../../../contracts/protocol/gateway.ts';
+import type { FieldOutcome } from '../sources/decoder.ts';
+import { traitsOf, type DropCode } from '../sources/drop-codes.ts';
+import { truncate } from '../sources/source.ts';
+
+const UNMAPPED_REASON = 'No metric and unit are mapped to this field.';
+const DEFAULT_REASONS: Partial<Record<DropCode, string>> = {
+  free_text: 'The text is neither a number nor a known word for on or off.',
+};
+
+interface NotUnderstoodField {
+  readonly field: string;
+  readonly value?: number | boolean | string;
+  readonly code: DropCode;
+  readonly reason: string;
+}
+
+interface Origin {
+  readonly field: string;
+  readonly unitSource: UnitSource | undefined;
+}
+
+interface SensorFields {
+  /** By metric. */
+  readonly origins: Map<string, Origin>;
+  /** By field. Least recent first. */
+  readonly notUnderstood: Map<string, NotUnderstoodField>;
+}
+
+/** What became of each sensor's fields the last time that it sent them. */
+export class FieldLog {
+  readonly #sensors = new Map<string, SensorFields>();
+
+  record(outcomes: readonly FieldOutcome[]): void {
+    for (const { device, field, value, metric, code, reason, unitSource } of outcomes) {
+      const { origins, notUnderstood } = this.#fieldsOf(device);
+      if (code === undefined && metric !== undefined) {
+        const known = origins.get(metric);
+        if (known?.field !== field || known.unitSource !== unitSource)
+          origins.set(metric, { field: clip(field), unitSource });
+      }
+      if (notUnderstood.size > 0) notUnderstood.delete(clip(field));
+      if (code === undefined || traitsOf(code).isNotUnderstood !== true) continue;
+      notUnderstood.set(clip(field), {
+        field: clip(field),
+        ...describeValue(value),
+        code,
+        reason: truncate(reason ?? DEFAULT_REASONS[code] ?? UNMAPPED_REASON, GATEWAY_LIMITS.messageChars),
+      });
+      for (const oldest of notUnderstood.keys()) {
+        if (notUnderstood.size <= GATEWAY_LIMITS.notUnderstood) break;
+        notUnderstood.delete(oldest);
+      }
+    }
+  }
+
+  get size(): number {
+    return this.#sensors.size;
+  }
+
+  originOf(sensor: string, metric: string): Origin | undefined {
+    return this.#sensors.get(sensor)?.origins.get(metric);
+  }
+
+  notUnderstoodOf(sensor: string): NotUnderstoodField[] {
+    return [...(this.#sensors.get(sensor)?.notUnderstood.values() ?? [])];
+  }
+
+  retain(isKnown: (sensor: string) => boolean): void {
+    for (const sensor of this.#sensors.keys()) if (!isKnown(sensor)) this.#sensors.delete(sensor);
+  }
+
+  #fieldsOf(sensor: string): SensorFields {
+    const known = this.#sensors.get(sensor);
+    if (known !== undefined) return known;
+    const created = { origins: new Map(), notUnderstood: new Map() };
+    this.#sensors.set(sensor, created);
+    return created;
+  }
+}
+
+const clip = (text: string): string => truncate(text, GATEWAY_LIMITS.nameChars);
+
+function describeValue(value: unknown): Pick<NotUnderstoodField, 'value'> {
+  if (typeof value === 'string') return { value: clip(value) };
+  const isScalar = typeof value === 'boolean' || (typeof value === 'number' && Number.isFinite(value));
+  return isScalar ? { value } : {};
+}

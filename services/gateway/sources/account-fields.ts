@@ -1,0 +1,202 @@
+/** The step after every decoder. It gives each field of a message one outcome: stored, ignored on purpose, or lost. */
+import { chooseUnit } from './choose-unit.ts';
+import type { DiscoveredDevice, DropReason, FieldOutcome } from './decoder.ts';
+import type { DeviceState } from './device-table.ts';
+import { traitsOf, type DropCode } from './drop-codes.ts';
+import { toMetricName } from './names.ts';
+import { normalizeValues, normalizeWaveform, type NamedValue, type NormalizeContext } from './normalize.ts';
+import { parseScalar, parseStateWord } from './scalar.ts';
+import { followTimeField } from './sensor-clock.ts';
+import {
+  explainMissingTime,
+  quote,
+  truncate,
+  type DeviceReport,
+  type SkippedField,
+  type SourceField,
+  type SourceResult,
+  type SourceValue,
+} from './source.ts';
+import { UnreadValue } from './unread-value.ts';
+
+const MAX_VALUES_PER_DEVICE = 1000;
+const MAX_OFFERED_FIELDS = 64;
+const MAX_FIELD_LENGTH = 100;
+const MAX_LISTED_FIELDS = 5;
+const TOO_MANY_VALUES = new UnreadValue('limit', `Only the first ${MAX_VALUES_PER_DEVICE} values are read.`);
+
+/** Collects the outcomes of one message. */
+export class FieldAccount {
+  /** By device and metric: why the message's last value of it was lost. */
+  readonly #losses = new Map<string, DropReason>();
+  readonly #outcomes: FieldOutcome[] = [];
+  readonly #result: SourceResult;
+  /** The fields that no report claims. They count for the first device. */
+  #unclaimed: readonly SkippedField[];
+
+  constructor(result: SourceResult) {
+    this.#result = result;
+    this.#unclaimed = findUnclaimed(result);
+  }
+
+  get losses(): DropReason[] {
+    return [...this.#losses.values()];
+  }
+
+  /** Several metrics or devices may read one field of a JSON message. It counts as stored if any of them stores it. */
+  get outcomes(): readonly FieldOutcome[] {
+    if (this.#result.fields === undefined || this.#outcomes.length <= this.#result.fields.length) return this.#outcomes;
+    const byField = new Map<string, FieldOutcome>();
+    for (const each of this.#outcomes) if (byField.get(each.field)?.outcome !== 'stored') byField.set(each.field, each);
+    return [...byField.values()];
+  }
+
+  add(report: DeviceReport, context: NormalizeContext): void {
+    const { device, dropped } = context;
+    if (report.waveform !== undefined) {
+      const verdict = normalizeWaveform(report.waveform, context);
+      this.#record({ device: device.id, field: report.waveform.metric, value: undefined, ...verdict });
+    }
+    const skipped = [...(report.skipped ?? []), ...this.#takeUnclaimed()];
+    const values = this.#nameValues(withUsableTimes(report, context), skipped, context);
+    const unread = skipped.map((field) => this.#skip(device.id, field));
+    dropped.push(...explainSkipped(unread, device.id));
+    const isEmpty = report.values?.length === 0 && values.length === 0;
+    if (isEmpty && !dropped.some((reason) => (reason.device ?? device.id) === device.id && isExplanation(reason)))
+      dropped.push({ code: 'no_value', message: 'The message has no sensor values.', device: device.id });
+    offerForMapping(device, report.values ?? [], skipped);
+    if (values.length === 0 && device.metrics.size === 0 && device.unmapped.length > 0) device.needs = 'fields';
+    const verdicts = normalizeValues(values, context);
+    for (const [index, { given, unit, name }] of values.entries()) {
+      const { metric = name, code, reason } = verdicts[index] ?? {};
+      const { field, value } = given;
+      this.#record({ device: device.id, field, value, metric, code, reason, unitSource: unit.source });
+    }
+  }
+
+  /** Accounts for a report whose device the gateway has no room for. */
+  refuse({ values = [], skipped = [] }: DeviceReport, device: string, reason: string): void {
+    for (const { field, value } of values) this.#record({ device, field, value, code: 'limit', reason });
+    for (const field of [...skipped, ...this.#takeUnclaimed()]) this.#skip(device, field);
+  }
+
+  #takeUnclaimed(): readonly SkippedField[] {
+    const fields = this.#unclaimed;
+    this.#unclaimed = [];
+    return fields;
+  }
+
+  /** @param skipped receives the texts that are no readings */
+  #nameValues(values: readonly SourceValue[], skipped: SkippedField[], context: NormalizeContext): NamedValue[] {
+    const { table, device, dropped } = context;
+    const maxValues = this.#result.source === 'line-protocol' ? Infinity : MAX_VALUES_PER_DEVICE;
+    const named: NamedValue[] = [];
+    for (const [index, each] of values.entries()) {
+      const given = index < maxValues ? each : { ...each, value: TOO_MANY_VALUES };
+      const known = table.findMetric(device, given);
+      if (given.mayBeFreeText === true && known === undefined && isFreeText(given.value)) {
+        skipped.push({ field: given.field, value: given.value, code: 'free_text' });
+        continue;
+      }
+      const name = known?.name ?? toMetricName(given.metric);
+      const unit = chooseUnit(given, known);
+      if (unit.warning !== undefined)
+        dropped.push({ code: 'unit_overridden', message: unit.warning, device: device.id, metric: name });
+      named.push({ given, name, unit });
+    }
+    return named;
+  }
+
+  #skip(device: string, { field, value, code, reason }: SkippedField): FieldOutcome {
+    return this.#record({ device, field, value, code, reason });
+  }
+
+  #record({ device, field, value, metric, code, reason, unitSource }: Omit<FieldOutcome, 'outcome'>): FieldOutcome {
+    const outcome = outcomeOf(code);
+    if (metric !== undefined && code !== undefined && outcome === 'lost')
+      this.#losses.set(`${device} ${metric}`, { code, message: reason ?? '', device, metric });
+    else if (outcome === 'stored' && this.#losses.size > 0) this.#losses.delete(`${device} ${metric}`);
+    const recorded = { device, field, value, outcome, metric, code, reason, unitSource };
+    this.#outcomes.push(recorded);
+    return recorded;
+  }
+}
+
+function outcomeOf(code: DropCode | undefined): FieldOutcome['outcome'] {
+  if (code === undefined) return 'stored';
+  return traitsOf(code).kind === 'lost' ? 'lost' : 'ignored';
+}
+
+const isExplanation = ({ code }: DropReason): boolean => traitsOf(code).kind !== 'warning';
+
+const isFreeText = (value: unknown): boolean =>
+  typeof value === 'string' && parseScalar(value) === 'text' && parseStateWord(value) === undefined;
+
+function findUnclaimed({ fields, reports, ignores }: SourceResult): SkippedField[] {
+  if (fields === undefined) return [];
+  const claimed = new Set<string>();
+  for (const { values = [], skipped = [] } of reports) {
+    for (const { field } of values) claimed.add(field);
+    for (const { field } of skipped) claimed.add(field);
+  }
+  const unclaimed: SkippedField[] = [];
+  for (const each of fields) {
+    if (claimed.has(each.field)) continue;
+    const { field, value } = each;
+    const ignoredAs = ignores?.(each);
+    if (ignoredAs === undefined && value instanceof UnreadValue)
+      unclaimed.push({ field, value, code: value.code, reason: value.reason });
+    else unclaimed.push({ field, value, code: ignoredAs ?? judgeUnclaimed(value) });
+  }
+  return unclaimed;
+}
+
+function judgeUnclaimed(value: unknown): DropCode {
+  if (parseScalar(value) === 'no_value') return 'not_a_reading';
+  return isFreeText(value) ? 'free_text' : 'unmapped';
+}
+
+/** Replaces the time of the values that a time field dates, if that field is no usable clock. */
+function withUsableTimes({ values = [], timeField }: DeviceReport, context: NormalizeContext): readonly SourceValue[] {
+  if (timeField === undefined) return values;
+  const { device, message, dropped } = context;
+  const { field, value, seconds } = timeField;
+  if (seconds !== undefined) device.timeField = followTimeField(device.timeField, seconds, message.at);
+  if (seconds !== undefined && device.timeField?.isClock === true) return values;
+  if (values.length > 0) dropped.push({ ...explainMissingTime(field, value), device: device.id });
+  return values.map((given) => (given.time === seconds ? { ...given, time: undefined } : given));
+}
+
+function explainSkipped(skipped: readonly FieldOutcome[], device: string): DropReason[] {
+  const reasons = new Map<string, DropReason>();
+  const unmapped = new Set<string>();
+  for (const { field, code, reason } of skipped) {
+    if (code === 'unmapped' || code === 'free_text') unmapped.add(field);
+    else if (code !== undefined && reason !== undefined) reasons.set(reason, { code, message: reason, device });
+  }
+  if (unmapped.size === 0) return [...reasons.values()];
+  const names = [...unmapped].slice(0, MAX_LISTED_FIELDS).map(quote);
+  const more = unmapped.size > names.length ? ` and ${unmapped.size - names.length} more` : '';
+  const message = `No metric and unit are mapped to ${names.join(', ')}${more}.`;
+  return [...reasons.values(), { code: 'unmapped', message, device }];
+}
+
+/** Updates the fields that a person can map, with their last values. */
+function offerForMapping(device: DeviceState, values: readonly SourceValue[], skipped: readonly SkippedField[]): void {
+  const offered = new Map<string, DiscoveredDevice['unmapped'][number]>();
+  const offer = ({ field, value: given }: SourceField): void => {
+    const value = parseScalar(given);
+    if (value === 'no_value' || typeof given === 'object' || field.length > MAX_FIELD_LENGTH) return;
+    offered.set(field, { field, value: value === 'text' ? truncate(String(given), MAX_FIELD_LENGTH) : value });
+  };
+  for (const each of values) if (each.isMappable === true) offer(each);
+  for (const each of skipped) if (each.isMappable ?? traitsOf(each.code).isMappable) offer(each);
+  if (offered.size === 0) return;
+  // Texts go last, so that they do not displace numbers from a full list.
+  const latest = [...offered.values()].sort(
+    (a, b) => Number(typeof a.value === 'string') - Number(typeof b.value === 'string'),
+  );
+  // A sensor may send other fields in each message.
+  const earlier = device.unmapped.filter(({ field }) => !offered.has(field));
+  device.unmapped = [...latest, ...earlier].slice(0, MAX_OFFERED_FIELDS);
+}
