@@ -40,6 +40,7 @@ import { addAlertTokenCommands } from './identity/tokens/commands.ts';
 import { addGatewayAdminCommands } from './fleet/gateways/commands.ts';
 import { addDataCentreCommands } from './alerting/data-centres/commands.ts';
 import { addPlaceCommands } from './alerting/places/commands.ts';
+import { addMetricCommands } from './fleet/metrics/commands.ts';
 import { addSiteCommands } from './fleet/sites/commands.ts';
 import { addVoidCommands } from './fleet/voids/commands.ts';
 import { addZoneCommands } from './fleet/zones/commands.ts';
@@ -84,6 +85,7 @@ export function createProgram(openBackupStores?: StoreOpener): Command {
   addNotificationCommands(program);
   addSendCommands(program);
   addReadingCommands(program);
+  addMetricCommands(program);
   addVoidCommands(program);
   addBacktestCommands(program);
   addBlockCommands(program);

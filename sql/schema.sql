@@ -463,6 +463,11 @@ CREATE TABLE public.metrics (
     is_number boolean,
     stale_after_s double precision,
     sends_changes boolean,
+    label text,
+    hidden boolean DEFAULT false NOT NULL,
+    merged_into smallint,
+    merged_at timestamp with time zone,
+    CONSTRAINT metrics_merge_check CHECK ((((merged_into IS NULL) = (merged_at IS NULL)) AND (merged_into <> metric_id))),
     CONSTRAINT metrics_metric_id_check CHECK (((metric_id >= 1) AND (metric_id <= 64))),
     CONSTRAINT metrics_name_check CHECK ((name ~ '^[A-Za-z0-9][A-Za-z0-9_.-]{0,63}$'::text))
 );

@@ -27,6 +27,7 @@ export const AUDIT_ACTIONS = [
   'api-key.rotate',
   'api-key.revoke',
   'enrolment-token.add',
+  'metric.change',
   'metric.correct-unit',
   'reading.export',
   'reading.void',

@@ -15,6 +15,7 @@ import {
   repeatableQueryParam,
 } from './common.ts';
 import { maintenanceSchema } from './maintenance.ts';
+import { metricDisplayFields, metricMergeSchema } from './metrics.ts';
 import { firmwareFilterSchema, reportedStatusSchema } from './reported-status.ts';
 import { lowBatterySchema, sensorHealthSchema, sensorProblemSchema } from './sensor-health.ts';
 
@@ -105,6 +106,7 @@ const deviceOverviewSchema = deviceListItemSchema.extend({
   latest: z
     .object({
       metric: z.string(),
+      ...metricDisplayFields,
       value: z.number(),
       unit: z.string().nullable(),
       at: timestampSchema,
@@ -171,6 +173,7 @@ export const deviceSchema = deviceListItemSchema.extend({
   metrics: z.array(
     z.object({
       name: z.string(),
+      ...metricDisplayFields,
       unit: z.string().nullable(),
       /** Time of the metric's latest reading. */
       at: timestampSchema.nullable(),
@@ -179,6 +182,8 @@ export const deviceSchema = deviceListItemSchema.extend({
       per_s: z.number().nullable(),
     }),
   ),
+  /** Omitted if there are none. A merged metric is not in `metrics` until it is sent again. */
+  merges: z.array(metricMergeSchema).optional(),
   /** Rules that apply to the device. */
   rules: z.array(z.object({ id: z.string(), headline: z.string() })),
   /** Uptime from 0 to 1 over the last 30 days, or since the device was added. */
@@ -216,6 +221,7 @@ export const readingsResponseSchema = z.object({
   series: z.array(
     z.object({
       metric: z.string(),
+      ...metricDisplayFields,
       unit: z.string().nullable(),
       at_ms: z
         .array(z.number())

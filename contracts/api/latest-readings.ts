@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { pageQuerySchema, pageSchemaOf, repeatableQueryParam, staleSchema, timestampSchema } from './common.ts';
+import { metricDisplayFields } from './metrics.ts';
 
 /** Latest values: `/v1/readings/latest`. */
 
@@ -21,6 +22,7 @@ export type LatestReadingsQuery = z.output<typeof latestReadingsQuerySchema>;
 const latestReadingSchema = z.object({
   device: z.string(),
   metric: z.string(),
+  ...metricDisplayFields,
   /** A number includes the calibration offset that was in force at its time. */
   value: z.union([z.number(), z.boolean(), z.string()]),
   unit: z.string().nullable(),

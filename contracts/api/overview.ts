@@ -3,6 +3,7 @@ import { capStatusSchema, severitySchema } from '../../core/alerts/alert.ts';
 import { correctedField, namedRefSchema, staleSchema, timestampSchema } from './common.ts';
 import { deviceStateSchema } from './devices.ts';
 import { maintenanceSchema } from './maintenance.ts';
+import { metricDisplayFields } from './metrics.ts';
 import { lowBatterySchema, sensorProblemSchema } from './sensor-health.ts';
 
 /** `pending`: begun, but without effect yet. */
@@ -80,6 +81,7 @@ const bucketsSchema = z.array(z.number().nullable());
 
 const tileMetricSchema = z.object({
   name: z.string(),
+  ...metricDisplayFields,
   /** Unit of `value`, `band` and `history`. */
   unit: z.string().nullable(),
   /** The unit in which the metric's rules are written, if they name one. */

@@ -164,17 +164,19 @@ function format(device: DeviceRecord, learnedUs: number | undefined): readonly s
     ...device.keys.map((key) => ['device key', key.id, keyStatus(key), key.not_after ?? '', key.created_at]),
     ...device.api_keys.map((key) => ['API key', key.id, keyStatus(key), key.not_after ?? '', key.created_at]),
   ];
-  const metrics = device.metrics.map(({ metric, unit, time, value }) => [
-    metric,
+  const metrics = device.metrics.map(({ metric, label, hidden, unit, time, value }) => [
+    [metric, label && `"${label}"`, hidden && '(hidden)'].filter(Boolean).join(' '),
     value === null ? '' : String(value),
     unit ?? '',
     time ?? '',
   ]);
+  const merges = (device.merges ?? []).map((merge) => [merge.metric, merge.merged_into, merge.merged_at]);
   return [
     ...facts.map(([name = '', value = '']) => `${name.padEnd(10)}${value}`),
     '',
     ...formatTable(['key', 'id', 'status', 'expires', 'created'], keys),
     ...(metrics.length === 0 ? [] : ['', ...formatTable(['metric', 'latest', 'unit', 'time'], metrics)]),
+    ...(merges.length === 0 ? [] : ['', ...formatTable(['merged', 'into', 'up to'], merges)]),
   ];
 }
 

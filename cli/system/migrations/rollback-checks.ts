@@ -48,6 +48,11 @@ export const ROLLBACK_LOSSES: readonly RollbackCheck[] = [
     sql: `SELECT 'the links between the alerts of each incident, and their end reasons' AS object
           WHERE EXISTS (SELECT FROM alerts WHERE follows IS NOT NULL OR end_reason IS NOT NULL)`,
   },
+  {
+    migration: '0086_metric_settings',
+    sql: `SELECT 'the labels and merges of metrics, and which of them are hidden' AS object
+          WHERE EXISTS (SELECT FROM metrics WHERE label IS NOT NULL OR hidden OR merged_into IS NOT NULL)`,
+  },
 ];
 
 /** Settings that are new since the previous release. They prevent a rollback, because it refuses to start with them. */

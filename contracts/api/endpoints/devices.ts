@@ -22,6 +22,7 @@ import {
 } from '../devices.ts';
 import { declareEndpoints } from '../endpoint.ts';
 import { maintenancePeriodsQuerySchema, maintenancePeriodsSchema } from '../maintenance.ts';
+import { changedMetricSchema, metricChangeSchema } from '../metrics.ts';
 import { calibrationSchema, newCalibrationSchema } from '../calibrations.ts';
 import { correctedField } from '../common.ts';
 
@@ -83,6 +84,11 @@ export const devicesApi = {
     params,
     query: readingsQuerySchema,
     reply: readingsResponseSchema,
+  }),
+  changeMetric: operator('PATCH /v1/devices/:id/metrics/:metric', 'Label, hide or merge a metric; its name stays', {
+    params: params.extend({ metric: z.string().max(200) }),
+    body: metricChangeSchema,
+    reply: changedMetricSchema,
   }),
   getClock: viewer('GET /v1/devices/:id/clock', 'Get the clock offset of a device', {
     params,

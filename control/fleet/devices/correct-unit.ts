@@ -26,7 +26,7 @@ export interface CorrectedUnit {
 /**
  * Changes a metric's unit for future readings. Stored and in-flight readings keep their value and unit under an archive
  * name, because only the device knows what they meant. Bumping the trust version stops ingest from validating against
- * the old unit.
+ * the old unit. The label stays with the name, and merges with the stored readings.
  * @param unit primary SenML unit
  */
 export async function correctMetricUnit(
@@ -65,6 +65,11 @@ export async function correctMetricUnit(
         unit,
       ]);
     }
+    await client.query(
+      `UPDATE metrics m SET label = CASE WHEN m.name = $2 THEN old.label END, hidden = old.hidden FROM metrics old
+       WHERE m.device_id = $1 AND m.name IN ($2, $3) AND old.device_id = $1 AND old.name = $3`,
+      [device, metric, archiveName],
+    );
     await touchDevices(client, [device], version);
     const [before, after] = [{ unit: current.unit }, { unit, metric, stored_before_is_now: archiveName }];
     return successResult({

@@ -1,14 +1,16 @@
 import type { Maintenance } from '../../../contracts/api/maintenance.ts';
+import type { MetricMerge } from '../../../contracts/api/metrics.ts';
 import { successResult } from '../../../core/result.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { queryPrepared } from '../../../platform/postgres/prepared-query.ts';
-import { listSeries, readLatestReadings } from '../../../platform/postgres/readings/read-series.ts';
+import { readLatestReadings } from '../../../platform/postgres/readings/read-series.ts';
 import { formatTimestamptz } from '../../../platform/postgres/readings/series-query.ts';
 import { CURRENT_MAINTENANCE_SQL, isoTimeSql as iso } from './maintenance-periods.ts';
 import { deviceNotFound } from './stored-device.ts';
 import { withOffsets } from '../calibrations/list-calibrations.ts';
+import { displayFieldsOf, isMergedAway, listConfiguredSeries, mergeOf } from '../metrics/metric-settings.ts';
 import { deviceAtSiteSql, deviceInAreaSql, deviceInZoneSql } from '../zones/device-in-zone.ts';
 import { isDeletedMetric } from '../../../core/records/voids.ts';
 import { withVoids } from '../voids/list-voids.ts';
@@ -59,11 +61,15 @@ export interface DeviceRecord extends DeviceListEntry {
   readonly api_keys: readonly KeyValidity[];
   readonly metrics: readonly {
     readonly metric: string;
+    readonly label?: string;
+    readonly hidden?: true;
     readonly unit: string | null;
     /** Time of the metric's latest reading. */
     readonly time: string | null;
     readonly value: number | string | boolean | null;
   }[];
+  /** Omitted if there are none. A merged metric is not in `metrics` until it is sent again. */
+  readonly merges?: readonly MetricMerge[];
 }
 
 export interface DeviceFilter {
@@ -153,13 +159,16 @@ export async function findDeviceRecord(
     `SELECT id, ${VALIDITY} FROM api_keys WHERE device_id = $1 ORDER BY created_at, id`,
     [id],
   );
-  const series = await withVoids(database, await listSeries(database, [id]));
+  const series = await withVoids(database, await listConfiguredSeries(database, [id]));
   const newest = await readLatestReadings(database, corrected ? await withOffsets(database, series) : series);
-  const metrics = series.flatMap(({ name: metric, unit, voids }, index): DeviceRecord['metrics'][number] | [] => {
+  const metrics = series.flatMap((each, index): DeviceRecord['metrics'] => {
     const reading = newest[index];
-    if (reading === undefined) return isDeletedMetric(voids) ? [] : { metric, unit, time: null, value: null };
-    return { metric, unit, time: formatTimestamptz(reading.timeUs), value: reading.value ?? reading.sum };
+    if (isMergedAway(each, reading?.timeUs)) return [];
+    const named = { metric: each.name, ...displayFieldsOf(each), unit: each.unit };
+    if (reading === undefined) return isDeletedMetric(each.voids) ? [] : [{ ...named, time: null, value: null }];
+    return [{ ...named, time: formatTimestamptz(reading.timeUs), value: reading.value ?? reading.sum }];
   });
+  const merges = series.flatMap((each) => mergeOf(each, series) ?? []);
   return successResult({
     ...device,
     zones: zonesOf(device),
@@ -167,6 +176,7 @@ export async function findDeviceRecord(
     keys: keys.rows,
     api_keys: apiKeys.rows,
     metrics,
+    ...(merges.length > 0 && { merges }),
   });
 }
 

@@ -32,7 +32,8 @@ const METRICS = `
   SELECT m.device_id AS device, m.metric_id AS "metricId", m.name, m.unit FROM metrics m JOIN devices d ON d.id = m.device_id
   WHERE d.id = ANY($1) AND ${deviceVisibleSql('$2')} AND m.is_number IS NOT false
     AND (m.unit = 'm/s2' AND m.name ~ '_[xyz]$' OR m.metric_id = (
-      SELECT min(f.metric_id) FROM metrics f WHERE f.device_id = m.device_id AND f.is_number IS NOT false))
+      SELECT f.metric_id FROM metrics f WHERE f.device_id = m.device_id AND f.is_number IS NOT false
+      ORDER BY f.hidden OR f.merged_into IS NOT NULL, f.metric_id LIMIT 1))
   ORDER BY m.device_id, m.metric_id`;
 
 const LAST_HOUR = [

@@ -76,11 +76,12 @@ export async function loadDeviceDetails(
   const [details] = rows;
   if (listed === undefined || details === undefined) throw new Error('a device is never deleted');
   const { owner, keys, api_keys: apiKeys, metrics, alt_m: altitude, retired_at: retiredAt, version } = known.value;
+  const { merges } = known.value;
   const applicable = await rules.applicableTo({ device: id, zones: details.all_zones, tags: details.tags }, [
-    ...metrics.map(({ metric }) => metric),
+    ...[...metrics, ...(merges ?? [])].map(({ metric }) => metric),
     POSITION_METRIC,
   ]);
-  const shown = metrics.map(({ metric: name, unit, time: at, value }) => ({ name, unit, at, value }));
+  const shown = metrics.map(({ metric: name, time: at, ...rest }) => ({ name, at, ...rest }));
   const stale = await findStale(
     stores,
     fleet,
@@ -107,6 +108,7 @@ export async function loadDeviceDetails(
         stale: stale[index] ?? true,
         per_s: details.per_s?.[metric.name] ?? null,
       })),
+      ...(merges && { merges: [...merges] }),
       rules: named(applicable),
       availability: details.availability,
       report_interval_s: known.value.report_interval_s,

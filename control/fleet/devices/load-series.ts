@@ -5,7 +5,7 @@ import { successResult } from '../../../core/result.ts';
 import { MINUTE_MS } from '../../../core/time/units.ts';
 import { readSeriesBuckets } from '../../../platform/postgres/readings/aggregate-series.ts';
 import { readBooleanChanges } from '../../../platform/postgres/readings/boolean-changes.ts';
-import { readLatestReadings, readSeries, type NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
+import { readLatestReadings, readSeries } from '../../../platform/postgres/readings/read-series.ts';
 import { formatTimestamptz, type SeriesKey } from '../../../platform/postgres/readings/series-query.ts';
 import { rollupsSql } from '../../../platform/postgres/readings/minutes.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
@@ -17,6 +17,9 @@ import { addOffset, offsetAt, splitByOffset } from '../../../core/records/calibr
 import { withOffsets } from '../calibrations/list-calibrations.ts';
 import { keptRollupsSql } from '../../../platform/postgres/readings/voided-rollups.ts';
 import { withVoids } from '../voids/list-voids.ts';
+import { mergedParts, withoutMergedAway, type ChartPart } from '../metrics/charted-metrics.ts';
+import { mergePoints, type Point } from '../metrics/merge-points.ts';
+import { displayFieldsOf, CONFIGURED_SERIES_COLUMNS, type ConfiguredSeries } from '../metrics/metric-settings.ts';
 
 /** Aggregation of a series: raw readings, buckets of a given number of milliseconds, or the minute or hour rollups. */
 type SeriesResolution = 'raw' | 'minute' | 'hour' | `step-${number}`;
@@ -70,11 +73,14 @@ export interface SeriesQuery {
   readonly after?: string | undefined;
 }
 
-interface SelectedMetric extends NamedSeries {
-  readonly isNumber: boolean;
+interface StoredMetric extends ConfiguredSeries {
   readonly isCalibrated: boolean;
   readonly hasVoids: boolean;
-  readonly boolean?: { readonly initial: number | null };
+}
+
+interface SelectedMetric extends StoredMetric, ChartPart {
+  /** For a boolean metric, its last reading before the time range. */
+  readonly boolean?: { readonly initial: number | null; readonly atUs: number };
 }
 
 interface Span {
@@ -83,14 +89,7 @@ interface Span {
   readonly toMs: number;
 }
 
-interface Point {
-  readonly at_ms: number;
-  readonly min: number | null;
-  readonly max: number | null;
-  readonly mean: number | null;
-}
-
-type Rollup = Record<keyof Point | 'numbers', number>;
+type Rollup = Record<keyof Point, number>;
 
 const MAX_RANGE_MS = 10 * 366 * 86_400_000;
 const cursorSchema = z.tuple([z.string().transform(parseResolution), z.number()]);
@@ -119,13 +118,18 @@ export async function loadSeries(
   const found: Point[][] = [];
   let nextMs = Infinity;
   for (const metric of metrics) {
+    const own = { ...rest, toMs: Math.min(rest.toMs, metric.untilMs ?? Infinity) };
+    if (own.toMs <= own.fromMs) {
+      found.push([]);
+      continue;
+    }
     const { points, truncatedAtMs = Infinity } =
       metric.boolean === undefined || resolution === 'raw'
         ? {
-            points: await loadPoints(database, rest, metric, resolution, pointsPerMetric + 2),
+            points: await loadPoints(database, own, metric, resolution, pointsPerMetric + 2),
             truncatedAtMs: undefined,
           }
-        : await loadBooleanChanges(database, rest, metric);
+        : await loadBooleanChanges(database, own, metric);
     // A boolean can end a page within a bucket, which that page then has already returned.
     const fresh = resumeAt === undefined ? points : points.filter((point) => point.at_ms >= rest.fromMs - 0.001);
     found.push([...fresh]);
@@ -137,24 +141,34 @@ export async function loadSeries(
     to,
     resolution: resolution === 'raw' || resolution === 'minute' || resolution === 'hour' ? resolution : 'step',
     step_s: stepSeconds(resolution),
-    series: metrics.map(({ name, unit, boolean, offsets }, index) => {
-      const points = (found[index] ?? []).filter((point) => point.at_ms < nextMs);
+    series: metrics.flatMap((metric) => {
+      if (metric.chartId !== metric.metricId) return [];
+      const { name, unit, offsets } = metric;
+      const parts = metrics.filter(({ chartId }) => chartId === metric.chartId);
+      const points = mergePoints(parts.map((part) => found[metrics.indexOf(part)] ?? [])).filter(
+        (point) => point.at_ms < nextMs,
+      );
+      const [boolean] = parts.flatMap((part) => part.boolean ?? []).sort((a, b) => b.atUs - a.atUs);
       return {
         metric: name,
+        ...displayFieldsOf(metric),
         unit,
         at_ms: points.map((point) => point.at_ms - span.fromMs),
         min: points.map(({ min }) => min),
         max: points.map(({ max }) => max),
         mean: points.map(({ mean }) => mean),
         ...(offsets && { offsets: [...offsets] }),
-        ...(boolean && { boolean }),
+        ...(boolean && { boolean: { initial: boolean.initial } }),
       };
     }),
     next: Number.isFinite(nextMs) ? encodePageCursor([resolution, nextMs]) : null,
   });
 }
 
-/** Returns undefined if the device is missing or hidden. String metrics are included only if requested by name. */
+/**
+ * The requested metrics and, if `isCorrected`, then those merged into them. Returns undefined if the device is missing or
+ * hidden. String metrics are included only if requested by name.
+ */
 async function findMetrics(
   database: Pool,
   actor: Actor,
@@ -162,26 +176,33 @@ async function findMetrics(
   names: readonly string[] | undefined,
   isCorrected: boolean,
 ): Promise<readonly SelectedMetric[] | undefined> {
-  const { rows } = await database.query<{ metrics: readonly SelectedMetric[] }>(
-    `SELECT (SELECT coalesce(jsonb_agg(jsonb_build_object(
-                'device', d.id, 'metricId', m.metric_id, 'name', m.name, 'unit', m.unit, 'isNumber', m.is_number IS NOT false,
-                'isCalibrated', m.metric_id IN (SELECT metric_id FROM calibrations WHERE device_id = $1),
-                'hasVoids', m.metric_id IN (SELECT metric_id FROM reading_voids WHERE device_id = $1)) ORDER BY m.metric_id), '[]')
-             FROM metrics m WHERE m.device_id = d.id AND (m.name = ANY($3) OR $3::text[] IS NULL)) AS metrics
+  const { rows } = await database.query<{ metrics: readonly StoredMetric[] }>(
+    `SELECT (SELECT coalesce(jsonb_agg(s ORDER BY s."metricId"), '[]') FROM (
+               SELECT ${CONFIGURED_SERIES_COLUMNS},
+                 m.metric_id IN (SELECT metric_id FROM calibrations WHERE device_id = $1) AS "isCalibrated",
+                 m.metric_id IN (SELECT metric_id FROM reading_voids WHERE device_id = $1) AS "hasVoids"
+               FROM metrics m WHERE m.device_id = d.id) s) AS metrics
      FROM devices d WHERE d.id = $1 AND ${deviceVisibleSql('$2')}`,
-    [device, actor.zones, names ?? null],
+    [device, actor.zones],
   );
-  const raw = rows[0]?.metrics;
-  if (raw === undefined) return undefined;
-  const metrics = isCorrected ? await withCorrections(database, raw) : raw;
+  const all = rows[0]?.metrics;
+  if (all === undefined) return undefined;
+  const listed = isCorrected && names === undefined ? await withoutMergedAway(database, all) : all;
+  const charts = listed.filter(({ name }) => names?.includes(name) ?? true);
+  const own = charts.map((each): SelectedMetric => ({ ...each, chartId: each.metricId }));
+  const metrics = isCorrected ? await withCorrections(database, [...own, ...mergedParts(all, charts)]) : own;
   const others = metrics.filter(({ isNumber }) => !isNumber);
   const newest = await readLatestReadings(database, others);
-  const earlier = await readLatestReadings(database, others, { toUs: Math.round(fromMs * 1000) });
+  const earlier = await readLatestReadings(
+    database,
+    others.map((each) => ({ ...each, toUs: Math.round(Math.min(fromMs, each.untilMs ?? Infinity) * 1000) })),
+    { toUs: Math.round(fromMs * 1000) },
+  );
   return metrics.flatMap((metric) => {
     const index = others.indexOf(metric);
     if (typeof newest[index]?.value !== 'boolean') return metric.isNumber || names !== undefined ? metric : [];
-    const initial = earlier[index]?.value;
-    return { ...metric, boolean: { initial: typeof initial === 'boolean' ? Number(initial) : null } };
+    const { value, timeUs: atUs = 0 } = earlier[index] ?? {};
+    return { ...metric, boolean: { initial: typeof value === 'boolean' ? Number(value) : null, atUs } };
   });
 }
 
@@ -285,7 +306,7 @@ async function loadPoints(
   const [buckets = []] = await readSeriesBuckets(database, series, query);
   return buckets
     .slice(0, limit)
-    .map(({ index, min, max, sum, count }) => ({ at_ms: index * stepMs, min, max, mean: sum / count }));
+    .map(({ index, min, max, sum, count }) => ({ at_ms: index * stepMs, min, max, mean: sum / count, numbers: count }));
 }
 
 async function loadRollups(

@@ -26,20 +26,24 @@ import type { FleetPresence } from './presence.ts';
 import { listFirmwareInUse, matchesFirmware, readFleetStatuses } from './reported-status.ts';
 import { withOffsets } from '../calibrations/list-calibrations.ts';
 import { withVoids } from '../voids/list-voids.ts';
+import { displayFieldsOf, type MetricSettings } from '../metrics/metric-settings.ts';
+
+type LabelledSeries = NamedSeries & Pick<MetricSettings, 'label' | 'isHidden'>;
 
 interface PageRow extends Pick<DeviceListRow, 'id' | 'zones' | 'site_id'> {
-  readonly series: NamedSeries | null;
+  readonly series: LabelledSeries | null;
   readonly alert: NonNullable<DeviceOverview['alert']> | null;
 }
 
 /**
  * The zones, first metric and most severe active alert of the devices in $2 that the actor ($1) may see. Numeric metrics
- * come first; a device that has none, such as a door, shows its first other one.
+ * come first; a device that has none, such as a door, shows its first other one. Hidden and merged ones come last.
  */
 const SELECT_PAGE = `
   SELECT d.id, ${DEVICE_ZONES_COLUMN}, alert,
-    (SELECT json_build_object('device', device_id, 'metricId', metric_id, 'name', name, 'unit', unit) FROM metrics
-     WHERE device_id = d.id ORDER BY is_number IS false, metric_id LIMIT 1) AS series
+    (SELECT json_build_object('device', device_id, 'metricId', metric_id, 'name', name, 'unit', unit,
+       'label', label, 'isHidden', hidden) FROM metrics
+     WHERE device_id = d.id ORDER BY hidden OR merged_into IS NOT NULL, is_number IS false, metric_id LIMIT 1) AS series
   FROM unnest($2::text[]) AS page (id) JOIN devices d USING (id) LEFT JOIN (
     SELECT DISTINCT ON (a.subject) a.subject,
       json_build_object('id', a.id, 'headline', a.headline, 'severity', a.severity, 'status', a.status) AS alert
@@ -48,8 +52,8 @@ const SELECT_PAGE = `
   WHERE ${deviceVisibleSql('$1')}`;
 
 const NUMERIC_METRICS = `
-  SELECT device_id AS device, metric_id AS "metricId", name, unit FROM metrics
-  WHERE device_id = ANY($1) AND is_number IS NOT false ORDER BY device_id, metric_id`;
+  SELECT device_id AS device, metric_id AS "metricId", name, unit, label, hidden AS "isHidden" FROM metrics
+  WHERE device_id = ANY($1) AND is_number IS NOT false AND NOT hidden AND merged_into IS NULL ORDER BY device_id, metric_id`;
 
 /** A metric whose last reading is this much older than the device's last message may no longer be sent. */
 const STALE_AFTER_MS = 30_000;
@@ -59,18 +63,20 @@ type LatestReading = NonNullable<DeviceOverview['latest']>;
 /** The newest reading of each device among the series; on a tie, that of the first metric. */
 async function loadLatest(
   database: Pool,
-  series: readonly NamedSeries[],
+  series: readonly LabelledSeries[],
   corrected: boolean,
 ): Promise<Map<string, LatestReading>> {
   const latest = new Map<string, LatestReading>();
   const kept = await withVoids(database, series);
   const newest = await readLatestReadings(database, corrected ? await withOffsets(database, kept) : kept);
-  for (const [index, { device, name: metric, unit }] of series.entries()) {
+  for (const [index, each] of series.entries()) {
+    const { device } = each;
+    const named = { metric: each.name, ...displayFieldsOf(each), unit: each.unit };
     const { value, timeUs = 0 } = newest[index] ?? {};
     const at = new Date(Math.floor(timeUs / 1000)).toISOString();
     if (at <= (latest.get(device)?.at ?? '')) continue;
-    if (typeof value === 'number') latest.set(device, { metric, unit, value, at });
-    if (typeof value === 'boolean') latest.set(device, { metric, unit, value: Number(value), at, boolean: true });
+    if (typeof value === 'number') latest.set(device, { ...named, value, at });
+    if (typeof value === 'boolean') latest.set(device, { ...named, value: Number(value), at, boolean: true });
   }
   return latest;
 }
@@ -105,7 +111,8 @@ async function loadDeviceOverviews(
   const stale = devices.flatMap(({ id, heard_at: seenAt }) =>
     Date.parse(seenAt ?? '') - Date.parse(first.get(id)?.at ?? '') > STALE_AFTER_MS ? [id] : [],
   );
-  const others = stale.length === 0 ? [] : (await queryPrepared<NamedSeries>(database, NUMERIC_METRICS, [stale])).rows;
+  const others =
+    stale.length === 0 ? [] : (await queryPrepared<LabelledSeries>(database, NUMERIC_METRICS, [stale])).rows;
   const latestByDevice = new Map([...first, ...(await loadLatest(database, others, corrected))]);
   return devices.map((device) => {
     const latest = latestByDevice.get(device.id);

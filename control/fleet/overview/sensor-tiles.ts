@@ -4,22 +4,24 @@ import { severitySchema } from '../../../core/alerts/alert.ts';
 import { POSITION_METRIC } from '../../../core/detection/state/reading-evaluation.ts';
 import { sideOfBand } from '../../../core/detection/rules/allowed-band.ts';
 import { inferFirstContactMs } from '../../../core/telemetry/first-contact.ts';
-import { listSeries, readLatestReadings } from '../../../platform/postgres/readings/read-series.ts';
-import type { SeriesKey } from '../../../platform/postgres/readings/series-query.ts';
+import { readLatestReadings } from '../../../platform/postgres/readings/read-series.ts';
 import type { Actor } from '../../actor.ts';
 import { alertVisibleSql, IS_ACKNOWLEDGED_SQL } from '../../alerting/alerts/stored-alert.ts';
 import { TtlCache } from '../../ttl-cache.ts';
 import { describeMetricWatch, loadRuleTargets } from '../devices/metric-watch.ts';
 import { toApiSensorProblems } from '../devices/sensor-health.ts';
+import { mergedParts, withoutMergedAway } from '../metrics/charted-metrics.ts';
+import { displayFieldsOf, listConfiguredSeries, type ConfiguredSeries } from '../metrics/metric-settings.ts';
 import { findStale } from '../readings/find-stale.ts';
 import { matchesText, type RosterDevice } from './fleet-roster.ts';
 import type { OverviewStores } from './load-overview.ts';
+import { withMergedHistories } from './merged-histories.ts';
 import { loadDayHistories, type SeriesHistory } from './series-history.ts';
 import { withOffsets } from '../calibrations/list-calibrations.ts';
 import { withVoids } from '../voids/list-voids.ts';
 
 type TileAlert = NonNullable<SensorTile['alert']>;
-type KeyedMetric = Omit<TileMetric, 'stale'> & SeriesKey;
+type KeyedMetric = Omit<TileMetric, 'stale' | 'label' | 'hidden'> & ConfiguredSeries;
 
 const MAX_METRICS = 4;
 /** Metrics per device whose latest reading is looked up, to find those outside their band. */
@@ -82,7 +84,11 @@ export class SensorTileService {
       corrected === true,
     );
     const stale = await findStale(this.#stores, fleet, metrics.shown);
-    const values = metrics.shown.map((metric, index) => ({ ...metric, stale: stale[index] ?? true }));
+    const values = metrics.shown.map(({ label, isHidden, ...metric }, index) => ({
+      ...metric,
+      ...displayFieldsOf({ label, isHidden }),
+      stale: stale[index] ?? true,
+    }));
     const items = page.map(({ device: { id, name, site, tags, maintenance }, state, alert, faults }): SensorTile => {
       const shown = values.filter(({ device }) => device === id);
       const timesMs = shown.flatMap(({ at }) => (at === null ? [] : Date.parse(at)));
@@ -122,7 +128,7 @@ export class SensorTileService {
 
   async #loadMetrics(devices: readonly RosterDevice[], corrected: boolean) {
     const { database } = this.#stores;
-    const { candidates: raw, counts, fenced } = await this.#listCandidates(devices);
+    const { candidates: raw, counts, fenced, series } = await this.#listCandidates(devices);
     const kept = await withVoids(database, raw);
     const candidates = corrected ? await withOffsets(database, kept) : kept;
     const latest = await readLatestReadings(database, candidates);
@@ -139,7 +145,7 @@ export class SensorTileService {
     const byDevice = devices.map(({ id }) =>
       read
         .filter(({ device }) => device === id)
-        .sort((a, b) => isOutside(b) - isOutside(a))
+        .sort((a, b) => isOutside(b) - isOutside(a) || Number(a.isHidden) - Number(b.isHidden))
         .slice(0, MAX_METRICS),
     );
     const plotted = byDevice.flatMap((metrics) =>
@@ -148,10 +154,18 @@ export class SensorTileService {
         .filter(({ band }, index) => index === 0 || band !== null)
         .slice(0, MAX_HISTORIES),
     );
-    const key = JSON.stringify(
-      plotted.map(({ device, metricId, offsets, voids }) => [device, metricId, offsets?.length, voids]),
+    const sources = await withVoids(
+      database,
+      corrected ? await withOffsets(database, mergedParts(series, plotted)) : [],
     );
-    const histories = await this.#histories.get(key, async () => await loadDayHistories(database, plotted));
+    const charted = [...plotted, ...sources];
+    const key = JSON.stringify([
+      charted.map(({ device, metricId, offsets, voids }) => [device, metricId, offsets?.length, voids]),
+      sources.map(({ chartId, untilMs }) => [chartId, untilMs]),
+    ]);
+    const histories = await this.#histories.get(key, async () =>
+      withMergedHistories(await loadDayHistories(database, charted), plotted, sources),
+    );
     const shown = byDevice.flat().map((metric) => ({ ...metric, history: histories[plotted.indexOf(metric)] ?? null }));
     return { shown, counts, watched };
   }
@@ -160,13 +174,14 @@ export class SensorTileService {
   async #listCandidates(devices: readonly RosterDevice[]) {
     const { database, rules } = this.#stores;
     const ids = devices.map(({ id }) => id);
-    const series = await listSeries(database, ids);
+    const series = await listConfiguredSeries(database, ids);
+    const listed = await withoutMergedAway(database, series);
     const candidates: KeyedMetric[] = [];
     const counts = new Map<string, number>();
     const fenced = new Set<string>();
     for (const target of await loadRuleTargets(database, ids)) {
       const own: KeyedMetric[] = [];
-      for (const metric of series.filter(({ device }) => device === target.device)) {
+      for (const metric of listed.filter(({ device }) => device === target.device)) {
         const isPosition = POSITION_UNITS.has(metric.unit);
         const watch = await describeMetricWatch(
           rules,
@@ -178,10 +193,12 @@ export class SensorTileService {
       }
       counts.set(target.device, own.length);
       // Select watched metrics first, so that one outside its band is found even if it is a diagnostic.
-      const selected = own.sort((a, b) => Number(b.watched) - Number(a.watched)).slice(0, MAX_CANDIDATES);
+      const selected = own
+        .sort((a, b) => Number(b.watched) - Number(a.watched) || Number(a.isHidden) - Number(b.isHidden))
+        .slice(0, MAX_CANDIDATES);
       candidates.push(...selected.sort((a, b) => Number(DIAGNOSTIC.test(a.name)) - Number(DIAGNOSTIC.test(b.name))));
     }
-    return { candidates, counts, fenced };
+    return { candidates, counts, fenced, series };
   }
 }
 

@@ -4,6 +4,7 @@ import { readLatestReadings } from '../../../platform/postgres/readings/read-ser
 import type { Actor } from '../../actor.ts';
 import { withOffsets } from '../calibrations/list-calibrations.ts';
 import type { DeviceStores, FleetPresence } from '../devices/presence.ts';
+import { isMergedAway } from '../metrics/metric-settings.ts';
 import { filterSeries, positionOfSeries, type FilteredSeries, type SeriesFilters } from './filter-series.ts';
 import { readHeldValues } from './read-held-values.ts';
 import { findVoidAt } from '../../../core/records/voids.ts';
@@ -41,10 +42,12 @@ async function readValues(
   batch: readonly FilteredSeries[],
 ): Promise<CurrentValue[]> {
   const nowUs = Date.now() * 1000;
-  const isCurrent = (series: FilteredSeries, timeUs: number): boolean =>
+  const isRecent = (series: FilteredSeries, timeUs: number): boolean =>
     !isStale(series, timeUs, fleet.find(series.device)?.newestUs, nowUs);
+  const isCurrent = (series: FilteredSeries, timeUs: number): boolean =>
+    isRecent(series, timeUs) && !isMergedAway(series, timeUs);
   // No reading is much newer than the device's last message, so a silent device needs no lookup.
-  const reporting = batch.filter((series) => isCurrent(series, fleet.find(series.device)?.atUs ?? nowUs));
+  const reporting = batch.filter((series) => isRecent(series, fleet.find(series.device)?.atUs ?? nowUs));
   const heldByDevice = await readHeldValues(redis, [...new Set(reporting.map(({ device }) => device))]);
   const current: CurrentValue[] = [];
   const unheld: FilteredSeries[] = [];

@@ -5,14 +5,15 @@ import type { NamedSeries } from '../../../platform/postgres/readings/read-serie
 import { STALE_LIMIT_COLUMNS } from '../../../platform/postgres/readings/stale-sql.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { intersectZones } from '../../zone-scope.ts';
+import { METRIC_SETTINGS_COLUMNS, type MetricSettings } from '../metrics/metric-settings.ts';
 
 export type SeriesFilters = Pick<LatestReadingsQuery, 'device' | 'tag' | 'zone' | 'metric'>;
 export type SeriesPosition = readonly [device: string, metricId: number];
 
-export type FilteredSeries = NamedSeries & StaleLimits;
+export type FilteredSeries = NamedSeries & StaleLimits & MetricSettings;
 
 const SELECT_SERIES = `
-  SELECT m.device_id AS device, m.metric_id AS "metricId", m.name, m.unit, ${STALE_LIMIT_COLUMNS}
+  SELECT m.device_id AS device, m.metric_id AS "metricId", m.name, m.unit, ${STALE_LIMIT_COLUMNS}, ${METRIC_SETTINGS_COLUMNS}
   FROM metrics m JOIN devices d ON d.id = m.device_id
   WHERE d.retired_at IS NULL AND ${deviceVisibleSql('$1')}
     AND ($2::text[] IS NULL OR d.id = ANY($2)) AND ($3::text[] IS NULL OR d.tags && $3)

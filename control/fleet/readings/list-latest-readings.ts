@@ -13,6 +13,7 @@ import { decodePageCursor, pageOfRows, type PageQuery } from '../../cursor.ts';
 import type { Outcome } from '../../outcome.ts';
 import { withOffsets } from '../calibrations/list-calibrations.ts';
 import type { DeviceStores } from '../devices/presence.ts';
+import { displayFieldsOf, isMergedAway } from '../metrics/metric-settings.ts';
 import { filterSeries, positionOfSeries, type SeriesFilters } from './filter-series.ts';
 import { withVoids } from '../voids/list-voids.ts';
 
@@ -38,9 +39,9 @@ export async function listLatestReadings(
     const { device, name: metric, unit } = series;
     const reading = newest[index];
     const value = reading?.value ?? reading?.sum ?? null;
-    if (reading === undefined || value === null) return [];
+    if (reading === undefined || value === null || isMergedAway(series, reading.timeUs)) return [];
     const stale = isStale(series, reading.timeUs, fleet?.find(device)?.newestUs, nowUs);
-    return { device, metric, value, unit, time: formatTimestamptz(reading.timeUs), stale };
+    return { device, metric, ...displayFieldsOf(series), value, unit, time: formatTimestamptz(reading.timeUs), stale };
   });
   return successResult({ items, next: page.next });
 }

@@ -14,6 +14,7 @@ import { loadSeries } from '../../../control/fleet/devices/load-series.ts';
 import { listMaintenancePeriods } from '../../../control/fleet/devices/maintenance-periods.ts';
 import { listMapDevices, searchDevices } from '../../../control/fleet/devices/search-devices.ts';
 import { summariseDeviceScope } from '../../../control/fleet/devices/summarise-scope.ts';
+import { changeMetric } from '../../../control/fleet/metrics/change-metric.ts';
 import { successResult } from '../../../core/result.ts';
 import type { OperationRouter } from '../http/operation.ts';
 import { andThen, mapOutcome, whenProjected } from '../http/outcomes.ts';
@@ -59,6 +60,7 @@ export function addDeviceRoutes(
     retire: ({ actor, params: { id }, query }) =>
       andThen(whenProjected(stores, retireDevice(stores, actor, id)), () => find(actor, id, query.corrected)),
     getReadings: ({ actor, params, query }) => loadSeries(stores, actor, params.id, query),
+    changeMetric: ({ actor, params, body }) => changeMetric(stores, actor, params.id, params.metric, body),
     getClock: ({ actor, params }) => loadDeviceClockStatus(stores, actor, params.id),
     listRejections: ({ actor, params }) => loadDeviceRejectionStats(stores, actor, params.id),
     listCalibrations: ({ actor, params }) => listDeviceCalibrations(stores, actor, params.id),

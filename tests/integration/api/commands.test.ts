@@ -23,6 +23,7 @@ const SAME: Readonly<Record<string, readonly string[]>> = {
   'devices retire': ['DELETE /v1/devices/{id}'],
   'devices calibrate': ['POST /v1/devices/{id}/calibrations'],
   'devices correct-unit': ['PUT /v1/devices/{id}/metrics/{metric}/unit'],
+  'metrics set': ['PATCH /v1/devices/{id}/metrics/{metric}'],
   'devices import': ['POST /v1/devices/imports'],
   'fleet import': ['POST /v1/devices/imports'],
   'limits set': ['PUT /v1/limits', 'PUT /v1/devices/{id}/limits'],
@@ -61,7 +62,7 @@ const SAME: Readonly<Record<string, readonly string[]>> = {
 
 /** What people change by both ways: the first word of its commands, and the first part of its routes. */
 const COMMANDS =
-  /^(devices|fleet|keys|api-keys|enrol-token|limits|rules|mute|unmute|sites|zones|alerts|accounts|invitations|machine-tokens)\b/;
+  /^(devices|metrics|fleet|keys|api-keys|enrol-token|limits|rules|mute|unmute|sites|zones|alerts|accounts|invitations|machine-tokens)\b/;
 const ROUTES =
   /^(POST|PUT|PATCH|DELETE) \/v1\/(devices|device-actions|api-keys|enrolment-tokens|limits|rules|sites|zones|alerts|accounts|invitations|tokens)\b/;
 const ONLY_READ = /^\S+ (list|history|show|tail|clocks|calibrations|export|test)$/;

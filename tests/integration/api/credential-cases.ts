@@ -70,6 +70,12 @@ export const CREDENTIAL_CASES: Readonly<Record<string, RouteCases>> = {
     { unit: 'Celsius' },
     '/unit',
   ),
+  'PATCH /v1/devices/{id}/metrics/{metric}': ofDevice(
+    '/metrics/x',
+    { body: { label: 'Shelf' }, check: ({ label }: { label: string }) => assert.equal(label, 'Shelf') },
+    { label: 'two\nlines' },
+    '/label',
+  ),
   'POST /v1/device-actions': {
     needs: 'operator',
     right: {

@@ -86,6 +86,7 @@ import { changeDevices } from '../../../control/fleet/devices/change-devices.ts'
 import { reissueEnrolmentToken, replaceHardware } from '../../../control/fleet/enrolment/replace-hardware.ts';
 import { recordCalibration } from '../../../control/fleet/calibrations/record-calibration.ts';
 import { correctMetricUnit } from '../../../control/fleet/devices/correct-unit.ts';
+import { changeMetric } from '../../../control/fleet/metrics/change-metric.ts';
 import { registerDevices } from '../../../control/fleet/devices/register-devices.ts';
 import { executeRegistryRequest } from '../../../control/fleet/enrolment/execute-registry-request.ts';
 import { issueEnrolmentToken } from '../../../control/fleet/enrolment/create-enrolment-token.ts';
@@ -241,6 +242,7 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
     await stores.database.query(`INSERT INTO metrics VALUES ('dev-1', 1, 'temperature', 'C')`);
     resultOf(await correctMetricUnit(stores, ADMIN, 'dev-1', 'temperature', 'Cel'));
   },
+  changeMetric: async () => valueOf(await changeMetric(stores, ADMIN, 'dev-1', 'temperature', { label: 'Shelf' })),
   recordCalibration: async () => {
     const dates = { calibrated_on: '2025-01-10', due_on: '2026-01-10' };
     resultOf(

@@ -4,6 +4,8 @@ import { after, before, test } from 'node:test';
 import pg from 'pg';
 import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
 import { latestReadingsSchema } from '../../../contracts/api/latest-readings.ts';
+import type { MetricChange } from '../../../contracts/api/metrics.ts';
+import { changeMetric } from '../../../control/fleet/metrics/change-metric.ts';
 import { recordCalibration } from '../../../control/fleet/calibrations/record-calibration.ts';
 import { correctMetricUnit } from '../../../control/fleet/devices/correct-unit.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../core/time/units.ts';
@@ -168,6 +170,23 @@ test('the alert, the API, Prometheus, SQL and both dashboards show the same curr
   );
   const lines = new Set((await queryPanel('wall', 'History')).map(([, name]) => name));
   assert.deepEqual([...lines], [`${NAME} north-1 temperature (Cel)`]);
+});
+
+test('the wall shows labels, follows merges, and leaves out hidden metrics', async () => {
+  const set = async (metric: string, change: MetricChange) =>
+    valueOf(await changeMetric(api.stores, ADMIN, 'north-1', metric, change));
+  const column = async (panel: string, index: number) => [
+    ...new Set((await queryPanel('wall', panel)).map((row) => row[index])),
+  ];
+  await region.send({ device: 'north-1', readings: [numberReading('temp', (NOW_MS - HOUR_MS) * 1000, -77, 'Cel')] });
+  await set('temp', { merged_into: 'temperature' });
+  await set('temperature', { label: 'Shelf' });
+  assert.deepEqual(await column('Current values', 0), [`${NAME} Shelf`]);
+  assert.deepEqual(await column('History', 1), [`${NAME} north-1 Shelf temperature (Cel)`]);
+  assert.ok((await column('History', 2)).includes(-77));
+  await set('temperature', { hidden: true });
+  assert.deepEqual([await column('Current values', 0), await column('History', 1)], [[], []]);
+  await set('temperature', { hidden: false, label: null });
 });
 
 test('the wall shows no value of a sensor that has missed three reports, or has never sent one', async () => {

@@ -11,7 +11,7 @@ const DEVICE_NAME = 'coalesce(d.name, d.id)';
 const SILENT = 'Silent';
 
 /** Leaves out positions, diagnostics, and the metrics that a unit correction has archived. */
-const IS_SHOWN = `coalesce(m.unit, '') NOT IN ('lat', 'lon') AND m.name !~* '${DIAGNOSTIC.source}' AND m.name !~ '[.]before-[0-9]+$'`;
+const IS_MEASUREMENT = `coalesce(m.unit, '') NOT IN ('lat', 'lon') AND m.name !~* '${DIAGNOSTIC.source}' AND m.name !~ '[.]before-[0-9]+$'`;
 
 /** A diagnostic also shows that its device is alive, so this has every metric. */
 const NEWEST = `SELECT d.id AS device_id, m.metric_id, r.*, max(r.time) OVER (PARTITION BY d.id) AS device_time
@@ -22,21 +22,23 @@ const NEWEST = `SELECT d.id AS device_id, m.metric_id, r.*, max(r.time) OVER (PA
 /** Seven significant digits hide the noise of 32-bit floats. A device without metrics has a tile too. */
 const CURRENT = `WITH newest AS MATERIALIZED (
   ${NEWEST})
-SELECT concat_ws(' ', ${DEVICE_NAME}, m.name) AS sensor,
+SELECT concat_ws(' ', ${DEVICE_NAME}, coalesce(m.label, m.name)) AS sensor,
        CASE WHEN latest.time IS NULL OR ${isStaleSql('latest.time', 'latest.device_time')} THEN '${SILENT}'
             ELSE concat_ws(' ', to_char(coalesce(latest.value, latest.value_sum), '9.999999EEEE')::float8,
                            latest.value_string, latest.value_bool::text, replace(m.unit, 'Cel', '°C')) END AS value
   FROM devices d
-  LEFT JOIN metrics m ON m.device_id = d.id AND ${IS_SHOWN}
+  LEFT JOIN metrics m ON m.device_id = d.id AND NOT m.hidden AND ${IS_MEASUREMENT}
   LEFT JOIN newest latest ON (latest.device_id, latest.metric_id) = (m.device_id, m.metric_id)
- WHERE ${IS_ON_WALL}
+ WHERE ${IS_ON_WALL} AND (m.merged_at IS NULL OR latest.time >= m.merged_at)
  ORDER BY ${DEVICE_NAME}, d.id, m.metric_id`;
 
-/** The id keeps devices with the same name from sharing a line. */
-const HISTORY = `SELECT s.time, concat_ws(' ', d.name, d.id, m.name, '(' || m.unit || ')') AS metric, s.value
+/** The id and the metric's name keep equal names and labels from sharing a line. A merged metric continues its target's line. */
+const HISTORY = `SELECT s.time, concat_ws(' ', d.name, d.id, line.label, line.name, '(' || m.unit || ')') AS metric, s.value
   FROM devices d JOIN metrics m ON m.device_id = d.id
  CROSS JOIN LATERAL ${CALIBRATED_SERIES} AS s
- WHERE ${IS_ON_WALL} AND ${IS_SHOWN}
+  JOIN metrics line ON line.device_id = d.id AND NOT line.hidden
+   AND line.metric_id = CASE WHEN s.time < m.merged_at THEN m.merged_into ELSE m.metric_id END
+ WHERE ${IS_ON_WALL} AND ${IS_MEASUREMENT}
  ORDER BY 1`;
 
 const ALERTS = `SELECT a.raised_at AS since, ${DEVICE_NAME} AS device, a.headline, a.severity, a.status

@@ -1,0 +1,73 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { Pool } from 'pg';
+import type { ChangedMetric, MetricChange } from '../../../contracts/api/metrics.ts';
+import { RuleIndex } from '../../../core/detection/engine/rule-index.ts';
+import { successResult } from '../../../core/result.ts';
+import type { Actor } from '../../actor.ts';
+import { loadActiveRules } from '../../alerting/rules/active-rules.ts';
+import { changeRegistry } from '../../change-registry.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
+import { deviceAuditSubject } from '../../security/audit/audit-entry.ts';
+import type { DatabaseStore } from '../../stores.ts';
+import { findDeviceAndCheckVersion } from '../devices/change-device.ts';
+import { loadRuleTargets } from '../devices/metric-watch.ts';
+import { rejectRetiredDevice } from '../devices/stored-device.ts';
+import { listConfiguredSeries, mergeOf, type ConfiguredSeries } from './metric-settings.ts';
+import { planMerge } from './plan-merge.ts';
+
+/** Labels, hides or merges a metric. Its name and its readings stay as they are. */
+export async function changeMetric(
+  stores: DatabaseStore,
+  actor: Actor,
+  device: string,
+  metric: string,
+  change: MetricChange,
+): Promise<Outcome<ChangedMetric>> {
+  // The registry lock keeps two merges from forming a chain.
+  const changed = await changeRegistry(stores, actor, { needs: 'operator' }, async (client) => {
+    const known = await findDeviceAndCheckVersion(client, actor, device);
+    if (!known.ok) return known;
+    if (known.value.is_retired) return rejectRetiredDevice(device);
+    const all = await listConfiguredSeries(client, [device]);
+    const current = all.find(({ name }) => name === metric);
+    if (current === undefined) return errorOutcome('metric-unknown', `${device} has no metric ${metric}`);
+    const { label = current.label, hidden: isHidden = current.isHidden, merged_into: target } = change;
+    const merge = typeof target === 'string' ? await planMerge(client, all, current, target) : undefined;
+    if (merge?.ok === false) return merge;
+    const unmerged = target === null && { mergedInto: null, mergedAtUs: null };
+    const next = { ...current, label, isHidden, ...merge?.value, ...unmerged };
+    const before = describeSettings(current, all);
+    const after = describeSettings(next, all);
+    await client.query(
+      `UPDATE metrics SET label = $3, hidden = $4, merged_into = $5, merged_at = $6 WHERE device_id = $1 AND metric_id = $2`,
+      [device, current.metricId, label, isHidden, next.mergedInto, after.merged_at],
+    );
+    const subject = deviceAuditSubject(device);
+    // Only `after` names the metric, because the audit page lists the fields that differ.
+    const event = { action: 'metric.change', subject, before, after: { metric, ...after } } as const;
+    return successResult({ result: after, audit: isDeepStrictEqual(before, after) ? [] : [event] });
+  });
+  if (!changed.ok) return changed;
+  const { merged_into: target } = change;
+  const rules = typeof target === 'string' ? await listWatchingRules(stores.database, device, metric) : [];
+  const warnings = rules.map(
+    (id) => `the rule ${id} watches ${metric}, and a merge does not change rules: check that a rule watches ${target}`,
+  );
+  return successResult({ device, metric, ...changed.value.result, watched_by: rules, warnings });
+}
+
+function describeSettings(series: ConfiguredSeries, all: readonly ConfiguredSeries[]) {
+  const merge = mergeOf(series, all);
+  return {
+    label: series.label,
+    hidden: series.isHidden,
+    merged_into: merge?.merged_into ?? null,
+    merged_at: merge?.merged_at ?? null,
+  };
+}
+
+async function listWatchingRules(database: Pool, device: string, metric: string): Promise<string[]> {
+  const index = new RuleIndex(await loadActiveRules(database));
+  const targets = await loadRuleTargets(database, [device]);
+  return targets.flatMap((target) => index.rulesFor(metric, target).map(({ id }) => id));
+}

@@ -1,0 +1,36 @@
+import type { Pool } from 'pg';
+import { readLatestReadings } from '../../../platform/postgres/readings/read-series.ts';
+import { withVoids } from '../voids/list-voids.ts';
+import { isMergedAway, type ConfiguredSeries } from './metric-settings.ts';
+
+/** A series that contributes to a chart. */
+export type ChartPart = ConfiguredSeries & {
+  /** The `metricId` of the chart's own metric. */
+  readonly chartId: number;
+  /** For a merged series, the end of its contribution. */
+  readonly untilMs?: number;
+};
+
+/** The series that are merged into some charts. */
+export function mergedParts<Series extends ConfiguredSeries>(
+  all: readonly Series[],
+  charts: readonly ConfiguredSeries[],
+): (Series & ChartPart)[] {
+  return all.flatMap((source) => {
+    const target = charts.find(({ device, metricId }) => device === source.device && metricId === source.mergedInto);
+    if (target === undefined || source.mergedAtUs === null) return [];
+    return { ...source, chartId: target.metricId, untilMs: source.mergedAtUs / 1000 };
+  });
+}
+
+/** Leaves out the merged series that were not sent again. It needs no statement if none is merged. */
+export async function withoutMergedAway<Series extends ConfiguredSeries>(
+  database: Pool,
+  series: readonly Series[],
+): Promise<readonly Series[]> {
+  const merged = series.filter(({ mergedAtUs }) => mergedAtUs !== null);
+  if (merged.length === 0) return series;
+  const sinceMerge = merged.map((each) => ({ ...each, fromUs: each.mergedAtUs ?? 0 }));
+  const newest = await readLatestReadings(database, await withVoids(database, sinceMerge));
+  return series.filter((each) => !isMergedAway(each, newest[merged.indexOf(each)]?.timeUs));
+}

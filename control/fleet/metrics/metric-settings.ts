@@ -1,0 +1,51 @@
+import type { MetricMerge } from '../../../contracts/api/metrics.ts';
+import type { NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
+import { unixMicrosecondsSql, type Queryable } from '../../../platform/postgres/readings/series-query.ts';
+
+/** What an operator has set for a metric. Rules, reports and exports ignore it. */
+export interface MetricSettings {
+  readonly label: string | null;
+  readonly isHidden: boolean;
+  /** The `metricId` of the target. */
+  readonly mergedInto: number | null;
+  /** The readings before this time belong to the target's charts. */
+  readonly mergedAtUs: number | null;
+}
+
+export type ConfiguredSeries = NamedSeries & MetricSettings & { readonly isNumber: boolean };
+
+/** Selects `MetricSettings` from `metrics m`. */
+export const METRIC_SETTINGS_COLUMNS = `m.label, m.hidden AS "isHidden", m.merged_into AS "mergedInto",
+  ${unixMicrosecondsSql('m.merged_at')} AS "mergedAtUs"`;
+
+export const CONFIGURED_SERIES_COLUMNS = `m.device_id AS device, m.metric_id AS "metricId", m.name, m.unit,
+  m.is_number IS NOT false AS "isNumber", ${METRIC_SETTINGS_COLUMNS}`;
+
+/** Like `listSeries`, with each metric's settings. */
+export async function listConfiguredSeries(
+  database: Queryable,
+  devices: readonly string[],
+): Promise<ConfiguredSeries[]> {
+  const { rows } = await database.query<ConfiguredSeries>(
+    `SELECT ${CONFIGURED_SERIES_COLUMNS} FROM metrics m WHERE m.device_id = ANY($1) ORDER BY m.device_id, m.metric_id`,
+    [devices],
+  );
+  return rows;
+}
+
+/** A merged metric is unlisted until it is sent again. */
+export const isMergedAway = ({ mergedAtUs }: Pick<MetricSettings, 'mergedAtUs'>, newestUs = -Infinity): boolean =>
+  mergedAtUs !== null && newestUs < mergedAtUs;
+
+/** The values of `metricDisplayFields`. */
+export const displayFieldsOf = ({ label, isHidden }: Pick<MetricSettings, 'label' | 'isHidden'>) => ({
+  ...(label !== null && { label }),
+  ...(isHidden && { hidden: true as const }),
+});
+
+/** @param all the series of the source's device */
+export function mergeOf(source: ConfiguredSeries, all: readonly ConfiguredSeries[]): MetricMerge | undefined {
+  const target = all.find(({ metricId }) => metricId === source.mergedInto);
+  if (target === undefined || source.mergedAtUs === null) return undefined;
+  return { metric: source.name, merged_into: target.name, merged_at: new Date(source.mergedAtUs / 1000).toISOString() };
+}
