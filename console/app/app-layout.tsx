@@ -73,13 +73,19 @@ function StatusIndicator() {
   );
 }
 
+const NEW_SENSORS_INTERVAL_MS = 30_000;
+
 /** The layout around every page: navigation, status indicator, clock and user menu. */
 export function AppLayout({ children }: { readonly children: ComponentChildren }) {
   const t = texts.value.frame;
   const { pathname } = currentUrl.value;
   const section = findPage(pathname)?.section;
-  // Every page adapts to the kind of fleet. The overview page polls it itself.
-  useResource(section === 'now' ? undefined : pathname, loadOverview);
+  // Every page adapts to the kind of fleet. The overview page polls it itself, and the device list shows its new sensors.
+  useResource(
+    section === 'now' ? undefined : pathname,
+    loadOverview,
+    pathname === '/devices' ? NEW_SENSORS_INTERVAL_MS : undefined,
+  );
   return (
     <>
       <a class="skip" href="#main">

@@ -7,6 +7,7 @@ const PAGES = {
   '/devices/blind-spots': 'earthquakes.html#coverage',
   '/drills': 'notifications.html#drills',
   '/gateways': 'sensors.html',
+  '/new-sensors': 'sensors.html#2-adopt-sensors',
   '/plan': 'public-stations.html',
   '/plan/connect': 'public-stations.html#connect-the-stations',
   '/plan/earthquakes': 'public-stations.html#what-would-have-happened',

@@ -108,6 +108,13 @@ export const PAGES: readonly ConsolePage[] = [
     Page: lazy(async () => (await import('../pages/gateways/gateway-page.tsx')).GatewayPage),
   },
   {
+    path: '/new-sensors',
+    section: 'devices',
+    isAllowed: () => hasGlobalRole('operator'),
+    name: () => gatewayTexts.value.inbox.title,
+    Page: lazy(async () => (await import('../pages/gateways/inbox/inbox-page.tsx')).InboxPage),
+  },
+  {
     path: '/records',
     section: 'devices',
     name: () => recordTexts.value.title,

@@ -1,6 +1,8 @@
 import { z } from 'zod';
+import { gatewayIdSchema } from '../operations/gateways.ts';
 import { adoptionSchema, gatewayStatusSchema, heardSensorSchema, heardTopicSchema } from '../protocol/gateway.ts';
 import { timestampSchema } from './common.ts';
+import { limitSchema } from './limits.ts';
 
 export const gatewaySchema = z.object({
   id: z.string(),
@@ -52,3 +54,23 @@ export const gatewayDetailsSchema = gatewaySchema.extend({
   topics: z.array(heardTopicSchema),
 });
 export type GatewayDetails = z.infer<typeof gatewayDetailsSchema>;
+
+export const newSensorsQuerySchema = z.object({
+  gateway: gatewayIdSchema.optional().describe("Only this gateway's sensors, including the stations of its feeds."),
+});
+export type NewSensorsQuery = z.infer<typeof newSensorsQuerySchema>;
+
+const newSensorSchema = discoveredSensorSchema.extend({
+  gateway: z.string(),
+  /** `retired`: a retired device had this sensor. Each can be adopted. */
+  state: z.enum(['waiting', 'ignored', 'retired']),
+});
+export type NewSensor = z.infer<typeof newSensorSchema>;
+
+export const newSensorsSchema = z.object({
+  /** By gateway and sensor. All texts come from the sensors' networks. */
+  items: z.array(newSensorSchema),
+  /** What a sensor without a site inherits. `GET /v1/limits` with `site` gives those of a site. */
+  limits: z.array(limitSchema),
+});
+export type NewSensors = z.infer<typeof newSensorsSchema>;

@@ -46,6 +46,8 @@ export const overviewSchema = z.object({
   detects_earthquakes: z.boolean(),
   /** Present while all devices and rules are the demo's, for callers with access to all zones. */
   only_demo: z.literal(true).optional(),
+  /** Sensors that wait to be adopted. Present if there are any, for operators with access to all zones. */
+  new_sensors: z.int().optional(),
   /** Null unless the caller is a global admin. */
   setup: setupSchema.nullable(),
 });

@@ -71,3 +71,10 @@ export const adoptSensorSchema = z
   })
   .refine(hasCompletePosition, INCOMPLETE_POSITION_ERROR);
 export type AdoptSensor = z.output<typeof adoptSensorSchema>;
+
+export const ignoreSensorsSchema = z.strictObject({
+  sensors: z.array(sourceTextSchema).min(1).max(GATEWAY_LIMITS.heardSensors),
+  /** False lets them wait again. */
+  ignored: z.boolean().default(true),
+});
+export type IgnoreSensors = z.output<typeof ignoreSensorsSchema>;

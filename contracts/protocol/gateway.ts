@@ -108,6 +108,8 @@ const heardValueSchema = readingSchema.extend({
   unit_source: unitSourceSchema.optional(),
   /** The field that the value was read from. For a plain sender, a mapping of this field changes its name or unit. */
   field: name.optional(),
+  /** The number as it was sent, if the gateway has converted it. */
+  raw: z.number().optional(),
 });
 
 /** The latest reason of one kind for which a sensor's value was dropped or is in doubt, and how often that occurred. */

@@ -1,7 +1,13 @@
-import { adoptSensorSchema, GATEWAY_TRUST_WARNING, newGatewaySchema } from '../../../contracts/operations/gateways.ts';
+import {
+  adoptSensorSchema,
+  GATEWAY_TRUST_WARNING,
+  ignoreSensorsSchema,
+  newGatewaySchema,
+} from '../../../contracts/operations/gateways.ts';
 import type { FieldMapping, HeardSensor } from '../../../contracts/protocol/gateway.ts';
 import { adoptSensor } from '../../../control/fleet/gateways/adopt-sensor.ts';
 import { addGateway, revokeGateway, setGatewayTrust } from '../../../control/fleet/gateways/change-gateways.ts';
+import { ignoreSensors } from '../../../control/fleet/gateways/ignore-sensors.ts';
 import { loadGatewayDetails } from '../../../control/fleet/gateways/list-gateways.ts';
 import { parseInput } from '../../../control/outcome.ts';
 import { CommandFailure, UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
@@ -26,6 +32,10 @@ export interface AdoptOptions extends PositionOptions, OutputOptions {
   readonly model?: string;
   readonly field?: readonly string[];
   readonly resume?: boolean;
+}
+
+export interface IgnoreOptions extends OutputOptions {
+  readonly undo?: boolean;
 }
 
 export async function runAddGateway(id: string, options: OutputOptions): Promise<void> {
@@ -81,6 +91,15 @@ export async function runAdoptStations(gateway: string, options: OutputOptions):
   });
   printConfirmation(options, { gateway, devices }, `stations adopted: ${devices.length}`);
   if (!trusted) printWarnings([`they are one vote until an admin runs "telltale gateways trust ${gateway}"`]);
+}
+
+export async function runIgnoreSensors(gateway: string, sensors: string[], options: IgnoreOptions): Promise<void> {
+  const names = { sensors: 'the list of sensors' };
+  const input = unwrapOutcome(parseInput(ignoreSensorsSchema, { sensors, ignored: options.undo !== true }), names);
+  const written = await withGatewayStores((stores) => ignoreSensors(stores, localOperator(), gateway, input));
+  const { changed } = unwrapOutcome(written, names);
+  const text = `sensors ${input.ignored ? 'ignored' : 'no longer ignored'}: ${changed}`;
+  printConfirmation(options, { gateway, ignored: input.ignored, changed }, text);
 }
 
 function mappingWarnings(heard: HeardSensor, previous: FieldMapping, fields = previous): string[] {

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { addCommand, addCommandGroup, collectRepeatedOption } from '../../command.ts';
 import type { OutputOptions } from '../../output/print.ts';
-import type { AdoptOptions, ConfirmedOptions } from './change-gateways.ts';
+import type { AdoptOptions, ConfirmedOptions, IgnoreOptions } from './change-gateways.ts';
 
 export function addGatewayAdminCommands(program: Command): void {
   const gateways = addCommandGroup(program, 'gateways', 'gateways, which sign for off-the-shelf sensors');
@@ -26,6 +26,7 @@ export function addGatewayAdminCommands(program: Command): void {
     description: 'register a sensor that the gateway hears as a device, or change its model or field mapping',
     examples: [
       'gateways adopt town-hall ds18b20-0316a2791cff --name "Vaccine fridge"',
+      'gateways adopt town-hall esp32-9c04 --site Garden --field temp=temp:degF',
       'gateways adopt town-hall eui-a84041000181c061 --field TempC_SHT=temperature:Cel',
       'gateways adopt town-hall eui-24e124136b316079 --field "status=water_leak:on=Water Leak,off=Dry"',
     ],
@@ -38,7 +39,7 @@ export function addGatewayAdminCommands(program: Command): void {
     .option('--model <model>', 'model of a Raspberry Shake, such as RS4D')
     .option(
       '--field <field=metric[:unit]>',
-      'map a decoded field, or rename a metric; repeat it for each',
+      'map a decoded field, correct its guessed unit, or rename a metric; repeat it for each',
       collectRepeatedOption,
     )
     .option(
@@ -53,6 +54,15 @@ export function addGatewayAdminCommands(program: Command): void {
     description: 'adopt all stations that a gateway offers from its SeedLink feeds',
     examples: ['gateways adopt-stations public-feed'],
   }).action(async (id: string, options: OutputOptions) => (await changes()).runAdoptStations(id, options));
+  addCommand(gateways, {
+    usage: 'ignore <gateway> <sensors...>',
+    description: 'stop counting sensors as new that you will not adopt',
+    examples: ['gateways ignore town-hall acurite-tower-5021'],
+  })
+    .option('--undo', 'count them as new again')
+    .action(async (id: string, sensors: string[], options: IgnoreOptions) =>
+      (await changes()).runIgnoreSensors(id, sensors, options),
+    );
   addCommand(gateways, {
     usage: 'trust <gateway>',
     description: "let a gateway's devices vote separately, although its inputs are unauthenticated",

@@ -44,6 +44,11 @@ export const ROLLBACK_BLOCKERS: readonly RollbackBlocker[] = [
 /** Data that a rollback drops with a warning. */
 export const ROLLBACK_LOSSES: readonly RollbackCheck[] = [
   {
+    migration: '0088_ignored_sensors',
+    sql: `SELECT 'which sensors of the gateway ' || id || ' are ignored' AS object FROM gateways
+          WHERE ignored_sensors <> '{}' ORDER BY id`,
+  },
+  {
     migration: '0081_incidents',
     sql: `SELECT 'the links between the alerts of each incident, and their end reasons' AS object
           WHERE EXISTS (SELECT FROM alerts WHERE follows IS NOT NULL OR end_reason IS NOT NULL)`,

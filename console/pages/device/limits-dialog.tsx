@@ -29,7 +29,7 @@ interface Props {
   readonly name: string;
   readonly probe: Probe;
   readonly site?: NamedRef | undefined;
-  /** Undefined for a sensor that was just adopted. */
+  /** Undefined for a value that is not stored yet. */
   readonly present?: DeviceLimits['items'][number] | undefined;
   readonly onClose: () => void;
 }

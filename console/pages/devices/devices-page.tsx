@@ -14,6 +14,7 @@ import { downloadFile } from '../../components/files.ts';
 import { Checkbox } from '../../components/form.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { useDocumentTitle } from '../../components/layout.tsx';
+import { NewSensorsNotice } from '../../components/new-sensors-notice.tsx';
 import { SearchFilter } from '../../components/search.tsx';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
 import { ZoneFilter } from '../../components/zone-fields.tsx';
@@ -90,6 +91,7 @@ export function DevicesPage() {
             </a>
           )}
         </header>
+        <NewSensorsNotice class="panel" />
         <RolloutsPanel />
         <div class="toolbar">
           <SearchFilter text={text ?? ''} label={t.search} hint={t.searchHint} />

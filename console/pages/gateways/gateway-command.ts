@@ -1,3 +1,5 @@
+import type { GatewayStatus } from '../../../contracts/protocol/gateway.ts';
+
 interface GatewaySetup {
   readonly url: string;
   readonly token: string;
@@ -20,4 +22,25 @@ export function gatewayCommand({ url, token, broker, hasShake }: GatewaySetup): 
   ]
     .map(quote)
     .join(' ');
+}
+
+const EXAMPLE_PATH = '/sensors/my-sensor';
+const EXAMPLE_BODY = quote('{"temperature": 21.5}');
+/** A port that is open on all of a machine's addresses. */
+const ANY_HOST = /^(?:0\.0\.0\.0|::)(?=:\d+$)/;
+
+interface ExampleCommand {
+  readonly kind: 'http' | 'mqtt';
+  readonly command: string;
+}
+
+/** For each input that takes flat JSON, a command that sends a reading from the gateway's machine. */
+export function exampleRequests(inputs: GatewayStatus['inputs']): readonly ExampleCommand[] {
+  return inputs.flatMap(({ kind, address }): ExampleCommand[] => {
+    if (kind === 'mqtt' && /^mqtts?:\/\//.test(address))
+      return [{ kind, command: `mosquitto_pub -L ${quote(address + EXAMPLE_PATH)} -m ${EXAMPLE_BODY}` }];
+    if (kind !== 'http') return [];
+    const url = quote(`http://${address.replace(ANY_HOST, '127.0.0.1')}${EXAMPLE_PATH}`);
+    return [{ kind, command: `curl ${url} -H 'Authorization: Bearer <secret>' -d ${EXAMPLE_BODY}` }];
+  });
 }

@@ -13,7 +13,10 @@ import { PageLayout, Panel } from '../../components/layout.tsx';
 import { formatNumber } from '../../format/measures.ts';
 import { gatewayTexts } from '../../i18n/gateways/texts.ts';
 import { userLocale } from '../../i18n/texts.ts';
+import { ExampleRequest } from './example-request.tsx';
 import { formatQueue, GatewayStateBadge, hasOnlyFeeds, isMotion, TimeAgo } from './gateway-status.tsx';
+import { countWaiting, Inbox, useNewSensors } from './inbox/inbox.tsx';
+import { matcherOf, SensorFilter } from './sensor-filter.tsx';
 import { SensorsPanel } from './sensors-panel.tsx';
 import { requestGatewayToken, SetupDialog } from './setup-dialog.tsx';
 import { TopicsPanel } from './topics-panel.tsx';
@@ -25,13 +28,15 @@ export function GatewayPage({ id }: { readonly id: string }) {
     params: { id },
     intervalMs: GATEWAY_SYNC_INTERVAL_S * 1000,
   });
+  const newSensors = useNewSensors(id);
   const [filter, setFilter] = useState('');
   const [added, setAdded] = useState<AddedGateway>();
   const gateway = data.value;
   if (gateway?.id !== id) return <LoadingPage error={error.value} reload={reload} />;
   const { state } = gateway;
-  const matches = (...words: readonly (string | null | undefined)[]): boolean =>
-    words.some((word) => word?.toLowerCase().includes(filter.trim().toLowerCase()));
+  const isEnrolled = state === 'online' || state === 'offline';
+  const waiting = countWaiting(newSensors.current());
+  const matches = matcherOf(filter);
   const header = (
     <>
       <GatewayStateBadge state={state} />
@@ -54,21 +59,21 @@ export function GatewayPage({ id }: { readonly id: string }) {
       )}
       {state === 'revoked' && <p class="soft">{t.revokedHint}</p>}
       {state === 'offline' && <p class="soft">{t.stale}</p>}
-      {(state === 'online' || state === 'offline') && (
+      {isEnrolled && (
         <>
           <StatusPanel gateway={gateway} />
-          <input
-            class="input filter"
-            type="search"
-            aria-label={t.filter}
-            placeholder={t.filter}
-            value={filter}
-            onInput={(event) => setFilter(event.currentTarget.value)}
+          <SensorFilter label={t.filter} value={filter} onChange={setFilter} />
+          {waiting > 0 && <h2>{t.inbox.waiting(waiting)}</h2>}
+          <Inbox
+            from={newSensors}
+            matches={({ sensor, name, source, product }) => matches(sensor, name, source, product)}
+            onAdopted={reload}
           />
         </>
       )}
       {state !== 'pending' && <SensorsPanel gateway={gateway} matches={matches} changed={reload} />}
-      {(state === 'online' || state === 'offline') && !hasOnlyFeeds(gateway) && (
+      {isEnrolled && <ExampleRequest gateways={[gateway]} isOpen={gateway.sensors.length === 0} />}
+      {isEnrolled && !hasOnlyFeeds(gateway) && (
         <TopicsPanel topics={gateway.topics.filter(({ topic, readings }) => matches(topic, readings[0]?.sensor))} />
       )}
       {added !== undefined && <SetupDialog added={added} onClose={() => setAdded(undefined)} />}

@@ -1,79 +1,85 @@
 import { useState } from 'preact/hooks';
 import { gatewaysApi } from '../../../contracts/api/endpoints/gateways.ts';
-import { isPlainSender, type GatewayDetails } from '../../../contracts/api/gateways.ts';
+import {
+  isPlainSender,
+  type AdoptedSensor,
+  type DiscoveredSensor,
+  type GatewayDetails,
+} from '../../../contracts/api/gateways.ts';
 import { callApi } from '../../api/api.ts';
-import { showToast, withErrorToast } from '../../app/toast.tsx';
+import { showToast } from '../../app/toast.tsx';
 import { EmptyState } from '../../components/async-content.tsx';
 import { Panel, Table } from '../../components/layout.tsx';
 import { gatewayTexts } from '../../i18n/gateways/texts.ts';
-import { isTemperature, type Probe } from '../device/limit-form.ts';
-import { LimitsDialog } from '../device/limits-dialog.tsx';
-import { AdoptDialog, type AdoptSettings, type SensorRow } from './adopt-dialog.tsx';
 import { formatValue, hasOnlyFeeds, TimeAgo, ValueList } from './gateway-status.tsx';
-import { AdoptStations, StationStatus } from './stations.tsx';
+import { adoptionOf, NO_SETTINGS, type SensorSettings } from './inbox/drafts.ts';
+import { SensorDialog } from './sensor-dialog.tsx';
+import type { Matcher } from './sensor-filter.tsx';
+import { StationStatus } from './station-status.tsx';
 
 const MAX_ROWS = 100;
 
+interface SensorRow {
+  readonly sensor: string;
+  readonly name: string;
+  /** Undefined if the gateway does not list the sensor at the moment. */
+  readonly heard: DiscoveredSensor | undefined;
+  readonly adoption: AdoptedSensor;
+}
+
 interface SensorsPanelProps {
   readonly gateway: GatewayDetails;
-  readonly matches: (...words: readonly (string | null | undefined)[]) => boolean;
+  readonly matches: Matcher;
   readonly changed: () => void;
 }
 
-/** Sorted by id alone, so that rows do not move under the pointer when one is adopted or reports. */
 function toRows({ sensors, adopted }: GatewayDetails): readonly SensorRow[] {
   const heardById = new Map(sensors.map((each) => [each.sensor, each]));
-  const adoptedById = new Map(adopted.map((each) => [each.sensor, each]));
-  return [...new Set([...heardById.keys(), ...adoptedById.keys()])].sort().map((sensor) => {
-    const [heard, adoption] = [heardById.get(sensor), adoptedById.get(sensor)];
-    return { sensor, heard, adoption, name: adoption?.name ?? heard?.name ?? adoption?.device ?? sensor };
+  return adopted.map((adoption) => {
+    const heard = heardById.get(adoption.sensor);
+    return { sensor: adoption.sensor, heard, adoption, name: adoption.name ?? heard?.name ?? adoption.device };
   });
 }
 
-/** The first thermometer of a newly adopted sensor, under the name that its readings will have. */
-function findProbe({ heard }: SensorRow, { fields = {} }: AdoptSettings): Probe | undefined {
-  const raw = (heard?.fields ?? []).flatMap(({ field, value }) => {
-    const [metric, unit = null] = fields[field] ?? [];
-    return metric === undefined ? [] : { metric, unit, value };
-  });
-  const renamed = (heard?.values ?? []).map((each) => ({ ...each, metric: fields[each.metric]?.[0] ?? each.metric }));
-  const probes = [...renamed, ...raw].filter(isTemperature);
-  return probes.find(({ metric }) => metric === 'temperature') ?? probes[0];
-}
+const settingsOf = ({ name, model, fields }: AdoptedSensor): SensorSettings => ({
+  ...NO_SETTINGS,
+  name: name ?? '',
+  model: model ?? '',
+  fields: fields ?? {},
+});
 
+/** The adopted sensors. */
 export function SensorsPanel({ gateway, matches, changed }: SensorsPanelProps) {
   const t = gatewayTexts.value;
   const [editing, setEditing] = useState<SensorRow>();
-  const [adopted, setAdopted] = useState<{ device: string; name: string; probe: Probe }>();
   const rows = toRows(gateway).filter(({ sensor, name, heard }) =>
     matches(sensor, name, heard?.source, heard?.product),
   );
-  const adopt = async (row: SensorRow, settings: AdoptSettings = {}): Promise<void> => {
-    const { sensor, adoption } = row;
-    const { device } = await callApi(gatewaysApi.adopt, { params: { id: gateway.id }, body: { sensor, ...settings } });
-    showToast(adoption === undefined ? t.adopted(device) : t.saved(device));
+  const save = async ({ sensor, adoption }: SensorRow, settings: SensorSettings): Promise<void> => {
+    const { name, fields } = settings;
+    // An empty name or mapping removes the present one.
+    const body = { ...adoptionOf(sensor, settings), name, ...(adoption.fields !== null && { fields }) };
+    const { device } = await callApi(gatewaysApi.adopt, { params: { id: gateway.id }, body });
+    showToast(t.saved(device));
     changed();
-    const probe = adoption === undefined && !settings.resume ? findProbe(row, settings) : undefined;
-    if (probe !== undefined) setAdopted({ device, name: settings.name || row.name, probe });
   };
+  if (gateway.adopted.length === 0 && gateway.sensors.length > 0) return null;
   const emptyHint = hasOnlyFeeds(gateway) ? t.noStationsHint : t.noSensorsHint;
   return (
     <Panel title={t.sensors} aside={t.adoptedCount(gateway.devices)}>
-      <AdoptStations gateway={gateway.id} rows={rows} changed={changed} />
-      {rows.length === 0 ? (
+      {gateway.adopted.length === 0 && (
         <EmptyState title={t.noSensors} hint={gateway.state === 'revoked' ? undefined : emptyHint} />
-      ) : (
+      )}
+      {rows.length > 0 && (
         <Table class="cards sensors" columns={[t.sensor, t.values, [t.lastSeen, 'num'], null]}>
           {rows.slice(0, MAX_ROWS).map((row) => (
             <tr key={row.sensor}>
               <SensorCells {...row} />
               <td class="buttons">
                 {gateway.state !== 'revoked' && (
-                  <SensorButtons
-                    row={row}
-                    onAdopt={() => void withErrorToast(adopt)(row)}
-                    onEdit={() => setEditing(row)}
-                  />
+                  <button class="btn" aria-label={t.editTitle(row.name)} onClick={() => setEditing(row)}>
+                    {t.edit}
+                  </button>
                 )}
               </td>
             </tr>
@@ -82,14 +88,14 @@ export function SensorsPanel({ gateway, matches, changed }: SensorsPanelProps) {
       )}
       {rows.length > MAX_ROWS && <p class="body soft">{t.more(rows.length - MAX_ROWS)}</p>}
       {editing !== undefined && (
-        <AdoptDialog
-          row={editing}
-          onSubmit={(settings) => adopt(editing, settings)}
+        <SensorDialog
+          title={t.editTitle(editing.name)}
+          heard={editing.heard}
+          initial={settingsOf(editing.adoption)}
+          isNew={false}
+          onSubmit={(settings) => save(editing, settings)}
           onClose={() => setEditing(undefined)}
         />
-      )}
-      {editing === undefined && adopted !== undefined && (
-        <LimitsDialog key={adopted.device} {...adopted} onClose={() => setAdopted(undefined)} />
       )}
     </Panel>
   );
@@ -102,18 +108,14 @@ function SensorCells({ sensor, name, heard, adoption }: SensorRow) {
   const fields = isRead ? [] : (heard?.fields ?? []);
   const details = [
     name !== sensor && sensor,
-    adoption?.model ?? heard?.product,
+    adoption.model ?? heard?.product,
     heard?.source,
-    adoption?.disabled === true && t.disabled,
+    adoption.disabled && t.disabled,
   ];
   return (
     <>
       <td>
-        {adoption === undefined ? (
-          <b>{name}</b>
-        ) : (
-          <a href={`/devices/${encodeURIComponent(adoption.device)}`}>{name}</a>
-        )}
+        <a href={`/devices/${encodeURIComponent(adoption.device)}`}>{name}</a>
         <p class="small soft">{details.filter(Boolean).join(' · ')}</p>
       </td>
       <td>
@@ -123,46 +125,9 @@ function SensorCells({ sensor, name, heard, adoption }: SensorRow) {
             {field} {formatValue(value)} ({t.unmapped})
           </span>
         ))}
-        {heard !== undefined && values.length + fields.length === 0 && (
-          <span class="soft">
-            {adoption ? t.noValues : heard.station ? t.notSubscribed : heard.models ? t.needsModel : t.noValues}
-          </span>
-        )}
+        {heard !== undefined && values.length + fields.length === 0 && <span class="soft">{t.noValues}</span>}
       </td>
       <td class="num nowrap soft">{lastSeen !== null && <TimeAgo ms={lastSeen * 1000} />}</td>
-    </>
-  );
-}
-
-interface SensorButtonsProps {
-  readonly row: SensorRow;
-  readonly onAdopt: () => void;
-  readonly onEdit: () => void;
-}
-
-function SensorButtons({ row: { name, heard, adoption }, onAdopt, onEdit }: SensorButtonsProps) {
-  const t = gatewayTexts.value;
-  if (adoption !== undefined || heard === undefined) {
-    return (
-      <button class="btn" aria-label={t.editTitle(name)} onClick={onEdit}>
-        {t.edit}
-      </button>
-    );
-  }
-  const needsMapping = heard.values.length === 0 && (heard.fields ?? []).length > 0;
-  const hasSuggestions = Object.keys(heard.suggested_names ?? {}).length > 0;
-  const needsInput = heard.resumes !== null || heard.models !== undefined || needsMapping || hasSuggestions;
-  const label = heard.resumes === null ? t.adopt : t.resume;
-  return (
-    <>
-      {!needsInput && (
-        <button class="btn bare" aria-label={t.optionsFor(name)} onClick={onEdit}>
-          {t.options}
-        </button>
-      )}
-      <button class="btn main" aria-label={`${label} ${name}`} onClick={needsInput ? onEdit : onAdopt}>
-        {needsInput ? `${label}…` : label}
-      </button>
     </>
   );
 }

@@ -13,6 +13,7 @@ import { DateTime } from '../../components/badges.tsx';
 import { DisconnectedNotice } from '../../components/disconnected-notice.tsx';
 import { summariseEarthquake } from '../../components/earthquake.ts';
 import { Icon, severityIcon } from '../../components/icon.tsx';
+import { NewSensorsNotice } from '../../components/new-sensors-notice.tsx';
 import { useCurrentAndNextDrill } from '../../components/use-drills.ts';
 import { formatDateTime, roundDuration } from '../../format/times.ts';
 import { gatewayTexts } from '../../i18n/gateways/texts.ts';
@@ -165,6 +166,7 @@ export function AlertsAndProblemsList(props: Props) {
           <AlertRows alerts={first.slice(MAX_CARDS)} />
         </Group>
         <Findings level="problem" />
+        <NewSensorsNotice />
         <SetupChecklist onChange={onSetupChange} />
         {hasNoAlerts && <NoActiveAlerts platform={platform} nextDrill={next} />}
         <Findings level="unknown" />

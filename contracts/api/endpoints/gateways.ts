@@ -1,5 +1,11 @@
 import { z } from 'zod';
-import { adoptSensorSchema, gatewayIdSchema, gatewayTrustSchema, newGatewaySchema } from '../../operations/gateways.ts';
+import {
+  adoptSensorSchema,
+  gatewayIdSchema,
+  gatewayTrustSchema,
+  ignoreSensorsSchema,
+  newGatewaySchema,
+} from '../../operations/gateways.ts';
 import {
   GATEWAY_ENROL_PATH,
   GATEWAY_KEYS_PATH,
@@ -13,7 +19,13 @@ import {
   gatewaySyncRequestSchema,
 } from '../../protocol/gateway.ts';
 import { declareEndpoints } from '../endpoint.ts';
-import { addedGatewaySchema, gatewayDetailsSchema, gatewaysSchema } from '../gateways.ts';
+import {
+  addedGatewaySchema,
+  gatewayDetailsSchema,
+  gatewaysSchema,
+  newSensorsQuerySchema,
+  newSensorsSchema,
+} from '../gateways.ts';
 
 const { viewer, operator, admin, anyone, gateway } = declareEndpoints('Gateways', 'global');
 const params = z.object({ id: gatewayIdSchema });
@@ -36,6 +48,15 @@ export const gatewaysApi = {
     'Adopt a sensor as a device, or change its model or field mapping',
     { params, body: adoptSensorSchema, reply: z.object({ device: z.string() }) },
   ),
+  listNewSensors: operator('GET /v1/new-sensors', 'List the sensors that gateways hear and nobody has adopted', {
+    query: newSensorsQuerySchema,
+    reply: newSensorsSchema,
+  }),
+  ignore: operator('POST /v1/gateways/:id/ignored-sensors', 'Ignore new sensors, or let them wait again', {
+    params,
+    body: ignoreSensorsSchema,
+    reply: z.object({ changed: z.int() }),
+  }),
   trust: admin('PUT /v1/gateways/:id/trust', 'Trust a gateway, so that its devices vote separately', {
     ...changed,
     body: gatewayTrustSchema,

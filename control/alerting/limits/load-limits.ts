@@ -21,6 +21,9 @@ export interface LimitTarget {
   readonly device?: string | undefined;
 }
 
+/** A device that has no site, zone or tag, and that no rule names. */
+export const ANY_DEVICE: ScopedDevice = { device: '', zones: [], tags: [] };
+
 /** SQL for the newest version `r` of each rule. Add conditions with AND. */
 export const NEWEST_RULES_SQL = `
   SELECT ${ruleWithExtensionsSql('r.definition', 'r.extensions')} || jsonb_build_object('version', r.version, 'enabled', r.enabled) AS definition
@@ -43,7 +46,7 @@ export async function findScopeOf(
       `must be the id of a device, and there is no device ${device} in service: see "telltale devices list"`,
     );
   }
-  if (site === undefined) return successResult({ device: '', zones: [], tags: [] });
+  if (site === undefined) return successResult(ANY_DEVICE);
   const found = await findSite(database, { zones }, site);
   return found.ok ? successResult({ device: '', zones: [site], tags: [] }) : found;
 }

@@ -57,6 +57,11 @@ export async function loadGatewayDetails(stores: Stores, actor: Actor, id: strin
   if (!gateways.ok) return gateways;
   const gateway = gateways.value.find((each) => each.id === id);
   if (gateway === undefined) return gatewayNotFound(id);
+  return successResult({ ...gateway, ...(await loadHeardSensors(stores, gateway)) });
+}
+
+export async function loadHeardSensors(stores: Stores, gateway: Gateway): Promise<Omit<GatewayDetails, keyof Gateway>> {
+  const { id } = gateway;
   const { sensors, topics } =
     gateway.state === 'revoked' ? { sensors: [], topics: [] } : await watchGatewayInventory(stores.redis, id);
   const { rows } = await stores.database.query<
@@ -77,10 +82,9 @@ export async function loadGatewayDetails(stores: Stores, actor: Actor, id: strin
     )
     .map(({ sensor, name }) => ({ sensor, name, source: '', product: null, last_seen: null, values: [] }));
   const known = gateway.state === 'revoked' ? sensors : [...sensors, ...awaited];
-  return successResult({
-    ...gateway,
+  return {
     adopted: rows.filter((row) => row.is_own).map(({ is_own: _isOwn, is_older: _isOlder, ...adopted }) => adopted),
     sensors: known.map((heard) => ({ ...heard, resumes: resumable.get(heard.sensor) ?? null })),
     topics,
-  });
+  };
 }

@@ -1,10 +1,11 @@
 import type { Pool } from 'pg';
 import type { Overview, SetupProgress } from '../../../contracts/api/overview.ts';
 import { isEarthquakeRule } from '../../../core/alerts/is-earthquake.ts';
-import type { Actor } from '../../actor.ts';
+import { hasRole, type Actor } from '../../actor.ts';
 import { IS_USED_BY_ROUTE } from '../../notifications/channels/channel-scope.ts';
 import { hasOnlyDemo } from '../../system/demo/demo-manifest.ts';
 import type { DeviceDetailStores } from '../devices/load-device-details.ts';
+import type { WaitingSensorCounter } from '../gateways/new-sensors.ts';
 import type { FleetRoster, RosterDevice } from './fleet-roster.ts';
 
 export interface OverviewStores extends DeviceDetailStores {
@@ -12,11 +13,17 @@ export interface OverviewStores extends DeviceDetailStores {
 }
 
 /** What kind of fleet the actor has, and how far the installation is set up. */
-export async function loadOverview({ database, roster, rules }: OverviewStores, actor: Actor): Promise<Overview> {
+export async function loadOverview(
+  { database, roster, rules }: OverviewStores,
+  waiting: WaitingSensorCounter,
+  actor: Actor,
+): Promise<Overview> {
   const devices = await roster.read(actor.zones);
   const count = (wanted: RosterDevice['kind']): number => devices.filter(({ kind }) => kind === wanted).length;
   const [stations, sensors, unreported] = [count('station'), count('sensor'), count('unreported')];
   const hasEarthquakeRule = (await rules.quorums()).some(({ quorum }) => isEarthquakeRule(quorum));
+  // The rest of the overview must not fail with Redis.
+  const newSensors = hasRole(actor, 'operator') && actor.zones === null ? await waiting.count().catch(() => 0) : 0;
   return {
     stations,
     sensors,
@@ -25,6 +32,7 @@ export async function loadOverview({ database, roster, rules }: OverviewStores, 
     // A zone without stations must not learn that another zone detects earthquakes.
     detects_earthquakes: hasEarthquakeRule && (actor.zones === null || stations > 0),
     ...(actor.zones === null && (await hasOnlyDemo(database)) && { only_demo: true }),
+    ...(newSensors > 0 && { new_sensors: newSensors }),
     setup: actor.role === 'admin' && actor.zones === null ? await loadSetupProgress(database) : null,
   };
 }

@@ -27,6 +27,7 @@ const SECTIONS = [
   'compare',
   'devices',
   'gateways',
+  'new-sensors',
   'drills',
   'leave',
   'plan',

@@ -3,7 +3,9 @@ import type { Actor } from '../../../control/actor.ts';
 import type { RegistryWriteResult } from '../../../control/change-registry.ts';
 import { adoptSensor } from '../../../control/fleet/gateways/adopt-sensor.ts';
 import { addGateway, revokeGateway, setGatewayTrust } from '../../../control/fleet/gateways/change-gateways.ts';
+import { ignoreSensors } from '../../../control/fleet/gateways/ignore-sensors.ts';
 import { listGateways, loadGatewayDetails } from '../../../control/fleet/gateways/list-gateways.ts';
+import { listNewSensors } from '../../../control/fleet/gateways/new-sensors.ts';
 import { registerGatewayKeys } from '../../../control/fleet/gateways/register-gateway-keys.ts';
 import { enrolGateway, syncGateway } from '../../../control/fleet/gateways/serve-gateway.ts';
 import type { Outcome } from '../../../control/outcome.ts';
@@ -28,6 +30,8 @@ export function addGatewayRoutes(operations: OperationRouter, stores: Stores, co
     get: ({ actor, params }) => loadGatewayDetails(stores, actor, params.id),
     revoke: ({ actor, params }) => whenLive(revokeGateway(stores, actor, params.id)),
     adopt: ({ actor, params, body }) => whenCommitted(adoptSensor(stores, actor, params.id, body)),
+    listNewSensors: ({ actor, query }) => listNewSensors(stores, actor, query),
+    ignore: ({ actor, params, body }) => ignoreSensors(stores, actor, params.id, body),
     trust: ({ actor, params }) => whenLive(setGatewayTrust(stores, actor, params.id, true)),
     untrust: ({ actor, params }) => whenLive(setGatewayTrust(stores, actor, params.id, false)),
   });

@@ -1,6 +1,7 @@
 import { overviewApi } from '../../../contracts/api/endpoints/overview.ts';
 import type { CoverageService } from '../../../control/fleet/coverage/coverage-service.ts';
 import type { DeviceDetailStores } from '../../../control/fleet/devices/load-device-details.ts';
+import { WaitingSensorCounter } from '../../../control/fleet/gateways/new-sensors.ts';
 import { FleetRoster } from '../../../control/fleet/overview/fleet-roster.ts';
 import { loadOverview } from '../../../control/fleet/overview/load-overview.ts';
 import { SensorTileService } from '../../../control/fleet/overview/sensor-tiles.ts';
@@ -17,10 +18,11 @@ export function addOverviewRoutes(
   const stores = { ...given, roster: new FleetRoster(given) };
   const tiles = new SensorTileService(stores);
   const traces = new StationTraceService(stores);
+  const waiting = new WaitingSensorCounter(stores);
   operations.bind(overviewApi, {
     getCoverage: async ({ actor }) => successResult(await coverage.find(actor)),
     getPlanBasis: async ({ actor }) => successResult(await coverage.findPlanBasis(actor)),
-    get: async ({ actor }) => successResult(await loadOverview(stores, actor)),
+    get: async ({ actor }) => successResult(await loadOverview(stores, waiting, actor)),
     getTown: async () => successResult(await loadTownSetup(stores)),
     listSensors: async ({ actor, query }) => successResult(await tiles.list(actor, query)),
     listTraces: async ({ actor, query }) => successResult(await traces.list(actor, query)),

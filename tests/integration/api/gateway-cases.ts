@@ -33,6 +33,18 @@ export const GATEWAY_CASES: Readonly<Record<string, RouteCases>> = {
       pointer: '/fields/t',
     },
   },
+  'GET /v1/new-sensors': {
+    needs: 'operator',
+    isGlobal: true,
+    right: { path: '/v1/new-sensors' },
+    bad: { path: '/v1/new-sensors?gateway=Town', pointer: '/gateway' },
+  },
+  'POST /v1/gateways/{id}/ignored-sensors': {
+    needs: 'operator',
+    isGlobal: true,
+    right: { path: `${PATH}/ignored-sensors`, body: { sensors: ['never-heard'], ignored: false } },
+    bad: { path: `${PATH}/ignored-sensors`, body: { sensors: ['never-heard'] }, pointer: '/sensors' },
+  },
   'PUT /v1/gateways/{id}/trust': {
     needs: 'admin',
     isGlobal: true,

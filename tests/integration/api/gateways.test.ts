@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { gatewayDetailsSchema } from '../../../contracts/api/gateways.ts';
+import { gatewayDetailsSchema, newSensorsSchema } from '../../../contracts/api/gateways.ts';
 import { gatewaySyncReplySchema } from '../../../contracts/protocol/gateway.ts';
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { parseApiKeyRecord, parseDeviceRecord } from '../../../contracts/redis/registry.ts';
@@ -56,6 +56,38 @@ test('a token enrols one gateway, which can repeat the request after a lost repl
   const late = String((await ask('POST', '/v1/gateways', { id: 'late' })).body['token']);
   await api.stores.database.query(`UPDATE gateways SET token_expires_at = now() WHERE id = 'late'`);
   assert.equal((await other.enrol(late)).status, 401);
+});
+
+test('new sensors wait until they are adopted or ignored, and only those who can adopt them are told', async () => {
+  const station = { lat: 38, lon: -122, delay_s: null, timing_quality: null, stalled: [], suspended: null };
+  const [attic, porch] = [await GatewayClient.enrol(api, 'attic'), await GatewayClient.enrol(api, 'porch')];
+  await attic.announce(...['new', 'kept', 'old', 'foreign'].map((sensor) => heardSensor(sensor)));
+  await porch.announce(heardSensor('foreign'), heardSensor('NC.FAR', { station }));
+  for (const sensor of ['kept', 'old']) await adopt('attic', { sensor });
+  await ask('DELETE', '/v1/devices/old');
+  const settings = { REDIS_URL: api.stores.server.url, DATABASE_URL: api.stores.databaseUrl };
+  assert.match((await runTelltale(['gateways', 'ignore', 'attic', 'foreign'], settings)).stderr, /sensors ignored: 1/);
+  const listed = async (query = '') =>
+    newSensorsSchema
+      .parse((await ask('GET', `/v1/new-sensors${query}`)).body)
+      .items.map(({ gateway, sensor, state }) => `${gateway} ${sensor} ${state}`);
+  assert.deepEqual(await listed(), [
+    'attic foreign ignored',
+    'attic new waiting',
+    'attic old retired',
+    'porch foreign waiting',
+  ]);
+  assert.deepEqual(await listed('?gateway=porch'), ['porch NC.FAR waiting', 'porch foreign waiting']);
+
+  const countFor = async (bearer: string) =>
+    (await api.ask('GET', '/v1/overview', { token: bearer })).body['new_sensors'];
+  await ask('PUT', '/v1/sites/loft', { name: 'Loft' });
+  const viewer = await api.signInAs({ handle: 'viewer', role: 'viewer' });
+  const local = await api.signInAs({ handle: 'local', role: 'operator', zones: ['loft'] });
+  assert.deepEqual([await countFor(token), await countFor(viewer), await countFor(local)], [2, undefined, undefined]);
+  await adopt('attic', { sensor: 'new' });
+  await ask('DELETE', '/v1/gateways/porch');
+  assert.equal(await countFor(token), undefined);
 });
 
 test('a public station on two trusted gateways is two devices and one vote', async () => {

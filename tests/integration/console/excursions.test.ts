@@ -143,6 +143,7 @@ test('an installation without seismic sensors sees no seismic terms', async () =
     ...settings,
     '/devices/north-1',
     '/gateways',
+    '/new-sensors',
     '/records',
     '/rules/range',
   ];

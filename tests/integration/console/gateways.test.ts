@@ -1,14 +1,19 @@
 import assert from 'node:assert/strict';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import type { Page } from 'puppeteer-core';
 import { dataCentreSchema } from '../../../contracts/api/data-centres.ts';
 import type { GatewayStatus } from '../../../contracts/protocol/gateway.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { setLimit } from '../../../control/alerting/limits/set-limit.ts';
 import { loadActiveRules } from '../../../control/alerting/rules/active-rules.ts';
 import { loadGatewayDetails } from '../../../control/fleet/gateways/list-gateways.ts';
+import { saveSite } from '../../../control/fleet/zones/save-site.ts';
 import { setDataCentres } from '../../../control/seismic/data-centres/data-centres.ts';
+import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { says } from '../../../testbed/browser/console-browser.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
+import { GatewaySite } from '../../../testbed/stack/gateway-site.ts';
 import {
   assertForEverybody,
   choose,
@@ -22,7 +27,10 @@ import {
   textOf,
   type,
 } from '../../support/console-browser.ts';
+import { endWithTests } from '../../support/end-with-tests.ts';
+import { eventually } from '../../support/eventually.ts';
 import { GatewayClient, HEALTHY_STATUS, heardSensor } from '../../support/gateway-client.ts';
+import { temporaryFolderWith } from '../../support/miniseed-folder.ts';
 import { startRegistryWorker } from '../../support/registry-worker.ts';
 import { openApi, type RunningApi } from '../../support/running-api.ts';
 import { SHARD_COUNT } from '../../support/worker-stores.ts';
@@ -74,30 +82,36 @@ test('an operator adds a gateway, adopts what it hears, trusts it and revokes it
   await says(page, PAYLOAD);
   await assertForEverybody(page);
 
-  await clickOn(page, '[aria-label="Adopt Vaccine fridge"]');
-  await says(page, 'Current value: 4');
-  await choose(page, 'Limits', 'Freezer');
-  await says(page, 'already outside these limits');
-  await choose(page, 'Limits', 'Fridge');
-  await says(page, 'No rule raises an alert if this sensor stops reporting.');
-  await assertForEverybody(page);
-  await submit();
-  await page.waitForSelector('[aria-label="Edit Vaccine fridge"]');
-  await clickOn(page, '[aria-label^="Adopt eui"]');
+  await click(page, 'Example request');
+  await says(page, 'mosquitto_pub -L mqtt://127.0.0.1:1883/sensors/my-sensor');
+  await says(page, '1 selected');
+  await clickOn(page, '[aria-label^="Options for eui"]');
   await page.locator('dialog[open] [name=metric-0]').fill('temperature');
   await page.type('[name=unit-0]', 'Cel');
-  await clickOn(page, 'dialog[open] .btn.main');
-  await says(page, 'Enter a lower limit');
-  await press(page, 'Not now');
-  const [rule] = await loadActiveRules(api.stores.database);
-  assert.deepEqual(rule?.kind === 'threshold' && rule.scope.devices, ['ds18b20-0316a279']);
-  await clickOn(page, '[aria-label^="Adopt shake"]');
-  await page.locator('dialog[open] [name=model]').fill('RS4D');
+  await type(page, 'Device ID', 'ds18b20-0316a279');
   await submit();
+  await fill(page, 'Name of eui', 'Silo');
+  await choose(page, 'Model of shake', 'RS4D');
+  // The second row fails, because the first has just taken its id.
+  await press(page, 'Adopt 3 sensors');
+  await says(page, 'Adopted 2 sensors. 1 failed');
+  await shows(page, /Not adopted.*ds18b20-0316a279/s, '.inbox [role=alert]');
+  await page.waitForSelector('[aria-label="Edit Vaccine fridge"]');
+  await clickOn(page, '[aria-label^="Options for eui"]');
+  await type(page, 'Device ID', 'silo');
+  await type(page, 'Latitude', '42,5');
+  await type(page, 'Longitude', '13');
+  await submit();
+  await press(page, 'Adopt 1 sensor');
+  await page.waitForSelector('[aria-label="Edit Silo"]');
+  const placed = await api.stores.database.query('SELECT ST_Y(position::geometry) AS lat FROM devices WHERE id = $1', [
+    'silo',
+  ]);
+  assert.deepEqual(placed.rows, [{ lat: 42.5 }]);
   const adopted = (await gateway.sync()).body['adopted'] as { model: unknown; fields: unknown }[];
   assert.deepEqual(
     adopted.map(({ model, fields }) => model ?? fields),
-    [null, { TempC: ['temperature', 'Cel'] }, 'RS4D'],
+    [null, 'RS4D', { TempC: ['temperature', 'Cel'] }],
   );
 
   await browser.go(page, '/devices/ds18b20-0316a279');
@@ -115,10 +129,8 @@ test('an operator adds a gateway, adopts what it hears, trusts it and revokes it
   await browser.go(page, '/devices/ds18b20-0316a279');
   await says(page, 'Signed by gateway');
   // No broadcaster runs here.
-  assert.deepEqual(
-    browser.faults.filter((fault) => !fault.includes('/ws/alerts')),
-    [],
-  );
+  const faults = browser.faults.filter((fault) => !fault.includes('/ws/alerts'));
+  assert.match(faults.join('\n'), /^.* 409 \(Conflict\)$/, 'only the refused adoption');
 
   const feed = await GatewayClient.enrol(api, 'feed');
   const station = { lat: 38, lon: -122, delay_s: 6.2, timing_quality: 90, stalled: ['NC.A..HNE'], suspended: null };
@@ -134,12 +146,88 @@ test('an operator adds a gateway, adopts what it hears, trusts it and revokes it
   );
   await page.goto(`${api.url}/gateways/feed`);
   await says(page, 'These stations are one vote');
+  await press(page, 'Adopt 2 sensors');
   await says(page, 'Delay 6.2 s · Timing quality 90 % · Stalled: NC.A..HNE');
   await says(page, '2 × A record is flagged as a calibration signal.');
-  await press(page, 'Adopt 2 stations');
   await says(page, '2 adopted');
 
   await connectPlannedStations(api, page);
+});
+
+const SECRET = 'a-secret-of-20-chars';
+const MARKUP = '<img src=x onerror=alert(1)>';
+const SITES = ['North', 'South', 'Garden'];
+
+test('twelve sensors in three sites are adopted with at most ten clicks', async () => {
+  await using api = await openApi();
+  const { stores } = api;
+  using folder = temporaryFolderWith({ secret: SECRET });
+  const port = String(await findFreePort());
+  await using gateway = await GatewaySite.open(
+    { stores, redisUrl: '', consoleUrl: api.url, folder: folder.path, onStart: endWithTests },
+    'home',
+    ['--webhook-port', port, '--webhook-secret-file', join(folder.path, 'secret')],
+  );
+  const send = (sensor: string, body: object) =>
+    fetch(`http://127.0.0.1:${port}/sensors/${sensor}?p=${SECRET}`, { method: 'POST', body: JSON.stringify(body) });
+  const ids = Array.from({ length: 12 }, (_, index) => `esp-${10 + index}`);
+  await send('esp-10', { temperature: 48.2, humidity: MARKUP });
+  for (const id of ids.slice(1)) await send(id, { temperature: 21.5, humidity: 47, water_leak: false });
+  for (const name of ['North', 'South']) valueOf(await saveSite(stores, ADMIN, { id: name.toLowerCase(), name }));
+  valueOf(await setLimit(stores, ADMIN, { metric: 'temperature', above: 28, unit: 'Cel' }));
+  valueOf(await setLimit(stores, ADMIN, { metric: 'temperature', site: 'north', below: 5, unit: 'Cel' }));
+  await eventually(async () => assert.equal((await gateway.details()).sensors.length, ids.length));
+  await api.signInAs({ handle: 'ana', role: 'admin' });
+  await using browser = await openConsoleBrowser(api.url);
+  const page = await browser.open(`/#welcome=${await api.createLink('ana')}`);
+  await says(page, '12 new sensors are waiting');
+  // With a mouse, a choice from a list takes two clicks. Enter in a form makes a click without a pointer.
+  await page.evaluate(`globalThis.clicks = 0;
+    addEventListener('click', ({ target }) => (clicks += target.closest('dialog') ? 0 : 1), true);
+    addEventListener('change', ({ target, isTrusted }) => (clicks += target.matches('select') && !isTrusted ? 2 : 0), true);`);
+
+  await click(page, '12 new sensors are waiting');
+  await shows(page, /Above 28\s°C All devices\s+Beyond it now/, '.inbox .limit');
+  await page.click('[aria-label="Name of esp-10"]');
+  for (const id of ids) {
+    await page.keyboard.sendCharacter(`Room ${id}`);
+    await page.keyboard.press('Enter');
+  }
+  await page.focus('[aria-label^="Unit of temperature of esp-10"]');
+  await page.keyboard.press('ArrowDown');
+  await choose(page, 'Site of esp-14', 'South');
+  await choose(page, 'Site of esp-10', 'North');
+  await choose(page, 'Site of esp-18', '+ New site');
+  await page.waitForSelector('dialog[open]');
+  await page.keyboard.type('Garden\n');
+  await page.waitForSelector('dialog[open]', { hidden: true });
+  await shows(page, /Below 5\s°C \(41\s°F\) Site/, '.inbox .limit');
+  await send('neighbour', { temperature: 3 });
+  await says(page, '13 new sensors are waiting');
+  await assertForEverybody(page);
+  await press(page, 'Adopt 12 sensors');
+  await says(page, 'Adopted 12 sensors');
+  const clicks = Number(await page.evaluate('clicks'));
+  assert.ok(clicks <= 10, `${clicks} clicks`);
+
+  const { rows } = await stores.database.query(
+    'SELECT id, name, site, fields FROM devices JOIN gateway_devices ON device_id = id ORDER BY id',
+  );
+  const expected = ids.map((id, index) => ({
+    id,
+    name: `Room ${id}`,
+    site: SITES[Math.floor(index / 4)],
+    fields: index === 0 ? { temperature: ['temperature', 'degF'] } : null,
+  }));
+  assert.deepEqual(rows, expected);
+
+  await click(page, 'Select neighbour');
+  await press(page, 'Ignore selected');
+  await says(page, 'No new sensors are waiting');
+  await press(page, 'Ignored sensors (1)');
+  await click(page, 'Select neighbour');
+  await press(page, 'Stop ignoring');
+  await says(page, '1 new sensor is waiting');
 });
 
 /** The path from the plan, with everything that can interrupt it. `e2e/public-stations` has it with a real gateway. */

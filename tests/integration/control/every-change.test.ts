@@ -108,6 +108,7 @@ import { muteRule, unmuteRule } from '../../../control/alerting/rules/mute-rule.
 import { generateApiKey } from '../../../control/fleet/credentials/write-api-keys.ts';
 import { adoptSensor } from '../../../control/fleet/gateways/adopt-sensor.ts';
 import { addGateway, revokeGateway, setGatewayTrust } from '../../../control/fleet/gateways/change-gateways.ts';
+import { ignoreSensors } from '../../../control/fleet/gateways/ignore-sensors.ts';
 import { registerGatewayKeys } from '../../../control/fleet/gateways/register-gateway-keys.ts';
 import { enrolGateway, gatewayActor, syncGateway } from '../../../control/fleet/gateways/serve-gateway.ts';
 import { HEALTHY_STATUS, heardSensor } from '../../support/gateway-client.ts';
@@ -292,6 +293,11 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
     const inventory = { sensors: [heardSensor('probe')], topics: [] };
     await syncGateway(stores, 'barn', { revision: null, status: HEALTHY_STATUS, inventory });
     resultOf(await adoptSensor(stores, ADMIN, 'barn', { sensor: 'probe' }));
+  },
+  ignoreSensors: async () => {
+    const inventory = { sensors: [heardSensor('probe'), heardSensor('neighbour')], topics: [] };
+    await syncGateway(stores, 'barn', { revision: null, status: HEALTHY_STATUS, inventory });
+    valueOf(await ignoreSensors(stores, ADMIN, 'barn', { sensors: ['neighbour'], ignored: true }));
   },
   registerGatewayKeys: async () => {
     const keys = [{ device: 'probe', ...newKey('1'), api_key: generateApiKey().text }];

@@ -1,32 +1,23 @@
 import { Fragment } from 'preact';
 import { useState } from 'preact/hooks';
-import { isPlainSender, type AdoptedSensor, type DiscoveredSensor } from '../../../contracts/api/gateways.ts';
+import { isPlainSender, type DiscoveredSensor } from '../../../contracts/api/gateways.ts';
 import { Dialog } from '../../components/dialog.tsx';
-import { SelectField, TextField } from '../../components/form.tsx';
+import { Checkbox, SelectField, TextField } from '../../components/form.tsx';
 import { SiteField } from '../../components/site-field.tsx';
-import { degreesOf, getFormText } from '../../format/form-data.ts';
+import { getFormText } from '../../format/form-data.ts';
 import { gatewayTexts } from '../../i18n/gateways/texts.ts';
 import { texts } from '../../i18n/texts.ts';
 import { formatValue } from './gateway-status.tsx';
+import type { SensorSettings } from './inbox/drafts.ts';
 
-export interface SensorRow {
-  readonly sensor: string;
-  readonly name: string;
+interface SensorDialogProps {
+  readonly title: string;
   /** Undefined for an adopted sensor that the gateway does not list at the moment. */
   readonly heard: DiscoveredSensor | undefined;
-  readonly adoption: AdoptedSensor | undefined;
-}
-
-export interface AdoptSettings {
-  readonly name?: string;
-  readonly site?: string;
-  readonly resume?: boolean;
-  readonly fields?: Readonly<Record<string, readonly [metric: string, unit: string | null]>>;
-}
-
-interface AdoptDialogProps {
-  readonly row: SensorRow;
-  readonly onSubmit: (settings: AdoptSettings) => Promise<void>;
+  readonly initial: SensorSettings;
+  /** An adopted sensor's id, site and position are changed on its device's page. */
+  readonly isNew: boolean;
+  readonly onSubmit: (settings: SensorSettings) => Promise<void> | void;
   readonly onClose: () => void;
 }
 
@@ -41,14 +32,15 @@ const COMMON_METRICS = [
   'water_leak',
   'co2',
 ];
-const COMMON_UNITS = ['Cel', '%RH', '%', 'V', 'mV', 'Pa', 'hPa', 'm', 'mm', 'lx', 'ppm', 'W'];
+export const COMMON_UNITS =
+  'Cel degF K %RH % V mV A W kW kWh Pa hPa bar psi m cm mm in m/s km/h lx ppm ug/m3 dBm'.split(' ');
 
-export function AdoptDialog({ row: { sensor, name, heard, adoption }, onSubmit, onClose }: AdoptDialogProps) {
+/** The options of a row in the inbox, and the settings of an adopted sensor. */
+export function SensorDialog({ title, heard, initial, isNew, onSubmit, onClose }: SensorDialogProps) {
   const t = gatewayTexts.value;
-  const resumes = adoption === undefined ? (heard?.resumes ?? undefined) : undefined;
-  const isNew = adoption === undefined && resumes === undefined;
-  const [site, setSite] = useState('');
-  const mapped = new Map(Object.entries(adoption?.fields ?? {}));
+  const [site, setSite] = useState(initial.site);
+  const [resume, setResume] = useState(initial.resume);
+  const mapped = new Map(Object.entries(initial.fields));
   const canRename = heard?.suggested_names !== undefined;
   // The raw fields of such a sensor have a colon, which a metric name cannot.
   const isRename = (field: string): boolean => canRename && !field.includes(':');
@@ -61,63 +53,46 @@ export function AdoptDialog({ row: { sensor, name, heard, adoption }, onSubmit, 
     ...(heard?.fields ?? []).map(({ field, value }) => [field, formatValue(value)] as const),
   ]);
   // A resumed device keeps its model and mapping.
-  const fields = resumes === undefined ? [...new Set([...mapped.keys(), ...suggested.keys(), ...samples.keys()])] : [];
+  const fields = resume ? [] : [...new Set([...mapped.keys(), ...suggested.keys(), ...samples.keys()])];
   const submit = async (form: FormData): Promise<void> => {
     const text = (field: string): string => getFormText(form, field).trim();
-    const mapping = fields.flatMap((field, index) =>
-      text(`metric-${index}`) === ''
-        ? []
-        : [[field, [text(`metric-${index}`), text(`unit-${index}`) || null]] as const],
+    const mapping = fields.flatMap((field, index): [string, [string, string | null]][] =>
+      text(`metric-${index}`) === '' ? [] : [[field, [text(`metric-${index}`), text(`unit-${index}`) || null]]],
     );
     await onSubmit({
-      ...(resumes === undefined ? { name: text('name') } : { device: resumes, resume: true }),
-      ...(isNew && text('device') !== '' && { device: text('device') }),
-      ...(text('site') !== '' && { site: text('site') }),
-      ...(text('model') !== '' && { model: text('model') }),
-      ...(text('lat') + text('lon') !== '' && { lat: degreesOf(text('lat')), lon: degreesOf(text('lon')) }),
-      ...(fields.length > 0 && { fields: Object.fromEntries(mapping) }),
+      name: text('name'),
+      site: site.trim(),
+      device: text('device'),
+      resume,
+      model: text('model'),
+      fields: Object.fromEntries(mapping),
+      lat: text('lat'),
+      lon: text('lon'),
     });
   };
-  if (resumes !== undefined)
-    return (
-      <Dialog
-        title={t.resumeTitle(name)}
-        hint={t.resumeHint(resumes)}
-        submitLabel={t.resume}
-        onSubmit={submit}
-        onClose={onClose}
-      />
-    );
   return (
-    <Dialog
-      title={isNew ? t.adoptTitle(name) : t.editTitle(name)}
-      submitLabel={isNew ? t.adopt : t.save}
-      onSubmit={submit}
-      onClose={onClose}
-    >
-      <TextField
-        label={t.deviceName}
-        name="name"
-        maxLength={100}
-        defaultValue={(isNew ? heard?.name : adoption?.name) ?? ''}
-      />
+    <Dialog title={title} submitLabel={isNew ? t.done : t.save} onSubmit={submit} onClose={onClose}>
+      <TextField label={t.deviceName} name="name" maxLength={100} defaultValue={initial.name} />
       {isNew && (
-        <TextField
-          label={t.deviceId}
-          name="device"
-          required={!heard?.station}
-          maxLength={128}
-          defaultValue={heard?.station ? '' : sensor}
-          placeholder={sensor}
-        />
+        <>
+          <TextField
+            label={t.deviceId}
+            name="device"
+            required={resume}
+            maxLength={128}
+            defaultValue={initial.device}
+            placeholder={heard?.sensor}
+          />
+          <Checkbox label={t.continues} checked={resume} onToggle={setResume} />
+          <SiteField value={site} onChange={setSite} />
+        </>
       )}
-      {isNew && <SiteField value={site} onChange={setSite} />}
-      {heard?.models !== undefined && (
+      {heard?.models !== undefined && !resume && (
         <SelectField
           label={t.model}
           name="model"
           required
-          defaultValue={adoption?.model ?? ''}
+          defaultValue={initial.model}
           options={[['', t.chooseModel], ...heard.models.map((model) => [model, model] as const)]}
         />
       )}
@@ -138,7 +113,7 @@ export function AdoptDialog({ row: { sensor, name, heard, adoption }, onSubmit, 
                   list="gateway-metrics"
                   aria-label={t.metricOf(field)}
                   placeholder={isRename(field) ? field : t.metric}
-                  defaultValue={(isNew ? suggested.get(field) : mapped.get(field)?.[0]) ?? ''}
+                  defaultValue={mapped.get(field)?.[0] ?? ''}
                 />
                 {isRename(field) ? (
                   <span />
@@ -162,8 +137,8 @@ export function AdoptDialog({ row: { sensor, name, heard, adoption }, onSubmit, 
       {isNew && !heard?.station && (
         <>
           <div class="position">
-            <TextField label={t.latitude} name="lat" />
-            <TextField label={t.longitude} name="lon" />
+            <TextField label={t.latitude} name="lat" defaultValue={initial.lat} />
+            <TextField label={t.longitude} name="lon" defaultValue={initial.lon} />
           </div>
           <p class="small">{heard?.models === undefined ? t.positionHint : texts.value.lifeCycle.needsPosition}</p>
         </>

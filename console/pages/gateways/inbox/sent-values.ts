@@ -1,0 +1,64 @@
+/** A new sensor's values as it sends them, under the names and units that a mapping would give them. */
+import { isPlainSender, type NewSensor } from '../../../../contracts/api/gateways.ts';
+import type { FieldMapping } from '../../../../contracts/protocol/gateway.ts';
+import { familiarUnitOf } from '../../../../core/telemetry/familiar-unit.ts';
+import { compatibleUnits, converterBetween } from '../../../../core/telemetry/unit-conversion.ts';
+
+type HeardValue = NewSensor['values'][number];
+
+export interface SentValue extends Pick<HeardValue, 'metric' | 'value' | 'unit'> {
+  /** The sensor's own name for it. */
+  readonly field: string;
+  readonly isGuessed: boolean;
+  /** Present if the user can choose its unit: how the gateway reads it without a mapping. */
+  readonly unmapped?: Pick<HeardValue, 'metric' | 'unit'> | undefined;
+}
+
+export function sentValuesOf(sensor: NewSensor, fields: FieldMapping): readonly SentValue[] {
+  const mapping = new Map(Object.entries(fields));
+  const read = sensor.values.map((heard): SentValue => {
+    const field = mappableFieldOf(sensor, heard);
+    const sent = { ...heard, ...asSent(heard), isGuessed: heard.unit_source === 'guess' };
+    if (field === undefined)
+      return { ...sent, field: heard.metric, metric: mapping.get(heard.metric)?.[0] ?? heard.metric };
+    const isStated = heard.unit !== null && heard.unit_source !== undefined && !sent.isGuessed;
+    const choice = typeof heard.value === 'number' &&
+      !isStated && { unmapped: { metric: heard.metric, unit: sent.unit } };
+    const [metric, unit = null] = mapping.get(field) ?? [];
+    if (metric === undefined) return { ...sent, field, ...choice };
+    return { field, metric, unit, value: heard.raw ?? heard.value, isGuessed: false, ...choice };
+  });
+  const onlyMapped = (sensor.fields ?? []).flatMap(({ field, value }) => {
+    const [metric, unit = null] = mapping.get(field) ?? [];
+    if (metric === undefined || read.some((each) => each.field === field)) return [];
+    return { field, metric, value, unit, isGuessed: false };
+  });
+  return [...read, ...onlyMapped];
+}
+
+/** Undefined if a mapping can only rename the value. */
+function mappableFieldOf(sensor: NewSensor, { field, metric, value }: HeardValue): string | undefined {
+  if (!isPlainSender(sensor)) return sensor.suggested_names === undefined ? field : undefined;
+  // A gateway of 0.6.0 does not name the field, but lists all fields of a plain sender.
+  return field ?? sensor.fields?.find((each) => each.field === metric && each.value === value)?.field;
+}
+
+/** Undoes the gateway's conversion to the stored unit. */
+function asSent({ metric, value, unit, raw }: HeardValue): Pick<HeardValue, 'value' | 'unit'> {
+  if (unit === null || typeof value !== 'number') return { value, unit };
+  const familiar = familiarUnitOf(unit, Math.abs(value), metric);
+  const valueIn = (other: string): number => converterBetween(unit, other)?.convert(value) ?? value;
+  const givesRaw = (other: string): boolean => raw !== undefined && Math.abs(valueIn(other) / raw - 1) < 1e-6;
+  const sent = [familiar, ...compatibleUnits(unit)].find(givesRaw) ?? familiar;
+  return { value: valueIn(sent), unit: sent };
+}
+
+/** The mapping after the user has chosen a unit. Going back to the gateway's own reading removes the entry. */
+export function withUnitChosen(
+  fields: FieldMapping,
+  { field, metric, unmapped }: SentValue,
+  unit: string | null,
+): FieldMapping {
+  const others = Object.fromEntries(Object.entries(fields).filter(([name]) => name !== field));
+  return metric === unmapped?.metric && unit === unmapped.unit ? others : { ...others, [field]: [metric, unit] };
+}

@@ -1,0 +1,50 @@
+import { isPlainSender } from '../../../../contracts/api/gateways.ts';
+import { gatewayTexts } from '../../../i18n/gateways/texts.ts';
+import { formatValue } from '../gateway-status.tsx';
+import type { InboxRow } from './drafts.ts';
+
+const MAX_SHOWN = 4;
+
+interface UnreadField {
+  readonly field: string;
+  readonly value?: number | boolean | string | undefined;
+  /** The gateway's explanation, in English. Absent for a field that only lacks a mapping. */
+  readonly reason?: string;
+}
+
+/** The fields that would not be stored. A plain sender's `fields` are read without a mapping. */
+export function unreadFieldsOf({ sensor, draft }: InboxRow): readonly UnreadField[] {
+  if (draft.resume) return [];
+  const explained = sensor.not_understood ?? [];
+  const unmapped = (isPlainSender(sensor) ? [] : (sensor.fields ?? [])).filter(
+    ({ field }) => ![...explained, ...sensor.values].some((each) => each.field === field),
+  );
+  return [...explained, ...unmapped].filter(({ field }) => !Object.hasOwn(draft.fields, field));
+}
+
+const formatField = ({ field, value }: UnreadField): string =>
+  value === undefined ? field : `${field}: ${formatValue(value)}`;
+
+export function UnreadFields({ row }: { readonly row: InboxRow }) {
+  const t = gatewayTexts.value.inbox;
+  const fields = unreadFieldsOf(row);
+  const explained = fields.filter(({ reason }) => reason !== undefined).slice(0, MAX_SHOWN);
+  const others = fields.filter((field) => !explained.includes(field));
+  return (
+    <>
+      {explained.map((each) => (
+        <p key={each.field} class="remark">
+          <b>{t.unread}</b> <code>{formatField(each)}</code> <span lang="en">{each.reason}</span>
+        </p>
+      ))}
+      {others.length > 0 && (
+        <p class="remark">
+          <b>{t.notStored}</b>
+          {others.map((each) => (
+            <code key={each.field}>{formatField(each)}</code>
+          ))}
+        </p>
+      )}
+    </>
+  );
+}
