@@ -95,21 +95,27 @@ CREATE FUNCTION public.calibrated_latest(device text, metric text, from_time tim
     AS $$
 DECLARE
   series_id integer := (SELECT m.metric_id FROM metrics m WHERE m.device_id = device AND m.name = metric);
+  kept record;
   span record;
   last_minutes timestamptz;
 BEGIN
-  -- The readings of the last hour, or of the last minute, may all be after the range, so the one before is searched too.
-  FOR span IN
-    SELECT h.time AS first_at, least(h.time + interval '1 hour', to_time) AS end_at FROM readings_hour h
-    WHERE h.device_id = device AND h.metric_id = series_id AND h.time > from_time - interval '1 hour' AND h.time < to_time
-    ORDER BY h.time DESC LIMIT 2
+  FOR kept IN
+    SELECT lower(part) AS from_at, upper(part) AS to_at
+    FROM unnest(multirange(tstzrange(from_time, greatest(from_time, to_time))) - voided_times(device, series_id)) AS part ORDER BY 1 DESC
   LOOP
-    SELECT m.time INTO last_minutes FROM minutes_between(device, series_id, span.first_at, span.end_at) m ORDER BY 1 DESC OFFSET 1 LIMIT 1;
-    RETURN QUERY SELECT r.time, add_offset(r.value, c.value_offset), r.value_string, r.value_bool, r.value_sum
-      FROM (SELECT * FROM readings_between(device, metric, greatest(from_time, span.first_at, last_minutes), span.end_at) newest
-            ORDER BY newest.time DESC LIMIT 1) r
-      LEFT JOIN offset_periods(device, metric) c ON r.time >= c.from_at AND r.time < c.to_at;
-    EXIT WHEN FOUND;
+    -- The readings of the last hour, or of the last minute, may all be after the range, so the one before is searched too.
+    FOR span IN
+      SELECT h.time AS first_at, least(h.time + interval '1 hour', kept.to_at) AS end_at FROM readings_hour h
+      WHERE h.device_id = device AND h.metric_id = series_id AND h.time > kept.from_at - interval '1 hour' AND h.time < kept.to_at
+      ORDER BY h.time DESC LIMIT 2
+    LOOP
+      SELECT m.time INTO last_minutes FROM minutes_between(device, series_id, span.first_at, span.end_at) m ORDER BY 1 DESC OFFSET 1 LIMIT 1;
+      RETURN QUERY SELECT r.time, add_offset(r.value, c.value_offset), r.value_string, r.value_bool, r.value_sum
+        FROM (SELECT * FROM readings_between(device, metric, greatest(kept.from_at, span.first_at, last_minutes), span.end_at) newest
+              ORDER BY newest.time DESC LIMIT 1) r
+        LEFT JOIN offset_periods(device, metric) c ON r.time >= c.from_at AND r.time < c.to_at;
+      IF FOUND THEN RETURN; END IF;
+    END LOOP;
   END LOOP;
 END $$;
 
@@ -135,7 +141,7 @@ $$;
 -- Name: FUNCTION calibrated_series(device text, metric text, from_time timestamp with time zone, to_time timestamp with time zone, step interval); Type: COMMENT; Schema: public; Owner: -
 --
 
-COMMENT ON FUNCTION public.calibrated_series(device text, metric text, from_time timestamp with time zone, to_time timestamp with time zone, step interval) IS '97be39d568322e993bcf48f1901951d87038c37b40bcb722d0241a2a3772d889';
+COMMENT ON FUNCTION public.calibrated_series(device text, metric text, from_time timestamp with time zone, to_time timestamp with time zone, step interval) IS 'f2569209fc2b7b28681e0c74c18f30bfbb9db0482c146ffcce1efb5421e856dd';
 
 --
 -- Name: chunk_float(bigint, integer, integer); Type: FUNCTION; Schema: public; Owner: -
@@ -196,6 +202,24 @@ BEGIN
 END $$;
 
 --
+-- Name: is_deleted_metric(text, integer); Type: FUNCTION; Schema: public; Owner: -
+--
+
+CREATE FUNCTION public.is_deleted_metric(device text, metric integer) RETURNS boolean
+    LANGUAGE plpgsql STABLE
+    SET plan_cache_mode TO 'force_custom_plan'
+    SET jit TO 'off'
+    AS $$
+DECLARE
+  deleted_at timestamptz := (SELECT max(v.to_at) FROM reading_voids v
+                             WHERE v.device_id = device AND v.metric_id = metric AND v.from_at = '-infinity');
+BEGIN
+  IF deleted_at IS NULL THEN RETURN false; END IF;
+  RETURN NOT EXISTS (SELECT FROM readings_hour h WHERE h.device_id = device AND h.metric_id = metric AND h.time >= deleted_at)
+    AND NOT EXISTS (SELECT FROM minutes_between(device, metric, deleted_at, deleted_at + interval '1 hour'));
+END $$;
+
+--
 -- Name: keep_gateway_owner(); Type: FUNCTION; Schema: public; Owner: -
 --
 
@@ -208,6 +232,35 @@ BEGIN
      WHERE a.device_id = NEW.id AND NOT g.trusted),
     NEW.owner);
   RETURN NEW;
+END $$;
+
+--
+-- Name: kept_hours(text, integer, timestamp with time zone, timestamp with time zone); Type: FUNCTION; Schema: public; Owner: -
+--
+
+CREATE FUNCTION public.kept_hours(device text, metric integer, from_time timestamp with time zone, to_time timestamp with time zone) RETURNS TABLE("time" timestamp with time zone, numbers bigint, sum double precision, min double precision, max double precision)
+    LANGUAGE plpgsql STABLE
+    SET plan_cache_mode TO 'force_custom_plan'
+    SET jit TO 'off'
+    AS $$
+DECLARE
+  voids tstzmultirange := voided_times(device, metric);
+  is_outdated boolean;
+BEGIN
+  FOR "time", numbers, sum, min, max, is_outdated IN
+    SELECT h.time, coalesce(k.numbers, h.numbers), CASE WHEN k.time IS NULL THEN h.sum ELSE k.sum END,
+      CASE WHEN k.time IS NULL THEN h.min ELSE k.min END, CASE WHEN k.time IS NULL THEN h.max ELSE k.max END,
+      k.time IS NULL AND voids && whole
+    FROM readings_hour h CROSS JOIN LATERAL tstzrange(h.time, h.time + interval '1 hour') AS whole
+    LEFT JOIN voided_hours k ON k.device_id = device AND k.metric_id = metric AND k.time = h.time AND k.stored_readings = h.readings
+    WHERE h.device_id = device AND h.metric_id = metric AND h.time >= from_time AND h.time < to_time AND NOT voids @> whole
+  LOOP
+    IF is_outdated THEN
+      SELECT coalesce(sum(m.numbers), 0), sum(m.sum ORDER BY m.time), min(m.min), max(m.max) INTO numbers, sum, min, max
+      FROM minutes_between(device, metric, kept_hours."time", kept_hours."time" + interval '1 hour') m WHERE NOT voids @> m.time;
+    END IF;
+    RETURN NEXT;
+  END LOOP;
 END $$;
 
 --
@@ -611,13 +664,15 @@ DECLARE
   series record;
   span record;
   hours_with_minutes timestamptz[] := '{}';
+  voids tstzmultirange;
 BEGIN
   SELECT m.metric_id, m.is_number IS FALSE AS is_state INTO series FROM metrics m WHERE m.device_id = device AND m.name = metric;
+  voids := voided_times(device, series.metric_id);
   -- Booleans have no rollups. Fifteen minutes of a 100 Hz metric are 90,000 readings.
   IF series.is_state OR to_time - from_time <= interval '15 minutes' THEN
     RETURN QUERY SELECT r.time, r.time, 1::bigint, number, number, number
       FROM readings_between(device, metric, from_time, to_time) r, coalesce(r.value, r.value_bool::integer) AS number
-      WHERE number IS NOT NULL;
+      WHERE number IS NOT NULL AND NOT voids @> r.time;
     -- Rollups can be retained longer than readings, which stay for at least a day.
     IF FOUND OR series.is_state OR from_time > now() - interval '1 day' THEN RETURN; END IF;
   END IF;
@@ -634,15 +689,26 @@ BEGIN
     LOOP
       "time" := date_bin('1 hour', at, 'epoch');
       IF "time" <> ALL(hours_with_minutes) THEN hours_with_minutes := hours_with_minutes || "time"; END IF;
+      CONTINUE WHEN voids @> at;
       IF NOT is_hourly THEN "time" := at; END IF;
       IF is_hourly OR (at > from_time - interval '1 minute' AND at < to_time) THEN RETURN NEXT; END IF;
     END LOOP;
   END LOOP;
   -- In a short range, these are the hours whose minutes have expired.
-  RETURN QUERY SELECT h.time, h.time, h.numbers, h.sum / h.numbers, h.min, h.max FROM readings_hour h
-    WHERE h.device_id = device AND h.metric_id = series.metric_id AND h.numbers > 0 AND h.time <> ALL(hours_with_minutes)
-      AND h.time >= date_bin('1 hour', from_time, 'epoch') AND h.time < to_time;
+  RETURN QUERY SELECT h.time, h.time, h.numbers, h.sum / h.numbers, h.min, h.max
+    FROM kept_hours(device, series.metric_id, date_bin('1 hour', from_time, 'epoch'), to_time) h
+    WHERE h.numbers > 0 AND h.time <> ALL(hours_with_minutes);
 END $$;
+
+--
+-- Name: voided_times(text, integer); Type: FUNCTION; Schema: public; Owner: -
+--
+
+CREATE FUNCTION public.voided_times(device text, metric integer) RETURNS tstzmultirange
+    LANGUAGE sql STABLE
+    AS $$
+  SELECT coalesce(range_agg(tstzrange(v.from_at, v.to_at)), '{}') FROM reading_voids v WHERE v.device_id = device AND v.metric_id = metric
+$$;
 
 --
 -- Name: account_countries; Type: TABLE; Schema: public; Owner: -
@@ -1407,6 +1473,7 @@ CREATE TABLE public.gateways (
     created_at timestamp with time zone DEFAULT now() NOT NULL,
     enrolled_at timestamp with time zone,
     revoked_at timestamp with time zone,
+    ignored_sensors text[] DEFAULT '{}'::text[] NOT NULL,
     CONSTRAINT gateways_id_check CHECK ((id ~ '^[a-z0-9][a-z0-9-]{0,63}$'::text))
 );
 
@@ -1572,6 +1639,35 @@ CREATE TABLE public.push_subscriptions (
     sealed text NOT NULL,
     label text NOT NULL,
     created_at timestamp with time zone DEFAULT now() NOT NULL
+);
+
+--
+-- Name: reading_voids; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.reading_voids (
+    id bigint NOT NULL,
+    device_id text NOT NULL,
+    metric_id smallint NOT NULL,
+    from_at timestamp with time zone NOT NULL,
+    to_at timestamp with time zone NOT NULL,
+    reason text NOT NULL,
+    recorded_at timestamp with time zone DEFAULT now() NOT NULL,
+    recorded_by text NOT NULL,
+    CONSTRAINT reading_voids_check CHECK ((from_at < to_at))
+);
+
+--
+-- Name: reading_voids_id_seq; Type: SEQUENCE; Schema: public; Owner: -
+--
+
+ALTER TABLE public.reading_voids ALTER COLUMN id ADD GENERATED ALWAYS AS IDENTITY (
+    SEQUENCE NAME public.reading_voids_id_seq
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1
 );
 
 --
@@ -1933,6 +2029,21 @@ CREATE TABLE public.track_record_settings (
     month_read_at timestamp with time zone,
     problem text,
     CONSTRAINT track_record_settings_singleton_check CHECK (singleton)
+);
+
+--
+-- Name: voided_hours; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.voided_hours (
+    device_id text NOT NULL,
+    metric_id smallint NOT NULL,
+    "time" timestamp with time zone NOT NULL,
+    stored_readings bigint NOT NULL,
+    numbers bigint NOT NULL,
+    sum double precision,
+    min double precision,
+    max double precision
 );
 
 --
@@ -2441,6 +2552,13 @@ ALTER TABLE ONLY public.push_subscriptions
     ADD CONSTRAINT push_subscriptions_pkey PRIMARY KEY (id);
 
 --
+-- Name: reading_voids reading_voids_pkey; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.reading_voids
+    ADD CONSTRAINT reading_voids_pkey PRIMARY KEY (id);
+
+--
 -- Name: readings_hour readings_hour_pkey; Type: CONSTRAINT; Schema: public; Owner: -
 --
 
@@ -2628,6 +2746,13 @@ ALTER TABLE ONLY public.subscribers
 
 ALTER TABLE ONLY public.track_record_settings
     ADD CONSTRAINT track_record_settings_pkey PRIMARY KEY (singleton);
+
+--
+-- Name: voided_hours voided_hours_pkey; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.voided_hours
+    ADD CONSTRAINT voided_hours_pkey PRIMARY KEY (device_id, metric_id, "time");
 
 --
 -- Name: zones zones_pkey; Type: CONSTRAINT; Schema: public; Owner: -
@@ -2919,6 +3044,12 @@ CREATE INDEX ip_blocks_registry_version ON public.ip_blocks USING btree (registr
 CREATE INDEX push_subscriptions_account ON public.push_subscriptions USING btree (account_id);
 
 --
+-- Name: reading_voids_series; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX reading_voids_series ON public.reading_voids USING btree (device_id, metric_id);
+
+--
 -- Name: refused_quarters_device; Type: INDEX; Schema: public; Owner: -
 --
 
@@ -3206,6 +3337,13 @@ ALTER TABLE ONLY public.push_subscriptions
     ADD CONSTRAINT push_subscriptions_account_id_fkey FOREIGN KEY (account_id) REFERENCES public.accounts(id) ON DELETE CASCADE;
 
 --
+-- Name: reading_voids reading_voids_device_id_metric_id_fkey; Type: FK CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.reading_voids
+    ADD CONSTRAINT reading_voids_device_id_metric_id_fkey FOREIGN KEY (device_id, metric_id) REFERENCES public.metrics(device_id, metric_id) ON DELETE CASCADE;
+
+--
 -- Name: recovery_codes recovery_codes_account_id_fkey; Type: FK CONSTRAINT; Schema: public; Owner: -
 --
 
@@ -3274,6 +3412,13 @@ ALTER TABLE ONLY public.stopped_mails
 
 ALTER TABLE ONLY public.stopped_mails
     ADD CONSTRAINT stopped_mails_route_id_fkey FOREIGN KEY (route_id) REFERENCES public.routes(id) ON DELETE CASCADE;
+
+--
+-- Name: voided_hours voided_hours_device_id_metric_id_fkey; Type: FK CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.voided_hours
+    ADD CONSTRAINT voided_hours_device_id_metric_id_fkey FOREIGN KEY (device_id, metric_id) REFERENCES public.metrics(device_id, metric_id) ON DELETE CASCADE;
 
 --
 -- PostgreSQL database dump complete

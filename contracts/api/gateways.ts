@@ -44,6 +44,9 @@ export type DiscoveredSensor = z.infer<typeof discoveredSensorSchema>;
 export const isPlainSender = (heard: Pick<DiscoveredSensor, 'source'> | undefined): boolean =>
   heard?.source === 'flat-json' || heard?.source === 'line-protocol';
 
+/** A revoked gateway had it, and this one has not heard it yet. It may belong elsewhere. */
+export const isUnheard = ({ source }: Pick<DiscoveredSensor, 'source'>): boolean => source === '';
+
 export const gatewayDetailsSchema = gatewaySchema.extend({
   adopted: z.array(adoptedSensorSchema),
   /**
@@ -56,7 +59,9 @@ export const gatewayDetailsSchema = gatewaySchema.extend({
 export type GatewayDetails = z.infer<typeof gatewayDetailsSchema>;
 
 export const newSensorsQuerySchema = z.object({
-  gateway: gatewayIdSchema.optional().describe("Only this gateway's sensors, including the stations of its feeds."),
+  gateway: gatewayIdSchema
+    .optional()
+    .describe("Only this gateway's sensors, including the stations of its feeds and those that it could resume."),
 });
 export type NewSensorsQuery = z.infer<typeof newSensorsQuerySchema>;
 

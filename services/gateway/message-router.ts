@@ -65,10 +65,9 @@ export class MessageRouter {
   /** Queues a newly adopted sensor's last values with their own times: it may send only changes, or sleep for a day. */
   queueLatestValues({ sensor, fields }: AdoptedDevice): void {
     const { decoder, inventory } = this.#options;
-    const source = decoder.device(sensor)?.source;
-    // A plain sender's last values have suggested names and units, which its mapping may just have corrected.
-    if ((source === 'flat-json' || source === 'line-protocol') && Object.keys(fields ?? {}).length > 0) return;
-    if (source !== 'raspberry-shake') this.#queue({ isBacklog: true }, inventory.latestValues(sensor));
+    if (decoder.device(sensor)?.source === 'raspberry-shake') return;
+    if (fields !== null) inventory.remapLatestValues(sensor, fields);
+    this.#queue({ isBacklog: true }, inventory.latestValues(sensor));
   }
 
   flush(): void {

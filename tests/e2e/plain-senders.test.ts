@@ -86,6 +86,15 @@ test("curl, mosquitto_pub and InfluxDB's clients are discovered, adopted and ale
     ],
     () => sendAll(4),
   );
+  const storedFahrenheit = async () =>
+    (
+      await database.query<{ value: number }>(
+        `SELECT value FROM all_readings WHERE device_id = 'fahrenheit' ORDER BY time`,
+      )
+    ).rows;
+  await eventually(async () => assert.deepEqual(await storedFahrenheit(), [{ value: 10 }]));
+  await fetch(`${url}/sensors/fahrenheit?p=${SECRET}`, { method: 'POST', body: '{"temperature": 41}' });
+  await eventually(async () => assert.deepEqual(await storedFahrenheit(), [{ value: 10 }, { value: 5 }]));
   await sendAll(31.5);
   await eventually(() => assert.deepEqual(alerts.raised.flatMap(({ devices }) => devices).sort(), senders));
 

@@ -33,6 +33,9 @@ export async function runShowGateway(id: string, options: OutputOptions): Promis
     topic,
     [...formatValues(readings), ...dropped].join(', '),
   ]);
+  const unread = gateway.sensors.flatMap(({ sensor, not_understood: fields = [] }) =>
+    fields.map(({ field, reason }) => [sensor, field, reason]),
+  );
   printResult(options, gateway, [
     ...formatGateways([gateway]),
     ...formatStatus(gateway).map((line) => escapeControlChars(line)),
@@ -40,6 +43,7 @@ export async function runShowGateway(id: string, options: OutputOptions): Promis
     ...(sensors.length === 0
       ? ['no sensors heard']
       : formatTable(['sensor', 'name', 'source', 'adopted as', 'values'], sensors)),
+    ...(unread.length === 0 ? [] : ['', ...formatTable(['sensor', 'not understood', 'reason'], unread)]),
     ...(topics.length === 0 ? [] : ['', ...formatTable(['topic', 'last message became'], topics)]),
   ]);
 }
@@ -50,11 +54,11 @@ const formatStation = (station: HeardSensor['station']): string[] =>
   );
 
 const formatValues = (values: HeardSensor['values']): string[] =>
-  values.map(({ metric, value, unit }) => {
+  values.map(({ metric, value, unit, unit_source: source }) => {
     if (typeof value !== 'number' || unit === null) return `${metric}=${value}`;
     const shown = familiarUnitOf(unit, Math.abs(value), metric);
     const converted = converterBetween(unit, shown)?.convert(value) ?? value;
-    return `${metric}=${Number(converted.toPrecision(10))} ${shown === '/100' ? '%' : shown}`;
+    return `${metric}=${Number(converted.toPrecision(10))} ${shown === '/100' ? '%' : shown}${source === 'guess' ? ' (unit guessed)' : ''}`;
   });
 
 /** Inputs and problems. An offline gateway's last report says nothing about its inputs now. */

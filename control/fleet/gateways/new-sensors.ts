@@ -1,6 +1,6 @@
 /** The sensors that gateways hear and nobody has adopted. */
 import type { Pool } from 'pg';
-import type { NewSensor, NewSensors, NewSensorsQuery } from '../../../contracts/api/gateways.ts';
+import { isUnheard, type NewSensor, type NewSensors, type NewSensorsQuery } from '../../../contracts/api/gateways.ts';
 import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { effectiveLimitsOf } from '../../alerting/limits/list-limits.ts';
@@ -44,7 +44,7 @@ async function keepUnadopted<Sensor extends SensorId>(
   });
 }
 
-/** A feed offers far more stations than anybody wants, so they are listed only for their own gateway. */
+/** Stations, of which a feed offers far more than anybody wants, and unheard sensors are listed only for one gateway. */
 export async function listNewSensors(
   stores: Stores,
   actor: Actor,
@@ -57,7 +57,8 @@ export async function listNewSensors(
   const heard: Omit<NewSensor, 'state'>[] = [];
   for (const each of chosen.filter(({ state }) => state === 'online' || state === 'offline')) {
     for (const sensor of (await loadHeardSensors(stores, each)).sensors)
-      if (gateway !== undefined || sensor.station === undefined) heard.push({ ...sensor, gateway: each.id });
+      if (gateway !== undefined || (sensor.station === undefined && !isUnheard(sensor)))
+        heard.push({ ...sensor, gateway: each.id });
   }
   const limits = effectiveLimitsOf(await loadRulesSelecting(stores.database, ANY_DEVICE), ANY_DEVICE.device);
   return successResult({ items: await keepUnadopted(stores.database, heard), limits: [...limits.values()] });

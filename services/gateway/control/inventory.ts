@@ -2,6 +2,7 @@ import {
   GATEWAY_LIMITS,
   type Adoption,
   type DroppedValues,
+  type FieldMapping,
   type GatewayInventory,
   type HeardSensor,
   type HeardTopic,
@@ -16,6 +17,7 @@ import {
   type DropReason,
   type MessageDecoder,
 } from '../sources/decoder.ts';
+import { remapReading } from '../sources/remap-reading.ts';
 import { ALL_METRICS, DropLog } from './drop-log.ts';
 import { FieldLog } from './field-log.ts';
 import { canRenameMetrics, renameMetric } from './rename-metric.ts';
@@ -115,6 +117,17 @@ export class Inventory {
     return [...(this.#values.get(sensor)?.values() ?? [])];
   }
 
+  /** The last values have the names and guessed units that a new mapping may just have corrected. */
+  remapLatestValues(sensor: string, fields: FieldMapping): void {
+    const device = this.#decoder.device(sensor);
+    if (device === undefined || canRenameMetrics(device)) return;
+    const remapped = this.latestValues(sensor).flatMap((reading) => {
+      const field = this.#fields.originOf(sensor, reading.metric)?.field;
+      return (field === undefined ? undefined : remapReading(reading, field, fields)) ?? [];
+    });
+    this.#values.set(sensor, new Map(remapped.map((reading) => [reading.metric, reading])));
+  }
+
   /** @param isWatched whether a rule reads the metric */
   droppedValues(
     adopted: readonly Pick<Adoption, 'sensor' | 'device' | 'fields'>[],
@@ -198,7 +211,12 @@ export class Inventory {
       name: device.name === undefined ? null : clipName(device.name),
       product: device.model === undefined ? null : clipName(device.model),
       last_seen: hasSent ? Math.max(0, device.lastSeen) : null,
-      values: values.map(({ metric, value, unit }) => ({ metric, value, unit })),
+      values: values.map(({ metric, value, unit, raw }) => ({
+        metric,
+        value,
+        unit,
+        ...(raw !== undefined && { raw }),
+      })),
       ...(device.source === 'raspberry-shake' && { models: [...SHAKE_MODELS] }),
       ...(canRenameMetrics(device) && { suggested_names: device.suggestedNames }),
       ...(fields.length > 0 && {

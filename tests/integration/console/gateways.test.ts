@@ -146,6 +146,8 @@ test('an operator adds a gateway, adopts what it hears, trusts it and revokes it
   );
   await page.goto(`${api.url}/gateways/feed`);
   await says(page, 'These stations are one vote');
+  // The revoked gateway's sensors are offered too, but not selected.
+  await says(page, 'Continues the device silo');
   await press(page, 'Adopt 2 sensors');
   await says(page, 'Delay 6.2 s · Timing quality 90 % · Stalled: NC.A..HNE');
   await says(page, '2 × A record is flagged as a calibration signal.');
@@ -188,12 +190,13 @@ test('twelve sensors in three sites are adopted with at most ten clicks', async 
 
   await click(page, '12 new sensors are waiting');
   await shows(page, /Above 28\s°C All devices\s+Beyond it now/, '.inbox .limit');
+  await shows(page, MARKUP, '.inbox .remark');
   await page.click('[aria-label="Name of esp-10"]');
   for (const id of ids) {
     await page.keyboard.sendCharacter(`Room ${id}`);
     await page.keyboard.press('Enter');
   }
-  await page.focus('[aria-label^="Unit of temperature of esp-10"]');
+  await page.focus('[aria-label="Unit of temperature of esp-10, guessed"]');
   await page.keyboard.press('ArrowDown');
   await choose(page, 'Site of esp-14', 'South');
   await choose(page, 'Site of esp-10', 'North');

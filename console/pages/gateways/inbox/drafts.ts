@@ -1,5 +1,5 @@
 /** What the user has entered for each new sensor, and the adoption that results from it. */
-import type { NewSensor } from '../../../../contracts/api/gateways.ts';
+import { isUnheard, type NewSensor } from '../../../../contracts/api/gateways.ts';
 import type { FieldMapping } from '../../../../contracts/protocol/gateway.ts';
 import { degreesOf } from '../../../format/form-data.ts';
 
@@ -67,7 +67,7 @@ export function initialDraft(sensor: NewSensor): Draft {
   };
   const isReady = !needsMapping(sensor, settings) && !needsModel(sensor, settings);
   const isWanted = sensor.state === 'waiting' || (sensor.state === 'retired' && resume);
-  return { ...settings, isSelected: isReady && isWanted, hasOwnSite: false, isEdited: false };
+  return { ...settings, isSelected: isReady && isWanted && !isUnheard(sensor), hasOwnSite: false, isEdited: false };
 }
 
 /** The rows that take the site chosen at `index`: the selected ones below it, up to the next that has its own. */

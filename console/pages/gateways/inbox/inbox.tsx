@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { useRef, useState } from 'preact/hooks';
 import { gatewaysApi } from '../../../../contracts/api/endpoints/gateways.ts';
-import type { NewSensor, NewSensors } from '../../../../contracts/api/gateways.ts';
+import { isUnheard, type NewSensor, type NewSensors } from '../../../../contracts/api/gateways.ts';
 import { GATEWAY_SYNC_INTERVAL_S } from '../../../../contracts/protocol/gateway.ts';
 import { callApi } from '../../../api/api.ts';
 import { useApi } from '../../../api/use-api.ts';
@@ -21,7 +21,7 @@ export const useNewSensors = (gateway?: string): AsyncResource<NewSensors> =>
   useApi(gatewaysApi.listNewSensors, { query: { gateway }, intervalMs: GATEWAY_SYNC_INTERVAL_S * 1000 });
 
 export const countWaiting = (found: NewSensors | undefined): number =>
-  found?.items.filter(({ state }) => state === 'waiting').length ?? 0;
+  found?.items.filter((sensor) => sensor.state === 'waiting' && !isUnheard(sensor)).length ?? 0;
 
 interface InboxProps {
   readonly from: AsyncResource<NewSensors>;
