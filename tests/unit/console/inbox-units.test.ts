@@ -1,0 +1,76 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { initialDraft } from '../../../console/pages/gateways/inbox/drafts.ts';
+import { sentValuesOf, withUnitChosen } from '../../../console/pages/gateways/inbox/sent-values.ts';
+import type { NewSensor } from '../../../contracts/api/gateways.ts';
+import type { FieldMapping } from '../../../contracts/protocol/gateway.ts';
+import { Inventory } from '../../../services/gateway/control/inventory.ts';
+import { createMessageDecoder } from '../../../services/gateway/sources/message-decoder.ts';
+
+const AT_S = 1_800_000_000;
+
+/** A gateway that has heard one message of the sensor `s`. */
+function hear(path: string, text: string) {
+  const decoder = createMessageDecoder();
+  const inventory = new Inventory(decoder);
+  const message = { path, payload: Buffer.from(text) };
+  inventory.record(message, AT_S, decoder.decode({ ...message, at: AT_S }));
+  const [heard = assert.fail('nothing was heard')] = inventory.report().sensors;
+  const sensor: NewSensor = { ...heard, gateway: 'g', resumes: null, state: 'waiting' };
+  const describe = ({ metric, value, unit }: NewSensor['values'][number]) => `${metric} ${value} ${unit}`;
+  const adopt = (fields: FieldMapping) => {
+    decoder.configure({ adopted: ['s'], fields: { s: fields } });
+    inventory.remapLatestValues('s', fields);
+    const kept = inventory.latestValues('s').map(describe).sort();
+    const { readings } = decoder.decode({ ...message, at: AT_S + 60 });
+    return { kept, later: readings.map(describe).sort() };
+  };
+  return { sensor, adopt };
+}
+
+function choose(sensor: NewSensor, units: readonly (string | null | undefined)[]): FieldMapping {
+  let { fields } = initialDraft(sensor);
+  for (const [index, sent] of sentValuesOf(sensor, fields).entries()) {
+    const unit = units[index];
+    if (unit !== undefined) fields = withUnitChosen(fields, sent, unit);
+  }
+  return fields;
+}
+
+test('a unit chosen in the inbox applies to the kept value and to later ones, under the same names', () => {
+  const lines = ['a', 'b', 'c'].map((probe) => `climate,host=s,probe=${probe} temperature=50`);
+  const cases = [
+    ['/sensors/s', '{"temperature":50,"vbat":3000,"humidity":40}', ['degF', 'mV'], ['10 Cel', '3 V', '40 %RH']],
+    ['/sensors/s', '{"temperature":50,"smoke":true}', [null], ['50 null', 'true null']],
+    ['/write', lines.join('\n'), [undefined, 'degF'], ['50 Cel', '10 Cel', '50 Cel']],
+    ['/write', 'a,host=s temperature=50\nb,host=s temperature=68', ['degF'], ['10 Cel', '68 Cel']],
+    ['/write', 'a,host=s temperature=50\nb,host=s temperature=68', [undefined, 'degF'], ['50 Cel', '20 Cel']],
+  ] as const;
+  for (const [path, text, units, values] of cases) {
+    const { sensor, adopt } = hear(path, text);
+    const expected = sensor.values.map(({ metric }, index) => `${metric} ${values[index]}`).sort();
+    assert.deepEqual(adopt(choose(sensor, units)), { kept: expected, later: expected }, text);
+  }
+});
+
+test('the inbox shows values as they were sent, and saves no guess that the user has left or gone back to', () => {
+  const { sensor } = hear('/sensors/s', '{"temperature":21,"probe_temp_F":50,"pressure_hPa":1000}');
+  const sent = sentValuesOf(sensor, {});
+  assert.deepEqual(
+    sent.map(({ value, unit, isGuessed, unmapped }) => [value, unit, isGuessed, unmapped !== undefined]),
+    [
+      [21, 'Cel', true, true],
+      [50, 'degF', false, false],
+      [1000, 'hPa', false, false],
+    ],
+  );
+  const changed = choose(sensor, ['degF']);
+  assert.deepEqual(withUnitChosen(changed, sentValuesOf(sensor, changed)[0] ?? assert.fail(), 'Cel'), {});
+  const values = sensor.values.map(({ metric, value, unit }) => ({ metric, value, unit }));
+  assert.deepEqual(choose({ ...sensor, values }, ['degF']), changed, 'as a gateway of 0.6.0 reports them');
+});
+
+test('a kept value is not stored if the mapping makes it implausible, or gives its name to another field', () => {
+  const { adopt } = hear('/sensors/s', '{"temperature":21,"probe":4,"rh":500}');
+  assert.deepEqual(adopt({ probe: ['temperature', 'Cel'], rh: ['humidity', '%RH'] }).kept, ['temperature 4 Cel']);
+});
