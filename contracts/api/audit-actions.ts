@@ -5,6 +5,7 @@ export const AUDIT_ACTIONS = [
   'device.disable',
   'device.enable',
   'device.retire',
+  'device.erase',
   'device.enrol',
   'device.replace',
   'device.calibrate',

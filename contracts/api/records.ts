@@ -8,6 +8,7 @@ import { repeatableQueryParam, singleLineSchema, timestampSchema } from './commo
 import { deviceIdSchema } from './devices.ts';
 import { maintenanceSchema } from './maintenance.ts';
 import { voidSchema } from './voids.ts';
+import { erasedDeviceSchema } from './erasure.ts';
 
 /** Records: `/v1/readings/export` and `/v1/readings/report`. */
 
@@ -258,5 +259,7 @@ export const reportSchema = z.object({
     alerts: timestampSchema.nullable(),
   }),
   devices: z.array(reportDeviceSchema),
+  /** The erased devices of the caller's zones, or of `zone`, that were in service during the period. */
+  erased_devices: z.array(erasedDeviceSchema),
 });
 export type Report = z.infer<typeof reportSchema>;

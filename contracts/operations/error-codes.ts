@@ -23,6 +23,10 @@ export const OPERATION_ERROR_STATUS = {
   'device-exists': 409,
   /** A retired device's id and keys cannot be reused. */
   'device-retired': 409,
+  /** The id is free once the erasure has finished. */
+  'device-erasing': 409,
+  /** Others rely on the device's records, so it cannot be erased. */
+  'device-has-records': 409,
   /** The key is not a P-256 point, or its key id is invalid. */
   'key-invalid': 422,
   /** The device has already used this key id, or some device has already used this key. */

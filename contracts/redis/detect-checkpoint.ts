@@ -85,6 +85,19 @@ const GEOPHONE_PREFIX = 'geophone:';
 /** The checkpoint field of a rule state, by `<rule>|<device>`. */
 export const ruleStateField = (key: string): string => `${STATE_PREFIX}${key}`;
 
+/** The fields of one device, other than its series. States and monitors are given by `<rule>|<device>`. */
+export function deviceCheckpointFields(
+  device: string,
+  { states, monitors }: { readonly states: readonly string[]; readonly monitors: readonly string[] },
+): readonly string[] {
+  return [
+    `${CLOCK_PREFIX}${device}`,
+    `${GEOPHONE_PREFIX}${device}`,
+    ...states.map(ruleStateField),
+    ...monitors.map((key) => `${MOTION_PREFIX}${key}`),
+  ];
+}
+
 const positionSchema = z.object({ lat: z.number(), lon: z.number() });
 const inputSchema = z.object({ metric: z.string(), timeUs: z.int(), value: z.number(), unit: z.string().optional() });
 const pendingSchema = z.object({

@@ -53,6 +53,8 @@ const deviceSchema = z.object({
   numbers: z.array(z.string()).optional(),
   /** Permanently out of service, which implies `disabled`. Omitted for other devices. */
   retired: z.boolean().optional(),
+  /** About to be deleted, which implies `retired`. Detection forgets it. Omitted for other devices. */
+  removed: z.boolean().optional(),
   /** When the device's current hardware got its key. Omitted unless it has replaced other hardware. */
   hardware_since_ms: z.int().optional(),
   /** When its previous hardware was taken out of service. Omitted like `hardware_since_ms`, and by release 0.5.0. */

@@ -27,6 +27,12 @@ export class SensorHealthMonitors {
     this.#monitors.delete(device);
   }
 
+  /** Unlike `reset`, it leaves nothing to save. */
+  forget(device: string): void {
+    this.reset(device);
+    this.#changed.delete(device);
+  }
+
   assess(device: string, role: SensorUsage): void {
     this.of(device).assess(role);
     this.#changed.add(device);

@@ -47,6 +47,9 @@ const MEANINGS: Readonly<Record<OperationErrorCode, string>> = {
   'version-mismatch': 'it was changed concurrently: fetch it again',
   'idempotency-key-used': 'the key belongs to another request, or to one that is still running',
   'device-retired': 'the id and keys of a retired device cannot be used again',
+  'device-erasing': 'the device is being erased: its id is free once that has finished',
+  'device-has-records':
+    'the device has a review, a calibration or a quorum vote, or belongs to the demo, so it cannot be erased',
   'key-invalid': 'the key is not a point on P-256, or its id is not allowed',
   'key-exists': 'this device has used the key id, or some device has used the key',
   'too-many-keys': 'two keys are active or will be: revoke one first',

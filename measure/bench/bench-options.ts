@@ -39,6 +39,11 @@ const FLAGS = {
     `stored readings for the growth and export benches: ${ROWS.join(', ')} (default: 10 million)`,
     oneOf(ROWS).transform(Number).optional(),
   ),
+  readings: flag(
+    '<count>',
+    'readings of the device that erasure deletes (default: 10 million)',
+    wholeNumber(10_000, 100_000_000).optional(),
+  ),
   // Requests are signed in advance, so a longer load would take too much memory.
   seconds: flag(
     '<count>',
@@ -54,6 +59,7 @@ const FLAGS = {
   compare: COMPARE_FLAG,
   strict: STRICT_FLAG,
   towns: z.boolean().optional(),
+  embedded: z.boolean().optional(),
   durable: z.boolean().optional(),
   place: z.array(namedPlaceSchema).optional(),
 };
@@ -73,6 +79,7 @@ export function parseBenchOptions(
       'benchmark to run, or "all" for each but gates in turn (takes --data, --release, --no-durable, --strict and --json)',
     )
     .option('--towns', 'for detection and detection-real: networks of six neighbouring stations')
+    .option('--embedded', 'for erasure: the embedded database instead of a PostgreSQL server')
     .option('--durable', 'PostgreSQL and Redis sync every write, as in production', true)
     .option('--no-durable', 'skip the syncs that no device waits for, to compare CPU costs on a slow disk')
     .option(

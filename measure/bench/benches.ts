@@ -12,6 +12,7 @@ import { runDetectionReal } from './detection/detection-real-bench.ts';
 import { runRupturesBench } from './detection/ruptures-bench.ts';
 import { runSeeds } from './detection/seeds-bench.ts';
 import { runTownEarthquakesBench } from './detection/town-earthquakes-bench.ts';
+import { runErasureBench } from './erasure/erasure-bench.ts';
 import { runExportBench } from './export/export-bench.ts';
 import { runMiniseedBench } from './export/miniseed-bench.ts';
 import { runReportBench } from './export/report-bench.ts';
@@ -135,6 +136,10 @@ const BENCH_BY_NAME: Readonly<Record<string, Omit<Bench, 'name'>>> = {
   sites: {
     description: 'saving a limit, and listing devices, with 10,000 devices, 500 sites and 5,000 exceptions',
     run: runSitesBench,
+  },
+  erasure: {
+    description: 'what erasing a device with ten million readings costs other alerts',
+    run: runErasureBench,
   },
   scrape: {
     description: "Prometheus' scrape of the values of 10,000 devices, and what it costs alerts",

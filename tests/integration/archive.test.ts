@@ -23,7 +23,7 @@ import { countReceivedReadings } from '../../platform/postgres/readings/aggregat
 import { listSeries, readLatestReadings, readSeries } from '../../platform/postgres/readings/read-series.ts';
 import type { SeriesFilter } from '../../platform/postgres/readings/series-query.ts';
 import { streamMessages } from '../../platform/postgres/readings/stream-messages.ts';
-import { deleteDemoSeries } from '../../services/worker/demo/demo-series.ts';
+import { deleteAllSeries } from '../../services/worker/removal/delete-series.ts';
 import { createWorkerMetrics } from '../../services/worker/metrics.ts';
 import { PartitionRetention } from '../../services/worker/retention/partition-retention.ts';
 import { Registry as MetricRegistry } from 'prom-client';
@@ -278,7 +278,7 @@ test('a backup finds its objects until retention or deletion has left them unuse
   await run(stores, 'backup', backups);
   const count = async () => (await readAll(database, 'dev', 'demo')).flat().length;
 
-  await deleteDemoSeries(database, new AbortController().signal);
+  await deleteAllSeries(database, 'TABLE demo_devices', new AbortController().signal);
   assert.equal(await count(), 1000);
   const observers = { log: stores.log, metrics: createWorkerMetrics(new MetricRegistry()) };
   const retention = new PartitionRetention(database, new PartitionCreator(database), { chunks: 30 }, observers);

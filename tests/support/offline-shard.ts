@@ -94,7 +94,7 @@ export class OfflineShard {
       presence: new Map(),
       sensors: new Map([...(previous?.sensors.all ?? [])].map(([device, { state }]) => [device, state])),
     });
-    return { detector, sweep: new ReconcileSweep(this.#cache, detector, this.#stats.lastSeen) };
+    return { detector, sweep: new ReconcileSweep(this.#cache, detector, this.#stats) };
   }
 
   #publish({ transitions }: DetectionOutput): void {

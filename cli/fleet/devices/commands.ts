@@ -2,6 +2,7 @@ import type { Command } from 'commander';
 import { addCommand, addCommandGroup } from '../../command.ts';
 import type { addDevice } from './add-device.ts';
 import type { CalibrateOptions } from './calibrate-device.ts';
+import type { EraseOptions } from './erase-device.ts';
 import type { runUpdateDevice } from './run-update-device.ts';
 import type { listDevices } from './list-devices.ts';
 import type { MaintenanceOptions, replaceDevice } from './maintain-devices.ts';
@@ -96,6 +97,16 @@ export function addDeviceCommands(program: Command): void {
     .option('--yes', 'do not ask before retiring by --tag or --prefix')
     .action(async (ids: string[], options: DeviceStateOptions) =>
       (await import('./set-device-state.ts')).retireDevices(ids, options),
+    );
+  addCommand(devices, {
+    usage: 'erase <device>',
+    description: 'delete a device with its readings and alerts, for good, so that its id is free again',
+    examples: ['devices erase test-board --reason "Bench test, never installed"'],
+  })
+    .requiredOption('--reason <text>', 'why; reports and the audit log show it')
+    .option('--yes', 'do not ask')
+    .action(async (device: string, options: EraseOptions) =>
+      (await import('./erase-device.ts')).runEraseDevice(device, options),
     );
   addBulkCommand(devices, {
     usage: 'maintenance [device...]',

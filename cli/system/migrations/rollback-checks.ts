@@ -14,6 +14,11 @@ interface RollbackBlocker extends RollbackCheck {
 /** These prevent a rollback. See "Change stored data" in CONTRIBUTING.md. */
 export const ROLLBACK_BLOCKERS: readonly RollbackBlocker[] = [
   {
+    migration: '0087_erased_devices',
+    sql: `SELECT 'the unfinished erasure of ' || device_id AS object FROM erased_devices WHERE finished_at IS NULL ORDER BY id`,
+    remedy: 'run a worker of this release until "telltale devices list --retired" no longer lists the device',
+  },
+  {
     sql: `SELECT 'rule ' || id AS object FROM (SELECT DISTINCT ON (id) id, definition FROM rules ORDER BY id, version DESC) newest
           WHERE definition->>'formula' ~ '\\mmod\\s*\\(' ORDER BY id`,
     remedy: 'write mod(x, y) in its formula as (x % y + y) % y, or delete the rule',
@@ -47,6 +52,11 @@ export const ROLLBACK_LOSSES: readonly RollbackCheck[] = [
     migration: '0088_ignored_sensors',
     sql: `SELECT 'which sensors of the gateway ' || id || ' are ignored' AS object FROM gateways
           WHERE ignored_sensors <> '{}' ORDER BY id`,
+  },
+  {
+    migration: '0087_erased_devices',
+    sql: `SELECT 'the records of erased devices, which reports list, and the ban on their keys' AS object
+          WHERE EXISTS (SELECT FROM erased_devices)`,
   },
   {
     migration: '0081_incidents',

@@ -74,6 +74,7 @@ export const security = {
     retire: 'retired',
     enrol: 'enrolled',
     adopt: 'adopted',
+    'device.erase': 'erased the device',
     'device.replace': 'replaced the hardware of',
     'start-maintenance': 'set maintenance for',
     'end-maintenance': 'ended maintenance for',

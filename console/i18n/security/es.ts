@@ -71,6 +71,7 @@ export const security: typeof english = {
     retire: 'se retiró',
     enrol: 'se dio de alta',
     adopt: 'se adoptó',
+    'device.erase': 'se borró el dispositivo',
     'device.replace': 'se sustituyó el hardware',
     'start-maintenance': 'se puso en mantenimiento',
     'end-maintenance': 'se terminó el mantenimiento',

@@ -5,6 +5,7 @@ import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
 import { devicePathParam } from '../../../core/identity/derive-device-id.ts';
 import { callApi, callApiWithEtag } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
+import { hasRole } from '../../api/permissions.ts';
 import { currentUser } from '../../api/session.ts';
 import { useResource, type AsyncResource } from '../../api/use-resource.ts';
 import { showToast } from '../../app/toast.tsx';
@@ -28,6 +29,7 @@ import { ClockPanel } from './clock-panel.tsx';
 import { CurrentValues } from './current-values.tsx';
 import { DeviceNotices } from './device-notices.tsx';
 import { EditDeviceDialog } from './edit-device-dialog.tsx';
+import { EraseButton } from './erase-button.tsx';
 import { FirmwarePanel } from './firmware-panel.tsx';
 import { SensorHealthPanel } from './health-panel.tsx';
 import { ReadingsPanel } from './readings-panel.tsx';
@@ -75,7 +77,10 @@ export function DevicePage({ id: segment }: { readonly id: string }) {
               : t.lastSeen(texts.value.ago(roundDuration((now.value - lastSeenMs) / 1000)))}
         </span>
         {currentUser.value?.role !== 'viewer' && (
-          <Actions current={current} loaded={loaded} dialog={dialog} open={open} />
+          <div class="end">
+            <Actions current={current} loaded={loaded} dialog={dialog} open={open} />
+            {hasRole('admin') && <EraseButton device={device} />}
+          </div>
         )}
       </header>
       <DeviceNotices device={device} mayChange={mayChange} open={open} reload={loaded.reload} />
@@ -124,15 +129,13 @@ function Actions({ current, loaded, dialog, open }: ActionsProps) {
   };
   if (retiredAt !== null) {
     return (
-      <div class="end">
-        <button class="btn" onClick={() => void updateDevice(current, { disabled: false, retired: false }, loaded)}>
-          {t.restore}
-        </button>
-      </div>
+      <button class="btn" onClick={() => void updateDevice(current, { disabled: false, retired: false }, loaded)}>
+        {t.restore}
+      </button>
     );
   }
   return (
-    <div class="end">
+    <>
       <button class="btn" onClick={() => open('edit')}>
         {t.edit}
       </button>
@@ -187,7 +190,7 @@ function Actions({ current, loaded, dialog, open }: ActionsProps) {
           onClose={close}
         />
       )}
-    </div>
+    </>
   );
 }
 

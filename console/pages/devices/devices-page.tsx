@@ -18,11 +18,13 @@ import { NewSensorsNotice } from '../../components/new-sensors-notice.tsx';
 import { SearchFilter } from '../../components/search.tsx';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
 import { ZoneFilter } from '../../components/zone-fields.tsx';
+import { erasureTexts } from '../../i18n/erasure.ts';
 import { texts } from '../../i18n/texts.ts';
 import { AddDeviceDrawer } from './add-device-drawer.tsx';
 import { BulkActions } from './bulk-actions.tsx';
 import { DeviceImportButton } from './device-import.tsx';
 import { DeviceTable } from './device-table.tsx';
+import { RetiredList } from './retired-list.tsx';
 import { RolloutsPanel } from './rollouts-panel.tsx';
 import { FirmwareFilter, firmwareQueryOf } from './firmware-filter.tsx';
 import './devices.css';
@@ -40,7 +42,9 @@ export function DevicesPage() {
   const pages = Number(query.get('pages') ?? 1);
   const maintenance = query.get('maintenance') === 'true' ? 'true' : undefined;
   const firmware = query.get('firmware');
+  const isRetired = query.get('retired') === 'true';
   const filter = {
+    retired: isRetired || undefined,
     text,
     zone,
     state,
@@ -68,6 +72,7 @@ export function DevicesPage() {
       ),
     );
   useDocumentTitle(t.title);
+  const inService = maintenance ? 'maintenance' : state;
   const mayAdd = currentUser.value?.role !== 'viewer';
   const isAdding = mayAdd && hash === '#add';
   const found = devices.data.value;
@@ -84,7 +89,9 @@ export function DevicesPage() {
       <div class="page">
         <header class="page-head">
           <h1>{t.title}</h1>
-          {found !== undefined && <span class="soft">{t.online(found.counts.online, totalOf(found))}</span>}
+          {found !== undefined && !isRetired && (
+            <span class="soft">{t.online(found.counts.online, totalOf(found))}</span>
+          )}
           {mayAdd && (
             <a class="btn main end" href={`${location.pathname}${location.search}#add`}>
               <Icon name="plus" /> {t.add}
@@ -95,13 +102,13 @@ export function DevicesPage() {
         <RolloutsPanel />
         <div class="toolbar">
           <SearchFilter text={text ?? ''} label={t.search} hint={t.searchHint} />
-          {found !== undefined && <StateFilter state={maintenance ? 'maintenance' : state} devices={found} />}
+          {found !== undefined && <StateFilter state={isRetired ? 'retired' : inService} devices={found} />}
           <ZoneFilter zone={zone} />
           {found?.firmware_in_use && <FirmwareFilter choice={firmware} inUse={found.firmware_in_use} />}
           <DeviceImportExport />
         </div>
         <section class="panel" aria-label={t.title}>
-          {found !== undefined && Boolean(devices.current()?.items.length) && (
+          {found !== undefined && !isRetired && Boolean(devices.current()?.items.length) && (
             <Checkbox
               class="select-all"
               label={texts.value.lifeCycle.selectAll}
@@ -113,11 +120,21 @@ export function DevicesPage() {
             from={devices}
             empty={
               found && (
-                <NoDevices devices={found} isSearch={text !== undefined || zone !== undefined || firmware !== null} />
+                <NoDevices
+                  devices={found}
+                  isRetired={isRetired}
+                  isSearch={text !== undefined || zone !== undefined || firmware !== null}
+                />
               )
             }
           >
-            {(items) => <DeviceTable devices={items} selected={selected} onSelect={select} />}
+            {(items) =>
+              isRetired ? (
+                <RetiredList devices={items} onRestored={devices.reload} />
+              ) : (
+                <DeviceTable devices={items} selected={selected} onSelect={select} />
+              )
+            }
           </AsyncList>
         </section>
         {typeof found?.next === 'string' && (
@@ -174,26 +191,36 @@ function StateFilter({
   state,
   devices,
 }: {
-  readonly state: DeviceState | 'maintenance' | undefined;
+  readonly state: DeviceState | 'maintenance' | 'retired' | undefined;
   readonly devices: DeviceListResponse;
 }) {
   const t = texts.value;
+  // A list of retired devices does not count the others.
+  const shown = (count: number): number | undefined => (state === 'retired' ? undefined : count);
   return (
     <SegmentedControl
       label={t.devices.state}
       className="states"
       value={state ?? 'all'}
       choices={[
-        { value: 'all' as const, text: t.devices.all, count: totalOf(devices) },
-        ...ORDER.map((value) => ({ value, text: t.state[value], count: countOf(devices, value) })),
+        { value: 'all' as const, text: t.devices.all, count: shown(totalOf(devices)) },
+        ...ORDER.map((value) => ({ value, text: t.state[value], count: shown(countOf(devices, value)) })),
         ...(devices.in_maintenance !== undefined || state === 'maintenance'
-          ? [{ value: 'maintenance' as const, text: t.lifeCycle.maintenance, count: devices.in_maintenance ?? 0 }]
+          ? [
+              {
+                value: 'maintenance' as const,
+                text: t.lifeCycle.maintenance,
+                count: shown(devices.in_maintenance ?? 0),
+              },
+            ]
           : []),
+        { value: 'retired' as const, text: erasureTexts.value.retired },
       ]}
       onChange={(value) =>
         updateQueryParams({
           state: deviceStateSchema.safeParse(value).data,
           maintenance: value === 'maintenance' ? 'true' : undefined,
+          retired: value === 'retired' ? 'true' : undefined,
           pages: undefined,
         })
       }
@@ -201,9 +228,16 @@ function StateFilter({
   );
 }
 
-function NoDevices({ devices, isSearch }: { readonly devices: DeviceListResponse; readonly isSearch: boolean }) {
+interface NoDevicesProps {
+  readonly devices: DeviceListResponse;
+  readonly isRetired: boolean;
+  readonly isSearch: boolean;
+}
+
+function NoDevices({ devices, isRetired, isSearch }: NoDevicesProps) {
   const t = texts.value.devices;
   const total = totalOf(devices);
+  if (isRetired && !isSearch) return <EmptyState title={erasureTexts.value.noRetired} />;
   if (total === 0 && !isSearch) {
     return (
       <EmptyState title={t.empty} hint={t.emptyHint}>

@@ -1,9 +1,11 @@
 import type { RenderableProps } from 'preact';
+import type { ErasedDevice } from '../../../contracts/api/erasure.ts';
 import type { Report, ReportDevice } from '../../../contracts/api/records.ts';
 import { probesOfExcursion } from '../../../core/records/excursion-mkt.ts';
 import { currentUser } from '../../api/session.ts';
 import { Table } from '../../components/layout.tsx';
 import { useZones } from '../../components/use-zones.ts';
+import { erasureTexts } from '../../i18n/erasure.ts';
 import { recordTexts } from '../../i18n/records.ts';
 import { siteTexts } from '../../i18n/sites.ts';
 import { userLocale } from '../../i18n/texts.ts';
@@ -27,6 +29,24 @@ function ZoneFact({ id }: { readonly id: string }) {
       <dt>{zone === undefined ? kinds.both.one : kind.one}</dt>
       <dd>{recordTexts.value.currentMembers(zone?.name ?? id)}</dd>
     </>
+  );
+}
+
+interface ErasedDeviceNoticeProps {
+  readonly erased: ErasedDevice;
+  readonly clock: ReturnType<typeof createReportClock>;
+}
+
+function ErasedDeviceNotice({ erased, clock }: ErasedDeviceNoticeProps) {
+  const { range, generatedBy } = recordTexts.value;
+  const t = erasureTexts.value;
+  const name = [erased.name ?? erased.id, erased.site].filter(Boolean).join(', ');
+  const period = range(clock.time(erased.from), clock.time(erased.to));
+  const erasure = generatedBy(clock.time(erased.erased_at), erased.by.replace(/^operator:/, ''));
+  return (
+    <p class="notice">
+      <UnbrokenDates>{t.inReport(name, period, erasure, erased.alerts)}</UnbrokenDates> {t.reason}: {erased.reason}
+    </p>
   );
 }
 
@@ -107,6 +127,11 @@ export function ReportDocument({ report, zone, children }: RenderableProps<Repor
               {notice}
             </p>
           ))}
+          {report.erased_devices
+            .filter(({ zones }) => zone === undefined || zones.includes(zone))
+            .map((erased) => (
+              <ErasedDeviceNotice key={`${erased.id} ${erased.erased_at}`} erased={erased} clock={clock} />
+            ))}
           <ScrollingTable label={t.summary}>
             <Table
               columns={[

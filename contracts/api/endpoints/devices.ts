@@ -21,6 +21,7 @@ import {
   updateDeviceSchema,
 } from '../devices.ts';
 import { declareEndpoints } from '../endpoint.ts';
+import { erasedDeviceSchema, erasurePreviewSchema, newErasureSchema } from '../erasure.ts';
 import { maintenancePeriodsQuerySchema, maintenancePeriodsSchema } from '../maintenance.ts';
 import { changedMetricSchema, metricChangeSchema } from '../metrics.ts';
 import { calibrationSchema, newCalibrationSchema } from '../calibrations.ts';
@@ -37,7 +38,7 @@ export const deviceParams = z.object({
 /** Fits the largest number of devices with the longest ids. */
 const MAX_ACTION_BYTES = 1_500_000;
 
-const { viewer, operator } = declareEndpoints('Devices');
+const { viewer, operator, admin } = declareEndpoints('Devices');
 const params = deviceParams;
 const device = { params, query: z.object(correctedField), reply: deviceSchema, versioned: true } as const;
 
@@ -79,6 +80,24 @@ export const devicesApi = {
     'DELETE /v1/devices/:id',
     'Retire a device; its history is retained, and its id and keys cannot be reused',
     device,
+  ),
+  previewErasure: admin(
+    'GET /v1/devices/:id/erasure',
+    'Tell what erasing a device would delete, and what prevents it',
+    {
+      params,
+      reply: erasurePreviewSchema,
+    },
+  ),
+  erase: admin(
+    'POST /v1/devices/:id/erasure',
+    'Erase a device with its data, for good; its id is free once that has finished',
+    {
+      params,
+      body: newErasureSchema,
+      reply: erasedDeviceSchema,
+      status: 202,
+    },
   ),
   getReadings: viewer('GET /v1/devices/:id/readings', 'Get readings of a device, downsampled to fit the time range', {
     params,

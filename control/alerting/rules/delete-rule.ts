@@ -9,7 +9,7 @@ import { filterActiveRecords, loadAlertRecords } from '../alerts/alert-records.t
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
 import type { Outcome } from '../../outcome.ts';
 import { waitForProjection } from '../../projection.ts';
-import type { AuditEvent } from '../../security/audit/audit-entry.ts';
+import type { AuditedFields, AuditEvent } from '../../security/audit/audit-entry.ts';
 import { NEWEST_RULES_SQL, parseRuleRows } from '../limits/load-limits.ts';
 import type { Stores } from '../../stores.ts';
 import { findEditableRule } from './stored-rule.ts';
@@ -48,16 +48,27 @@ export async function deleteRule(
   return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, registryVersion) => {
     const rule = await findEditableRule(client, actor, id);
     if (!rule.ok) return rule;
-    await client.query('DELETE FROM rules WHERE id = $1', [id]);
     const { version, definition } = rule.value;
-    return successResult({
-      result: { rule: id, cancelled: before },
-      audit: [
-        { action: 'rule.delete', subject: ruleAuditSubject(id), before: { version, ...definition }, after: null },
-        ...(await removeOverrides(client, id, registryVersion)),
-      ],
-    });
+    const audit = await writeRuleDeletion(client, id, { version, ...definition }, registryVersion);
+    return successResult({ result: { rule: id, cancelled: before }, audit });
   });
+}
+
+/**
+ * Deletes a rule that has no active alert, within the caller's registry transaction.
+ * @param before its last version and definition
+ */
+export async function writeRuleDeletion(
+  client: PoolClient,
+  id: string,
+  before: AuditedFields,
+  registryVersion: string,
+): Promise<readonly AuditEvent[]> {
+  await client.query('DELETE FROM rules WHERE id = $1', [id]);
+  return [
+    { action: 'rule.delete', subject: ruleAuditSubject(id), before, after: null },
+    ...(await removeOverrides(client, id, registryVersion)),
+  ];
 }
 
 /** Otherwise a later rule with the same id would not watch those devices. */

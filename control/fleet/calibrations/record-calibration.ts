@@ -39,7 +39,7 @@ export async function recordCalibration(
   return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, version) => {
     const known = await findDeviceAndCheckVersion(client, actor, id);
     if (!known.ok) return known;
-    if (known.value.is_retired) return rejectRetiredDevice(id);
+    if (known.value.is_retired) return rejectRetiredDevice(known.value);
     const { rows } = await client.query<Metric>('SELECT * FROM metrics WHERE device_id = $1 ORDER BY metric_id', [id]);
     const metric = rows.find(({ name }) => name === input.metric);
     if (metric === undefined || !isProbe(metric)) {

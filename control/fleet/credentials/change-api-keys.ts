@@ -28,7 +28,7 @@ export async function rotateApiKey(
   return await changeRegistry(stores, actor, { needs: 'operator', revokesAccess: true }, async (client, version) => {
     const known = await findDeviceAndCheckVersion(client, actor, device);
     if (!known.ok) return known;
-    if (known.value.is_retired) return rejectRetiredDevice(device);
+    if (known.value.is_retired) return rejectRetiredDevice(known.value);
     await client.query(
       `UPDATE api_keys SET not_after = least(not_after, now() + $2 * interval '1 second'), registry_version = $3
        WHERE device_id = $1`,

@@ -15,6 +15,7 @@ import {
   parsePublicKeyText,
   type DeviceKeyRegistration,
   findKeyRegistrationStatuses,
+  rejectErasedKey,
   insertDeviceKeys,
 } from './write-keys.ts';
 
@@ -95,8 +96,9 @@ async function writeKey(
 ): Promise<Outcome<AuditedChange<DeviceKeyRef>>> {
   const known = await findDeviceAndCheckVersion(client, actor, device);
   if (!known.ok) return known;
-  if (known.value.is_retired) return rejectRetiredDevice(device);
+  if (known.value.is_retired) return rejectRetiredDevice(known.value);
   const [status] = await findKeyRegistrationStatuses(client, [{ device, key }]);
+  if (status === 'erased') return rejectErasedKey(`${device}/${key.id}`);
   if (status !== 'new') {
     const detail = `${device}/${key.id} already exists, or the same key is registered under another name`;
     return errorOutcome('key-exists', `${detail}: use another key id or key`);

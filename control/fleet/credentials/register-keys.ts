@@ -7,6 +7,7 @@ import {
   type DeviceKeyRegistration,
   findKeyRegistrationStatuses,
   insertDeviceKeys,
+  rejectErasedKey,
   type KeyWithDevice,
   type KeyRegistrationStatus,
 } from './write-keys.ts';
@@ -54,6 +55,7 @@ function checkKeyConflict(
   if (status === 'name-taken') {
     return errorOutcome('key-exists', `the key ${name} already exists; choose another key id`).error;
   }
+  if (status === 'erased') return rejectErasedKey(name).error;
   if (status !== 'elsewhere') return undefined;
   return errorOutcome('key-exists', `the key ${name} is registered for another device or under another key id`).error;
 }

@@ -48,10 +48,14 @@ export interface KeyWithDevice {
 }
 
 /**
- * How a key relates to the registry: unknown, already registered, its id used by a different key, or the same key
- * registered under another device or id.
+ * How a key relates to the registry: unknown, already registered, its id used by a different key, the same key
+ * registered under another device or id, or the key of an erased device.
  */
-export type KeyRegistrationStatus = 'new' | 'same' | 'name-taken' | 'elsewhere';
+export type KeyRegistrationStatus = 'new' | 'same' | 'name-taken' | 'elsewhere' | 'erased';
+
+/** @param name `<device>/<key id>` */
+export const rejectErasedKey = (name: string) =>
+  errorOutcome('key-exists', `the key ${name} belonged to an erased device: generate a new key`);
 
 interface KeyRow {
   readonly device_id: string;
@@ -69,9 +73,15 @@ export async function findKeyRegistrationStatuses(
      WHERE thumbprint = ANY($1) OR (device_id, key_id) IN (SELECT * FROM unnest($2::text[], $3::text[]))`,
     [keys.map(({ key }) => key.thumbprint), keys.map(({ device }) => device), keys.map(({ key }) => key.id)],
   );
+  const erased = await client.query<{ thumbprint: string }>(
+    'SELECT thumbprint FROM erased_devices, unnest(thumbprints) thumbprint WHERE thumbprint = ANY($1)',
+    [keys.map(({ key }) => key.thumbprint)],
+  );
+  const banned = new Set(erased.rows.map(({ thumbprint }) => thumbprint));
   const byName = new Map(rows.map((row) => [`${row.device_id}/${row.key_id}`, row.thumbprint]));
   const thumbprints = new Set(byName.values());
   return keys.map(({ device, key }) => {
+    if (banned.has(key.thumbprint)) return 'erased';
     const name = `${device}/${key.id}`;
     const known = byName.get(name);
     if (known !== undefined) return known === key.thumbprint ? 'same' : 'name-taken';

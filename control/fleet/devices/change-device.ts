@@ -13,6 +13,7 @@ import {
   deviceNotFound,
   type DeviceAttributes,
   type StoredDevice,
+  rejectErasingDevice,
   rejectRetiredDevice,
 } from './stored-device.ts';
 import { updateDevices } from './write-devices.ts';
@@ -38,6 +39,7 @@ export async function updateDevice(
   return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, registryVersion) => {
     const before = await findDeviceAndCheckVersion(client, actor, id, expectedVersion);
     if (!before.ok) return before;
+    if (before.value.is_erasing) return rejectErasingDevice(id);
     const fixedOwner = checkOwnerChange(before.value, change.owner);
     if (fixedOwner !== undefined) return { ok: false, error: fixedOwner };
     const { reports_position: reports, class: kind } = before.value;
@@ -140,7 +142,7 @@ async function setDeviceStatus(
     if (!device.ok) return device;
     const before = { disabled: device.value.disabled, retired: device.value.is_retired };
     const after = transition(before);
-    if (after === undefined) return rejectRetiredDevice(id);
+    if (after === undefined || device.value.is_erasing) return rejectRetiredDevice(device.value);
     const isSame = after.disabled === before.disabled && after.retired === before.retired;
     const result = { device: id, version: device.value.version + (isSame ? 0 : 1), ...after };
     if (isSame) return successResult({ result, audit: [] });

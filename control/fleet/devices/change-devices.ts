@@ -38,7 +38,7 @@ export async function changeDevices(
     for (const id of new Set(ids)) {
       const device = known.get(id);
       if (device?.is_seen !== true) return deviceNotFound(id);
-      if (device.is_retired && !revokesAccess) return rejectRetiredDevice(id);
+      if (device.is_retired && !revokesAccess) return rejectRetiredDevice(device);
       devices.push(device);
     }
     const audit = await apply(client, actor, devices, action, version);

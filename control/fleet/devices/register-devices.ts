@@ -18,6 +18,7 @@ import {
   pickDeviceAttributes,
   loadStoredDevices,
   deviceNotFound,
+  rejectErasingDevice,
   rejectRetiredDevice,
   type DeviceAttributes,
   type StoredDevice,
@@ -117,12 +118,13 @@ export function checkRegistration(
     return errorOutcome('schema-invalid', `${id} cannot be located at lat ${position.lat}, lon ${position.lon}`).error;
   }
   if (expected === 'known' && known?.is_seen !== true) return deviceNotFound(id).error;
+  if (known?.is_seen === true && known.is_erasing) return rejectErasingDevice(id).error;
   if (known !== undefined && (expected === 'new' || !known.is_seen)) {
     return errorOutcome('device-exists', `the device ${id} already exists`).error;
   }
   if (known === undefined) return checkNewDeviceId(id) ?? checkNewOwner(owner);
   // Reject the id of a retired device, so that a new device does not inherit its history by accident.
-  return known.is_retired ? rejectRetiredDevice(id).error : checkOwnerChange(known, owner);
+  return known.is_retired ? rejectRetiredDevice(known).error : checkOwnerChange(known, owner);
 }
 
 export function checkNewDeviceId(id: string): OperationError | undefined {

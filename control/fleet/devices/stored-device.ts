@@ -3,6 +3,7 @@ import { gatewayOfOwner } from '../../../core/identity/gateway-owner.ts';
 import { failureResult } from '../../../core/result.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { errorOutcome, fieldErrorOutcome, type OperationError } from '../../outcome.ts';
+import { ERASING_DEVICES_SQL } from '../erasure/erased-devices.ts';
 
 export interface DeviceAttributes {
   readonly class: 'fixed' | 'mobile';
@@ -21,6 +22,8 @@ export interface StoredDevice extends DeviceAttributes {
   readonly version: number;
   readonly disabled: boolean;
   readonly is_retired: boolean;
+  /** Implies `is_retired`. */
+  readonly is_erasing: boolean;
   readonly report_interval_s: number | null;
   /** True if the device reports its own position, which operators cannot override while it is mobile. */
   readonly reports_position: boolean;
@@ -39,6 +42,7 @@ export async function loadStoredDevices(
   const { rows } = await client.query<StoredDevice>(
     `SELECT d.id AS device, d.version, d.class, d.name, d.site, d.owner, d.status, d.tags, ST_Y(d.position::geometry) AS lat,
             ST_X(d.position::geometry) AS lon, d.altitude_m AS alt_m, d.disabled, d.retired_at IS NOT NULL AS is_retired,
+            d.id IN (${ERASING_DEVICES_SQL}) AS is_erasing,
             d.position_at IS NOT NULL AS reports_position, d.report_interval_s, ${deviceVisibleSql('$2')} AS is_seen,
             (SELECT g.id FROM gateway_devices a JOIN gateways g ON g.id = a.gateway_id
              WHERE a.device_id = d.id AND NOT g.trusted) AS untrusted_gateway
@@ -72,7 +76,17 @@ export function checkOwnerChange(before: StoredDevice, owner: string | null | un
 export const deviceNotFound = (id: string): { readonly ok: false; readonly error: OperationError } =>
   errorOutcome('not-found', `there is no device ${id}`);
 
-export function rejectRetiredDevice(id: string): { readonly ok: false; readonly error: OperationError } {
+export const rejectErasingDevice = (id: string): { readonly ok: false; readonly error: OperationError } =>
+  errorOutcome(
+    'device-erasing',
+    `${id} is being erased: its id is free once that has finished, usually within a minute`,
+  );
+
+export function rejectRetiredDevice({ device: id, is_erasing: isErasing }: StoredDevice): {
+  readonly ok: false;
+  readonly error: OperationError;
+} {
+  if (isErasing) return rejectErasingDevice(id);
   const detail = `${id} is retired: give the new device another id, or re-enable the retired one`;
   return failureResult({ code: 'device-retired', detail, about: id });
 }

@@ -65,7 +65,7 @@ async function writeReplacement(
 ): Promise<Outcome<AuditedChange<DeviceEnrolmentToken>>> {
   const known = await findDeviceAndCheckVersion(client, actor, id);
   if (!known.ok) return known;
-  if (known.value.is_retired) return rejectRetiredDevice(id);
+  if (known.value.is_retired) return rejectRetiredDevice(known.value);
   const { rows: gateways } = await client.query(
     `SELECT FROM gateway_devices a JOIN gateways g ON g.id = a.gateway_id WHERE a.device_id = $1 AND g.revoked_at IS NULL`,
     [id],

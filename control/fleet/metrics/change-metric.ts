@@ -27,7 +27,7 @@ export async function changeMetric(
   const changed = await changeRegistry(stores, actor, { needs: 'operator' }, async (client) => {
     const known = await findDeviceAndCheckVersion(client, actor, device);
     if (!known.ok) return known;
-    if (known.value.is_retired) return rejectRetiredDevice(device);
+    if (known.value.is_retired) return rejectRetiredDevice(known.value);
     const all = await listConfiguredSeries(client, [device]);
     const current = all.find(({ name }) => name === metric);
     if (current === undefined) return errorOutcome('metric-unknown', `${device} has no metric ${metric}`);

@@ -3,6 +3,7 @@ import type { Pool } from 'pg';
 import { z } from 'zod';
 import { deviceAuditSubject, type AuditedFields, type AuditEvent } from '../../security/audit/audit-entry.ts';
 import { deviceAtSiteSql } from '../zones/device-in-zone.ts';
+import { IS_ABOUT_PRESENT_DEVICE_SQL } from '../erasure/erased-devices.ts';
 
 /** Times are Unix milliseconds. */
 export interface RuleVersion {
@@ -24,7 +25,8 @@ interface EntryRow {
 
 const DEVICE_CHANGES_SINCE = `
   SELECT at, entry FROM audit_entries
-  WHERE subject = ANY($1) AND at > $2 AND action = 'device.change' AND entry LIKE $3 ORDER BY seq`;
+  WHERE subject = ANY($1) AND at > $2 AND action = 'device.change' AND entry LIKE $3 AND ${IS_ABOUT_PRESENT_DEVICE_SQL}
+  ORDER BY seq`;
 
 /** Unlike LIKE, the range of subjects uses their index in every collation. */
 const DELETED_RULE_CHANGES_SINCE = `

@@ -19,9 +19,11 @@ import { ActiveRuleCache } from '../../alerting/rules/active-rules.ts';
 import { fieldErrorOutcome, type Outcome } from '../../outcome.ts';
 import { deviceAuditSubject } from '../../security/audit/audit-entry.ts';
 import type { Stores } from '../../stores.ts';
+import { intersectZones } from '../../zone-scope.ts';
 import { listCalibrations } from '../calibrations/list-calibrations.ts';
 import { listMaintenancePeriods } from '../devices/maintenance-periods.ts';
 import { describeMetricWatch, loadRuleTargets } from '../devices/metric-watch.ts';
+import { IS_ABOUT_PRESENT_DEVICE_SQL, listErasedDevices } from '../erasure/erased-devices.ts';
 import { DIAGNOSTIC } from '../overview/sensor-tiles.ts';
 import { listVoids } from '../voids/list-voids.ts';
 import { findServiceStartMs, summariseSeries, type ReportPeriod } from './daily-statistics.ts';
@@ -53,7 +55,9 @@ export async function buildReport(
   const days = listLocalDays(from, to, timeZone, nowMs);
   const [first, last] = [days[0], days.at(-1)];
   if (first === undefined || last === undefined) return fieldErrorOutcome('from', 'is in the future');
-  const selected = await selectReportDevices(stores, actor, query, first.fromMs);
+  const scope = intersectZones(actor.zones, query.zone === undefined ? null : [query.zone]);
+  const erased = await listErasedDevices(database, scope, { fromMs: first.fromMs, toMs: last.toMs });
+  const selected = await selectReportDevices(stores, actor, query, first.fromMs, erased.length > 0);
   if (!selected.ok) return selected;
   const ids = selected.value;
   const { rows: numeric } = await database.query<NamedSeries>(
@@ -134,6 +138,7 @@ export async function buildReport(
       alerts: limitAfter(retention.alerts, period.fromMs),
     },
     devices,
+    erased_devices: erased,
   });
 }
 
@@ -142,8 +147,9 @@ async function selectReportDevices(
   actor: Actor,
   query: ReportQuery,
   fromMs: number,
+  hasErased: boolean,
 ): Promise<Outcome<string[]>> {
-  const narrowed = await narrowToZone(database, actor, query, fromMs);
+  const narrowed = await narrowToZone(database, actor, query, fromMs, hasErased && query.device === undefined);
   if (!narrowed.ok) return narrowed;
   const device = narrowed.value;
   if (device === undefined) return fieldErrorOutcome('device', 'is missing: give devices, or a zone');
@@ -190,7 +196,8 @@ async function listReplacements(
   { from, to }: { readonly from: string; readonly to: string },
 ): Promise<ReportDevice['replacements']> {
   const { rows } = await database.query<{ at: Date; actor: string }>(
-    `SELECT at, actor FROM audit_entries WHERE subject = $1 AND action = 'device.replace' AND at >= $2 AND at < $3 ORDER BY seq`,
+    `SELECT at, actor FROM audit_entries WHERE subject = $1 AND action = 'device.replace' AND at >= $2 AND at < $3
+       AND ${IS_ABOUT_PRESENT_DEVICE_SQL} ORDER BY seq`,
     [deviceAuditSubject(device), from, to],
   );
   return rows.map(({ at, actor }) => ({ at: at.toISOString(), by: actor }));

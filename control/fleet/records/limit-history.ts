@@ -3,12 +3,13 @@ import type { ReportMetric } from '../../../contracts/api/records.ts';
 import { RuleIndex, type RuleTargetDevice } from '../../../core/detection/engine/rule-index.ts';
 import { allowedBand, selectBandRules } from '../../../core/detection/rules/allowed-band.ts';
 import { withoutReplaced } from '../../../core/detection/rules/exceptions.ts';
-import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
+import { ruleSchema, type Rule, type ThresholdRule } from '../../../core/detection/rules/rule.ts';
 import { ignoringUnknownFields } from '../../../core/unknown-fields.ts';
 import type { NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
 import { RULES_WITH_EXTENSIONS_SQL } from '../../alerting/rules/rule-extensions.ts';
 import { loadDeletedRuleVersions, type RuleVersion } from './audited-history.ts';
 import { loadTargetHistory } from './target-history.ts';
+import { loadIdFreedTimes } from '../erasure/erased-devices.ts';
 
 const VERSIONS_SINCE = `
   SELECT definition || jsonb_build_object('version', version, 'enabled', enabled) AS definition, created_at, replaced_at
@@ -39,7 +40,7 @@ async function loadRuleVersions(database: Pool, sinceMs: number): Promise<RuleVe
 /** Returns a function that lists a metric's limits in the period, from the rule versions, tags and site of the time. */
 export async function loadLimitHistory(database: Pool, devices: readonly string[], { fromMs, toMs }: Period) {
   const schema = ignoringUnknownFields(ruleSchema);
-  const lifetimes = new Map<Rule, Period & { readonly rule: Rule }>();
+  const lifetimes = new Map<Rule, Period & { readonly rule: ThresholdRule }>();
   for (const version of await loadRuleVersions(database, fromMs)) {
     const rule = schema.safeParse(version.definition).data;
     // The index finds every version whose scope selects a device. Which one applied is decided for each period.
@@ -47,6 +48,7 @@ export async function loadLimitHistory(database: Pool, devices: readonly string[
   }
   const index = new RuleIndex([...lifetimes.keys()]);
   const historyOf = await loadTargetHistory(database, devices, fromMs);
+  const freedMsOf = await loadIdFreedTimes(database, devices);
 
   /** Each rule version, with the time for which it applied to the metric. */
   const versionsOf = (target: RuleTargetDevice, metric: string) =>
@@ -54,7 +56,12 @@ export async function loadLimitHistory(database: Pool, devices: readonly string[
       index.rulesFor(metric, device).flatMap((rule) => {
         const own = lifetimes.get(rule);
         if (own === undefined) return [];
-        const lifetime = [Math.max(own.fromMs, all[at - 1]?.untilMs ?? fromMs), Math.min(own.toMs, untilMs)] as const;
+        // Until then, a rule that names the id meant the erased device.
+        const namedFromMs = own.rule.scope.devices === undefined ? -Infinity : freedMsOf(target.device);
+        const lifetime = [
+          Math.max(own.fromMs, namedFromMs, all[at - 1]?.untilMs ?? fromMs),
+          Math.min(own.toMs, untilMs),
+        ] as const;
         return lifetime[0] < lifetime[1] ? [{ rule: own.rule, lifetime }] : [];
       }),
     );

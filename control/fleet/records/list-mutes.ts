@@ -3,6 +3,7 @@ import { z } from 'zod';
 import type { ReportDevice } from '../../../contracts/api/records.ts';
 import { muteWindowSchema } from '../../../core/detection/rules/active-hours.ts';
 import { ignoringUnknownFields } from '../../../core/unknown-fields.ts';
+import { loadIdFreedTimes } from '../erasure/erased-devices.ts';
 
 interface VersionRow {
   readonly id: string;
@@ -27,13 +28,14 @@ export async function listMutes(
   period: { readonly fromMs: number; readonly toMs: number },
 ): Promise<ReportDevice['mutes']> {
   const { rows } = await database.query<VersionRow>(MUTED_VERSIONS, [ruleIds]);
+  const freedMs = (await loadIdFreedTimes(database, [device]))(device);
   const parts = rows.flatMap((row) =>
     (z.array(ignoringUnknownFields(muteWindowSchema)).safeParse(row.mutes).data ?? [])
       .filter(({ devices }) => devices === undefined || devices.includes(device))
       .map(({ from, until }) => ({
         rule: row.id,
         headline: row.headline ?? row.id,
-        fromMs: Math.max(row.created_at.getTime(), from === undefined ? 0 : Date.parse(from)),
+        fromMs: Math.max(row.created_at.getTime(), freedMs, from === undefined ? 0 : Date.parse(from)),
         toMs: Math.min(row.replaced_at?.getTime() ?? Infinity, Date.parse(until)),
       })),
   );

@@ -8,6 +8,7 @@ import { errorOutcome, fieldErrorOutcome, type Outcome } from '../../outcome.ts'
 import { deviceAuditSubject } from '../../security/audit/audit-entry.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { checkSelection } from './select-series.ts';
+import { IS_ABOUT_PRESENT_DEVICE_SQL } from '../erasure/erased-devices.ts';
 
 type Figures = Pick<ReportDevice, 'id' | 'metrics' | 'excursions'>;
 
@@ -58,7 +59,7 @@ export async function listReviews(
 ): Promise<ReportDevice['reviews']> {
   const { rows } = await database.query<{ at: Date; by: string; name: string | null; entry: string }>(
     `SELECT at, substring(actor FROM 10) AS by, entry, (SELECT name FROM accounts WHERE 'operator:' || handle = actor)
-     FROM audit_entries WHERE subject = $1 AND action = 'report.review' ORDER BY seq`,
+     FROM audit_entries WHERE subject = $1 AND action = 'report.review' AND ${IS_ABOUT_PRESENT_DEVICE_SQL} ORDER BY seq`,
     [deviceAuditSubject(device.id)],
   );
   return rows.flatMap(({ at, entry, ...person }) => {

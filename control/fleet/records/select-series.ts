@@ -59,6 +59,7 @@ export async function narrowToZone(
   actor: Actor,
   { device, zone }: { readonly device?: string[] | undefined; readonly zone?: string | undefined },
   inServiceAtMs?: number,
+  mayBeEmpty = false,
 ): Promise<Outcome<string[] | undefined>> {
   if (zone === undefined) return successResult(device);
   const checked = await checkSelection(database, actor, { device });
@@ -74,7 +75,7 @@ export async function narrowToZone(
     const lists = '"telltale sites list" or "telltale zones list"';
     return fieldErrorOutcome('zone', `must be the id of a site or zone, and there is none named ${zone}: see ${lists}`);
   }
-  if (devices.length > 0) return successResult(devices);
+  if (devices.length > 0 || mayBeEmpty) return successResult(devices);
   const lacking = device === undefined ? 'no devices' : 'none of the chosen devices';
   return fieldErrorOutcome('zone', `has ${lacking}: choose another site or zone`);
 }

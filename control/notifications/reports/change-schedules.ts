@@ -16,11 +16,11 @@ import { channelVisibleSql } from '../channels/channel-scope.ts';
 import type { ChannelStores } from '../channels/stored-channel.ts';
 import { loadSchedules, recipientsSealContext, type StoredSchedule } from './stored-schedule.ts';
 import { selectDevices, summarisePeriod, type ReportSummary } from './summarise-period.ts';
+import { reportScheduleAuditSubject } from '../../security/audit/audit-entry.ts';
 
 type ScheduleStores = Stores & ChannelStores;
 
 const notFound = (id: string) => errorOutcome('not-found', `there is no report schedule ${id}`);
-const subjectOf = (id: string): string => `report-schedule:${id}`;
 /** Recipients are logged under the name `emails`, because the audit log hides the values of that field. */
 function auditedFields({
   devices,
@@ -109,7 +109,12 @@ export async function saveReportSchedule(
     return successResult({
       result,
       audit: [
-        { action, subject: subjectOf(id), before: before ? auditedFields(before) : null, after: auditedFields(result) },
+        {
+          action,
+          subject: reportScheduleAuditSubject(id),
+          before: before ? auditedFields(before) : null,
+          after: auditedFields(result),
+        },
       ],
     });
   });
@@ -122,7 +127,14 @@ export async function deleteReportSchedule(stores: ChannelStores, actor: Actor, 
     await client.query('DELETE FROM report_schedules WHERE id = $1', [id]);
     return successResult({
       result: null,
-      audit: [{ action: 'report-schedule.remove', subject: subjectOf(id), before: auditedFields(found), after: null }],
+      audit: [
+        {
+          action: 'report-schedule.remove',
+          subject: reportScheduleAuditSubject(id),
+          before: auditedFields(found),
+          after: null,
+        },
+      ],
     });
   });
 }
@@ -145,7 +157,7 @@ export async function sendReportNow(
     const after = { from: summary.value.from, to: summary.value.to };
     return successResult({
       result: after,
-      audit: [{ action: 'report-schedule.send', subject: subjectOf(id), before: null, after }],
+      audit: [{ action: 'report-schedule.send', subject: reportScheduleAuditSubject(id), before: null, after }],
     });
   });
 }

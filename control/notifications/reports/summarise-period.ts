@@ -1,4 +1,5 @@
 import type { Pool } from 'pg';
+import type { ErasedDevice } from '../../../contracts/api/erasure.ts';
 import { MAX_REPORT_DEVICES, type Premises, type ReportDevice } from '../../../contracts/api/records.ts';
 import { probesOfExcursion } from '../../../core/records/excursion-mkt.ts';
 import { periodStartMs } from '../../../core/records/period.ts';
@@ -21,6 +22,8 @@ export interface ReportSummary extends Pick<ScheduledPeriod, 'from' | 'to'> {
   /** The names of the sites that the report is limited to. A summary that an earlier release stored has none. */
   readonly sites?: readonly string[];
   readonly devices: readonly ReturnType<typeof summariseDevice>[];
+  /** A summary that an earlier release stored has none. */
+  readonly erased?: readonly ErasedDevice[];
   /** Part of the period is past its retention period. */
   readonly hasExpiredData: boolean;
 }
@@ -69,6 +72,7 @@ export async function summarisePeriod(
   if (!ids.ok) return ids;
   const devices = [];
   let premises: Premises | null = null;
+  let erased: readonly ErasedDevice[] = [];
   let hasExpiredData = false;
   for (const id of ids.value) {
     const report = await buildReport(
@@ -80,6 +84,7 @@ export async function summarisePeriod(
     if (!report.ok) return report;
     devices.push(...report.value.devices.map(summariseDevice));
     premises = report.value.premises;
+    erased = report.value.erased_devices;
     hasExpiredData ||= Object.values(report.value.retained_from).some((time) => time !== null);
   }
   devices.sort((a, b) => a.name.localeCompare(b.name, schedule.language, { numeric: true }));
@@ -90,20 +95,21 @@ export async function summarisePeriod(
     premises,
     sites: await loadSiteNames(stores.database, author.value, schedule),
     devices,
+    erased: erased.filter(
+      ({ zones }) => !hasOnlySites(schedule) || zones.some((zone) => schedule.sites.includes(zone)),
+    ),
     hasExpiredData,
   });
 }
 
+const hasOnlySites = ({ devices, tags, sites }: StoredSchedule): boolean =>
+  sites.length > 0 && devices.length + tags.length === 0;
+
 /** The schedule's sites if it names nothing else, or else its author's. Empty if the report can cover a device outside them. */
-async function loadSiteNames(
-  database: Pool,
-  author: Actor,
-  { devices, tags, sites }: StoredSchedule,
-): Promise<string[]> {
-  const hasOnlySites = sites.length > 0 && devices.length + tags.length === 0;
+async function loadSiteNames(database: Pool, author: Actor, schedule: StoredSchedule): Promise<string[]> {
   const { rows } = await database.query<{ name: string; is_site: boolean }>(
     'SELECT name, is_site FROM zones WHERE id = ANY($1::text[]) ORDER BY name',
-    [hasOnlySites ? sites : author.zones],
+    [hasOnlySites(schedule) ? schedule.sites : author.zones],
   );
   return rows.every((zone) => zone.is_site) ? rows.map(({ name }) => name) : [];
 }

@@ -17,6 +17,7 @@ export interface AuditEvent {
 }
 
 export const deviceAuditSubject = (device: string): string => `device:${device}`;
+export const reportScheduleAuditSubject = (id: string): string => `report-schedule:${id}`;
 
 /** Names of fields whose values are redacted: secrets and contact data. */
 const SENSITIVE_FIELD = /secret|password|token|hash|e_?mail|phone|^api_key$|^url$/;

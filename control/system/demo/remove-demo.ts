@@ -38,7 +38,7 @@ export async function previewDemoRemoval({ database }: DatabaseStore, actor: Act
 
 /**
  * Stops the simulator, retires its devices and records the choice. A worker then deletes the data in batches, and resumes after a
- * restart (services/worker/demo).
+ * restart (services/worker/removal).
  */
 export async function removeDemo(stores: Stores, actor: Actor): Promise<Outcome<DemoRemoval>> {
   const preview = await previewDemoRemoval(stores, actor);

@@ -140,6 +140,14 @@ export class Detector {
     return this.states.reconcile(target, rules, { nowUs, isBehind: this.isBehind }, this.sensors.find(device));
   }
 
+  /** Deletes all that is known of a device, after `reconcile` has cancelled its alerts. Returns the keys that it had. */
+  forget(device: string): { readonly states: readonly string[]; readonly monitors: readonly string[] } {
+    this.#clocks.delete(device);
+    this.geophones.forget(device);
+    this.sensors.forget(device);
+    return { states: this.states.forgetStates(device), monitors: this.motion.forget(device) };
+  }
+
   #reconcileIfDue(target: RuleTargetDevice, rules: RuleIndex, nowUs: number): readonly TimerCausedTransition[] {
     return this.#reconciled.has(target, rules, nowUs) ? NOTHING : this.reconcile(target.device, target, rules, nowUs);
   }

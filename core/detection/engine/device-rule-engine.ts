@@ -295,6 +295,11 @@ export class DeviceRuleEngine {
     });
   }
 
+  /** Deletes the states that `removeDevice` has reset, and those of deleted rules. Returns their keys. */
+  forgetStates(device: string): readonly string[] {
+    return this.#tracker.forget(device);
+  }
+
   /** Returns the states that have changed since the last call. */
   takeChanged(): ReadonlyMap<string, SavedRuleState> {
     return this.#tracker.store.takeChanged();

@@ -128,6 +128,12 @@ export class RuleStateStore {
     return applicable;
   }
 
+  /** Deletes the device's records, and any change to them that has not been taken. */
+  delete(device: string): void {
+    this.#byDevice.delete(device);
+    this.#changed = this.#changed.filter((record) => record.device !== device);
+  }
+
   *all(): Generator<RuleStateRecord> {
     for (const { byRule } of this.#byDevice.values()) yield* byRule.values();
   }

@@ -51,6 +51,15 @@ export class RuleStateTracker {
     this.store.markChanged(record);
   }
 
+  /** Deletes the device's records with their timers. Returns their keys. */
+  forget(device: string): readonly string[] {
+    const records = this.store.recordsOf(device);
+    for (const record of records) this.setTimer(record, undefined);
+    this.#raised.delete(device);
+    this.store.delete(device);
+    return records.map(({ key }) => key);
+  }
+
   /** Sets the record's timer anew, as it may be due at another time under a changed rule. */
   resetTimer(record: RuleStateRecord, rule: DeviceRule | undefined): void {
     const due = rule?.enabled === true ? timerDueUs(rule, record) : undefined;

@@ -100,6 +100,11 @@ export class GeophoneDifferentiator {
     return this.#derived;
   }
 
+  forget(device: string): void {
+    this.#states.delete(device);
+    this.#changed.delete(device);
+  }
+
   /** States that have changed since the last call. They are live objects: serialise them at once. */
   takeChanged(): ReadonlyMap<string, GeophoneState> {
     const changed = new Map(this.#changed);

@@ -95,6 +95,16 @@ export class GroundMotionMonitors {
     for (const { id } of rules.deviceRules) this.#monitors.delete(`${id}|${device}`);
   }
 
+  /** Deletes the device's monitors, also those of deleted rules. Returns their keys. */
+  forget(device: string): readonly string[] {
+    const keys = [...this.#monitors.keys()].filter((key) => key.endsWith(`|${device}`));
+    for (const key of keys) {
+      this.#monitors.delete(key);
+      this.#changed.delete(key);
+    }
+    return keys;
+  }
+
   /** Monitors that have changed since the last call. They are live objects: serialise them at once. */
   takeChanged(): ReadonlyMap<string, MotionMonitorState> {
     const changed = new Map(

@@ -22,7 +22,18 @@ const NEED_DATA = [
   'ground-motion',
 ];
 const TAKE_RELEASE = ['api', 'peers', 'sites', 'waveforms'];
-const SINGLE_BENCH_OPTIONS = ['rules', 'baseline', 'place', 'only', 'rows', 'seconds', 'side', 'load'] as const;
+const SINGLE_BENCH_OPTIONS = [
+  'rules',
+  'baseline',
+  'place',
+  'only',
+  'rows',
+  'readings',
+  'embedded',
+  'seconds',
+  'side',
+  'load',
+] as const;
 
 /** Plans the runs of `all`. `--data` is one dataset, or a folder of datasets. */
 export function planRuns(benches: readonly string[], options: BenchOptions): PlannedRun[] {

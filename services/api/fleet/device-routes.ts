@@ -15,6 +15,7 @@ import { listMaintenancePeriods } from '../../../control/fleet/devices/maintenan
 import { listMapDevices, searchDevices } from '../../../control/fleet/devices/search-devices.ts';
 import { summariseDeviceScope } from '../../../control/fleet/devices/summarise-scope.ts';
 import { changeMetric } from '../../../control/fleet/metrics/change-metric.ts';
+import { eraseDevice, previewErasure } from '../../../control/fleet/erasure/erase-device.ts';
 import { successResult } from '../../../core/result.ts';
 import type { OperationRouter } from '../http/operation.ts';
 import { andThen, mapOutcome, whenProjected } from '../http/outcomes.ts';
@@ -59,6 +60,9 @@ export function addDeviceRoutes(
       andThen(applyDeviceUpdate(stores, actor, id, body, expectedVersion), () => find(actor, id, query.corrected)),
     retire: ({ actor, params: { id }, query }) =>
       andThen(whenProjected(stores, retireDevice(stores, actor, id)), () => find(actor, id, query.corrected)),
+    previewErasure: ({ actor, params }) => previewErasure(stores, actor, params.id),
+    erase: ({ actor, params, body, once }) =>
+      once(() => whenProjected(stores, eraseDevice(stores, actor, params.id, body))),
     getReadings: ({ actor, params, query }) => loadSeries(stores, actor, params.id, query),
     changeMetric: ({ actor, params, body }) => changeMetric(stores, actor, params.id, params.metric, body),
     getClock: ({ actor, params }) => loadDeviceClockStatus(stores, actor, params.id),

@@ -1,3 +1,4 @@
+import type { ErasedDevice } from '../../../contracts/api/erasure.ts';
 import type { ReportSchedule } from '../../../contracts/api/report-schedules.ts';
 import type { ReportSummary } from '../../../control/notifications/reports/summarise-period.ts';
 import { html } from '../../../platform/sending/mail/html.ts';
@@ -16,12 +17,17 @@ type Device = ReportSummary['devices'][number];
 type Fact = readonly [label: string, value: string | undefined, needsReview?: boolean];
 
 export function renderReportEmail(summary: ReportSummary, schedule: ReportSchedule, publicUrl: string): RenderedEmail {
-  const { from, to, premises, sites = [], devices } = summary;
+  const { from, to, premises, sites = [], devices, erased = [] } = summary;
   const { language, time_zone: timeZone } = schedule;
   const t = REPORT_TEXTS[language];
   const blocks = devices.map((device) => describeDevice(device, schedule));
   const flagged = blocks.filter((each) => each.some(({ needsReview }) => needsReview)).length;
-  const [title, verdict] = [t.titles[schedule.period], t.verdict(devices.length, flagged)];
+  const sections = [...erased.map((device) => describeErased(device, schedule)), ...blocks.flat()];
+  const title = t.titles[schedule.period];
+  const verdict = joinNonEmpty(
+    [t.verdict(devices.length, flagged), erased.length > 0 ? t.erasedCount(erased.length) : ''],
+    ' ',
+  );
   const scope = joinNonEmpty([premises?.name, ...(sites.length === 1 ? sites : []), t.range(from, to)], ', ');
   const subject = stripControlCharacters(`${title}: ${scope}`);
   const intro = [
@@ -36,11 +42,11 @@ export function renderReportEmail(summary: ReportSummary, schedule: ReportSchedu
     [title, ...intro].join('\n'),
     verdict,
     `${t.open}:\n${url}`,
-    ...blocks.flat().map(({ heading, facts }) => [heading, ...facts.map((fact) => fact.join(': '))].join('\n')),
+    ...sections.map(({ heading, facts }) => [heading, ...facts.map((fact) => fact.join(': '))].join('\n')),
     `-- \n${t.footer}\n`,
   ].join('\n\n');
   // Gmail clips a long email, so the rows inherit their style.
-  const tables = blocks.flat().map(({ heading, facts }) => {
+  const tables = sections.map(({ heading, facts }) => {
     const rows = facts.map(
       ([label, value]) =>
         html`<tr valign="top">
@@ -69,6 +75,22 @@ export function renderReportEmail(summary: ReportSummary, schedule: ReportSchedu
     layout.emailFooter([html`${t.footer}`]),
   ];
   return { subject, text, html: layout.renderEmailLayout({ language, title: subject, preview: verdict, rows }) };
+}
+
+function describeErased(device: ErasedDevice, { language, time_zone: timeZone }: ReportSchedule) {
+  const t = REPORT_TEXTS[language];
+  // Swedish has the ISO order.
+  const day = (at: string): string => new Date(at).toLocaleDateString('sv', { timeZone });
+  const facts = [
+    [t.inService, t.range(day(device.from), day(device.to))],
+    [t.erasedBy, `${device.by.replace(/^operator:/, '')}, ${day(device.erased_at)}`],
+    [t.erasureReason, device.reason],
+    [t.erasedAlerts, String(device.alerts)],
+  ];
+  return {
+    heading: stripControlCharacters(t.erasedDevice(joinNonEmpty([device.name ?? device.id, device.site ?? ''], ', '))),
+    facts,
+  };
 }
 
 /** One block for each probe. The first also has what concerns the whole device. */

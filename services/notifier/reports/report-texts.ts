@@ -33,6 +33,12 @@ const en = {
   overdue: 'Overdue',
   otherAlerts: 'Other alerts',
   pauses: 'Maintenance or muted rules',
+  erasedCount: (count: number) => `Erased devices, whose data is not included: ${count}.`,
+  erasedDevice: (name: string) => `Erased device: ${name}`,
+  inService: 'In service',
+  erasedBy: 'Erased by',
+  erasureReason: 'Reason',
+  erasedAlerts: 'Alerts deleted with it',
   footer:
     'An admin scheduled this email in Telltale, under Devices, Records. If you do not want it, ask them to stop it.',
 };
@@ -72,6 +78,12 @@ const es: typeof en = {
   overdue: 'Vencida',
   otherAlerts: 'Otras alertas',
   pauses: 'Mantenimiento o reglas silenciadas',
+  erasedCount: (count) => `Dispositivos borrados, cuyos datos no se incluyen: ${count}.`,
+  erasedDevice: (name) => `Dispositivo borrado: ${name}`,
+  inService: 'En servicio',
+  erasedBy: 'Borrado por',
+  erasureReason: 'Motivo',
+  erasedAlerts: 'Alertas eliminadas con él',
   footer:
     'Un administrador programó este correo en Telltale, en Dispositivos, Registros. Pídale que lo detenga si no lo desea.',
 };

@@ -6,6 +6,8 @@ import { newestReadingTimeUs } from '../../../core/telemetry/chunk/pack-columns.
 
 /** Clock samples of one device, aggregated since the last flush. */
 interface Interval {
+  /** Thumbprint of the signing key. Another key may mean another clock. */
+  readonly key: string;
   readonly sampleMs: number;
   readonly envelopes: number;
   readonly receivedUs: number;
@@ -28,7 +30,8 @@ export class ClockOffsetTracker {
     for (const pack of packs) {
       const newestReadingUs = newestReadingTimeUs(pack);
       const sampleMs = sampleClockOffset({ createdUs: pack.created_us, receivedUs: pack.received_us, newestReadingUs });
-      if (sampleMs !== undefined) this.#add(pack.device, { sampleMs, envelopes: 1, receivedUs: pack.received_us });
+      if (sampleMs !== undefined)
+        this.#add(pack.device, { key: pack.key, sampleMs, envelopes: 1, receivedUs: pack.received_us });
     }
   }
 
@@ -45,9 +48,11 @@ export class ClockOffsetTracker {
     }
   }
 
-  #add(device: string, { sampleMs, envelopes, receivedUs }: Interval): void {
-    const known = this.#intervals.get(device);
+  #add(device: string, { key, sampleMs, envelopes, receivedUs }: Interval): void {
+    const found = this.#intervals.get(device);
+    const known = found?.key === key ? found : undefined;
     this.#intervals.set(device, {
+      key,
       sampleMs: Math.min(sampleMs, known?.sampleMs ?? sampleMs),
       envelopes: envelopes + (known?.envelopes ?? 0),
       receivedUs: Math.max(receivedUs, known?.receivedUs ?? receivedUs),
@@ -74,6 +79,8 @@ export class ClockOffsetTracker {
                 timestamptz 'epoch' + received_us * interval '1 microsecond'
          FROM unnest($1::text[], $2::integer[], $3::integer[], $4::integer[], $5::text[], $6::bigint[], $7::bigint[])
            AS c (device_id, offset_ms, lowest_ms, highest_ms, samples_ms, envelopes, received_us)
+         WHERE NOT EXISTS (SELECT FROM erased_devices e WHERE e.device_id = c.device_id
+           AND coalesce(e.finished_at, 'infinity') > timestamptz 'epoch' + received_us * interval '1 microsecond')
          ORDER BY device_id
          ON CONFLICT (device_id) DO UPDATE
            SET offset_ms = excluded.offset_ms, lowest_ms = excluded.lowest_ms, highest_ms = excluded.highest_ms,

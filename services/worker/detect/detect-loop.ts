@@ -334,7 +334,7 @@ export class DetectionLoop {
       this.#times.record(shard, pack.device, tookMs);
       if (caused !== EMPTY_DETECTION_OUTPUT) publisher.publish({ lease: shard, token }, caused, pack.received_us);
     }
-    if (pack !== undefined) {
+    if (pack !== undefined && device?.removed !== true) {
       intake.count(pack, device?.zones ?? [], Date.now(), detector.sensors.find(pack.device)?.intervalUs);
     }
     detector.advance(id);

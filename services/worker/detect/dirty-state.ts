@@ -40,6 +40,11 @@ export class DirtyShardState {
     this.#states.delete(CHECKPOINT_CURSOR_FIELD);
     add(this.#contacts, contacts);
     add(this.#statistics, figures);
+    for (const [device, contact] of contacts) {
+      if (contact !== '') continue;
+      this.#sensors.set(device, '');
+      this.#sensorProblems.set(device, '');
+    }
     for (const [device, state] of detector.sensors.takeChanged()) {
       this.#sensors.set(device, serialiseSensorState(state));
       this.#sensorProblems.set(device, serialiseSensorProblems(state));

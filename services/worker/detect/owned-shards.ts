@@ -212,7 +212,7 @@ export class OwnedShards {
       for (const [device, { atUs }] of intake.lastSeen) {
         if (atUs >= saved.staleFromUs) detector.states.series.forget(device);
       }
-      const sweep = new ReconcileSweep(this.#registry, detector, intake.lastSeen);
+      const sweep = new ReconcileSweep(this.#registry, detector, intake);
       const dirty = new DirtyShardState();
       dirty.isUnfilled = saved.isUnfilled;
       this.#shards.set(shard, { stream: redisKeys.readings(shard), detector, intake, sweep, dirty, token });

@@ -7,8 +7,10 @@ import { RuleChanges } from '../../../core/detection/engine/rule-changes.ts';
 import type { LastSeen } from '../../../core/telemetry/last-seen.ts';
 import type { DetectionRegistryCache } from './registry-cache.ts';
 import { isEnabledDevice, targetOf, type DetectionOutput, type ShardDetector } from './shard-detector.ts';
+import type { ShardIngestStats } from './shard-ingest-stats.ts';
 
 type SweptRegistry = Pick<DetectionRegistryCache, 'changes' | 'deviceChange' | 'device' | 'rules'>;
+type SweptIntake = Pick<ShardIngestStats, 'lastSeen' | 'forget'>;
 
 /** Ruling a device out costs a small fraction of reconciling it. */
 const SCANNED_PER_RECONCILED = 8;
@@ -28,6 +30,7 @@ interface Scan {
 export class ReconcileSweep {
   readonly #registry: SweptRegistry;
   readonly #detector: ShardDetector;
+  readonly #intake: SweptIntake;
   readonly #lastSeen: ReadonlyMap<string, LastSeen>;
   /** Devices that have changed themselves or have an alert. They go before the rest of the fleet. */
   readonly #urgent = new Set<string>();
@@ -39,10 +42,11 @@ export class ReconcileSweep {
   /** The registry as it was when devices were last queued. */
   #queuedFor: { readonly changes: number; readonly rules: RuleIndex; readonly sequence: number } | undefined;
 
-  constructor(registry: SweptRegistry, detector: ShardDetector, lastSeen: ReadonlyMap<string, LastSeen>) {
+  constructor(registry: SweptRegistry, detector: ShardDetector, intake: SweptIntake) {
     this.#registry = registry;
     this.#detector = detector;
-    this.#lastSeen = lastSeen;
+    this.#intake = intake;
+    this.#lastSeen = intake.lastSeen;
   }
 
   get isPending(): boolean {
@@ -63,6 +67,7 @@ export class ReconcileSweep {
     const devices = await Promise.all(ids.map(async (id) => ({ id, record: await this.#registry.device(id) })));
     for (const { id, record } of devices) this.#zones.set(id, record?.zones);
     const output = this.#detector.reconcile(devices, rules, nowUs);
+    for (const { id, record } of devices) if (record?.removed === true) this.#forget(id);
     const absences = rules.deviceRules
       .filter((rule) => rule.kind === 'absence')
       .filter((rule) => rule.enabled && !isOfflineSwitch(rule));
@@ -72,6 +77,13 @@ export class ReconcileSweep {
       this.#startOfflineTimers(record, rules, nowUs);
     }
     return output;
+  }
+
+  /** Its removal waits for the checkpoint that deletes its last-seen record: see removal/pipeline-drain.ts. */
+  #forget(device: string): void {
+    this.#detector.forget(device);
+    this.#intake.forget(device);
+    this.#zones.delete(device);
   }
 
   #queueAffected(changes: number, rules: RuleIndex): void {

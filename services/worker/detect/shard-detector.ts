@@ -1,6 +1,10 @@
 import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
-import { serialiseDetectionCheckpoint, type DetectionCheckpoint } from '../../../contracts/redis/detect-checkpoint.ts';
+import {
+  deviceCheckpointFields,
+  serialiseDetectionCheckpoint,
+  type DetectionCheckpoint,
+} from '../../../contracts/redis/detect-checkpoint.ts';
 import { serialisePresence, presenceHashField } from '../../../contracts/redis/presence.ts';
 import { fillReadingColumns, nonNumericMetricsOf, booleanMetricsOf } from '../../../contracts/redis/pack-readings.ts';
 import type { DeviceRecord } from '../../../contracts/redis/registry.ts';
@@ -74,6 +78,8 @@ export class ShardDetector {
   readonly #presence: Map<string, DevicePresence>;
   readonly #changedPresence = new Set<string>();
   readonly #lateMinutes: LateMinute[] = [];
+  /** Checkpoint fields to delete. */
+  readonly #forgottenFields: string[] = [];
   readonly #adopted: AdoptedAlerts;
   #position: string;
   /** Log time (Unix microseconds) up to which every entry has been evaluated. */
@@ -219,6 +225,16 @@ export class ShardDetector {
     return this.#output(withCauses, undefined);
   }
 
+  /** Deletes all that is known of a device, here and with the next checkpoint. Call after `reconcile`. */
+  forget(device: string): void {
+    this.#forgottenFields.push(...deviceCheckpointFields(device, this.#detector.forget(device)));
+    for (const [field, presence] of this.#presence) {
+      if (presence.device !== device) continue;
+      this.#presence.delete(field);
+      this.#changedPresence.add(field);
+    }
+  }
+
   #followClock(logUs: number, rules: RuleIndex): void {
     const previousUs = this.#evaluatedUpToUs + ARRIVAL_GRACE_US;
     const isSetBack = isAheadUs(previousUs, logUs);
@@ -251,7 +267,7 @@ export class ShardDetector {
 
   /** Returns the checkpoint fields that have changed since the last call. */
   takeCheckpoint(): Record<string, string> {
-    return serialiseDetectionCheckpoint({
+    const fields = serialiseDetectionCheckpoint({
       position: this.#position,
       states: this.#detector.states.takeChanged(),
       series: this.#detector.states.series.takeChanged(),
@@ -259,6 +275,8 @@ export class ShardDetector {
       monitors: this.#detector.motion.takeChanged(),
       geophones: this.#detector.geophones.takeChanged(),
     });
+    for (const field of this.#forgottenFields.splice(0)) fields[field] ??= '';
+    return fields;
   }
 
   /** Returns the minutes with late readings since the last call. They must be queued before the next checkpoint. */
@@ -275,7 +293,7 @@ export class ShardDetector {
     const fields: Record<string, string> = {};
     for (const field of this.#changedPresence) {
       const presence = this.#presence.get(field);
-      if (presence !== undefined) fields[field] = serialisePresence(presence);
+      fields[field] = presence === undefined ? '' : serialisePresence(presence);
     }
     this.#changedPresence.clear();
     return fields;

@@ -69,12 +69,16 @@ export class ShardIngestStats {
     this.#changedStatistics.add(field);
   }
 
-  /** Returns the fields that have changed since the last call. */
+  forget(device: string): void {
+    if (this.#contacts.delete(device)) this.#changedContacts.add(device);
+  }
+
+  /** Returns the fields that have changed since the last call. The value of a forgotten device is empty. */
   takeChanged(): ChangedIngestStats {
     const contacts = new Map<string, string>();
     for (const device of this.#changedContacts) {
       const contact = this.#contacts.get(device);
-      if (contact !== undefined) contacts.set(device, serialiseLastSeen(contact));
+      contacts.set(device, contact === undefined ? '' : serialiseLastSeen(contact));
     }
     const statistics = new Map<string, string>();
     for (const field of this.#changedStatistics) {

@@ -15,6 +15,8 @@ import { RollupAccumulator, aggregateValues, type RollupAggregate } from './roll
 /** A row of the table `chunks`. */
 interface ChunkRow {
   readonly device: string;
+  /** Thumbprint of the signing key, which tells the device from an erased one with its id. */
+  readonly signer: string;
   readonly metricIds: Uint8Array;
   readonly chunk: SampleChunk;
   readonly receivedUs: number;
@@ -51,7 +53,7 @@ const values = new Float64Array(MAX_READINGS_PER_PACK);
 
 /** Inserts chunks, and updates their rollups and `chunk_ranges`. */
 export class ChunkWriter {
-  /** The last update of `chunk_ranges`, by device and metrics. Saves all but about one update an hour. */
+  /** The last update of `chunk_ranges`, by device, key and metrics. Saves all but about one update an hour. */
   readonly #covered = new Map<string, Coverage>();
 
   /** Must be called when a transaction in which `insert` ran does not commit. */
@@ -88,8 +90,8 @@ export class ChunkWriter {
   async #extendRanges(client: PoolClient, rows: readonly ChunkRow[]): Promise<void> {
     if (this.#covered.size > MAX_CACHED_RANGES) this.clearCache();
     const uncovered: { readonly device: string; readonly metricId: number; readonly coverage: Coverage }[] = [];
-    for (const { device, metricIds, chunk } of rows) {
-      const key = `${device}\n${metricIds.join()}`;
+    for (const { device, signer, metricIds, chunk } of rows) {
+      const key = `${device}\n${signer}\n${metricIds.join()}`;
       const hourUs = Math.floor(chunk.lastUs / HOUR_US) * HOUR_US;
       const coverage = { hourUs, spanS: Math.ceil((chunk.lastUs - chunk.firstUs) / 1e6) };
       const known = this.#covered.get(key);
@@ -111,14 +113,14 @@ function toRows(packs: readonly PackWithMetricIds[], rollups: RollupAccumulator)
   const rows: ChunkRow[] = [];
   let minutes: MinuteSummary[] = [];
   for (const [index, { pack, metricIds: idsOfPack }] of packs.entries()) {
-    const { device, received_us: receivedUs } = pack;
+    const { device, key: signer, received_us: receivedUs } = pack;
     const envelope = { createdUs: pack.created_us, receivedUs };
     for (const chunk of pack.chunks ?? []) {
       const metricIds = new Uint8Array(chunk.metrics.map((metric) => idsOfPack[metric] ?? 0));
       decodeChunkTimestamps(chunk, timesUs);
       let lateSamples = 0;
       while (lateSamples < chunk.samples && isLateReading(timesUs[lateSamples] ?? 0, envelope)) lateSamples += 1;
-      rows.push({ device, metricIds, chunk, receivedUs, lateSamples, held: isDelayedEnvelope(envelope) });
+      rows.push({ device, signer, metricIds, chunk, receivedUs, lateSamples, held: isDelayedEnvelope(envelope) });
       summariseMinutes(chunk, metricIds, minutes);
     }
     if (packs[index + 1]?.pack.device === device) continue;

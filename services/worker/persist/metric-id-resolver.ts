@@ -25,6 +25,8 @@ export class MetricIdResolver {
   readonly #database: Pool;
   /** Cached metrics by device, then by name or `formerUnitKey`. */
   readonly #known = new Map<string, Map<string, KnownMetric>>();
+  /** The key that signed each device's last pack. */
+  readonly #signers = new Map<string, string>();
 
   constructor(database: Pool) {
     this.#database = database;
@@ -47,11 +49,13 @@ export class MetricIdResolver {
   /** Clears the cache. Call after a failure: the database may have been replaced. */
   clearCache(): void {
     this.#known.clear();
+    this.#signers.clear();
   }
 
   /** Loads the metrics of these packs into the cache, adding new ones to the registry. */
   async register(packs: readonly AdmittedPack[]): Promise<void> {
-    if (this.#known.size > MAX_DEVICES) this.#known.clear();
+    if (this.#known.size > MAX_DEVICES) this.clearCache();
+    this.#forgetRekeyed(packs);
     const unknown = new Map<string, NewMetric>();
     const corrected = new Set<string>();
     for (const { device, metrics, units, metric, value } of packs) {
@@ -70,6 +74,15 @@ export class MetricIdResolver {
     }
     if (unknown.size > 0) await this.#insert([...unknown.values()]);
     if (corrected.size > 0) await this.#load([...corrected]);
+  }
+
+  /** Another key may belong to a new device with the id of an erased one, whose own keys are never accepted again. */
+  #forgetRekeyed(packs: readonly AdmittedPack[]): void {
+    for (const { device, key } of packs) {
+      if (this.#signers.get(device) === key) continue;
+      this.#signers.set(device, key);
+      this.#known.delete(device);
+    }
   }
 
   async #insert(unknown: readonly NewMetric[]): Promise<void> {

@@ -14,6 +14,7 @@ import { SELECT_NAMED_PLACES_SQL } from '../../../control/alerting/places/list-p
 import { DEVICE_OFFSETS_SQL } from '../../../control/fleet/calibrations/list-calibrations.ts';
 import { queryPrepared } from '../../../platform/postgres/prepared-query.ts';
 import { deviceSiteIdSql, deviceZonesSql } from '../../../control/fleet/zones/device-in-zone.ts';
+import { REMOVED_DEVICES_SQL } from '../../../control/fleet/erasure/erased-devices.ts';
 
 /** Registry data loaded from the database, in the record formats of contracts/redis/registry.ts. */
 export interface RegistryRows {
@@ -143,6 +144,7 @@ const OPTIONAL_FIELDS = `jsonb_strip_nulls(jsonb_build_object(
   'replaced_ms', ${MS('d.replaced_at')},
   'maintenance_until_ms', (SELECT ${MS('max(p.ends_at)')} FROM device_maintenance p WHERE p.device_id = d.id),
   'retired', CASE WHEN d.retired_at IS NOT NULL THEN true END,
+  'removed', CASE WHEN d.id IN (${REMOVED_DEVICES_SQL}) THEN true END,
   'numbers', (SELECT jsonb_agg(m.name ORDER BY m.metric_id) FROM metrics m WHERE m.device_id = d.id AND m.unit IS NULL AND m.is_number)))`;
 
 const DEVICES = `

@@ -2,8 +2,10 @@ import { retentionDaysOf } from '../../../control/system/retention/policies.ts';
 import { STORAGE_SAMPLE_INTERVAL_S } from '../../../control/system/retention/storage-growth.ts';
 import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 import { publishRetentionSettings, RETENTION_REPORT_INTERVAL_MS } from '../../../platform/redis/retention-report.ts';
-import { DemoDataCleaner } from '../demo/demo-cleaner.ts';
 import { whileLeaseHeld } from '../lease/leased-pass.ts';
+import { DemoDataCleaner } from '../removal/demo-cleaner.ts';
+import { DeviceRemover } from '../removal/device-remover.ts';
+import { runErasures } from '../removal/run-erasures.ts';
 import type { WorkerContext, WorkerLoop } from '../worker-context.ts';
 import { createPackingLoop } from './packing-loop.ts';
 import { RowRetention } from './row-retention.ts';
@@ -11,8 +13,8 @@ import { PartitionRetention } from './partition-retention.ts';
 import { recordDatabaseSize } from './record-database-size.ts';
 
 const RETENTION_INTERVAL_MS = 600_000;
-/** How soon a requested removal of the demo begins. */
-const DEMO_INTERVAL_MS = 2000;
+/** How soon a requested erasure or removal of the demo begins. */
+const REMOVAL_INTERVAL_MS = 2000;
 
 /** The loops that bound the size of the database. */
 export function createRetentionLoops(context: WorkerContext): readonly WorkerLoop[] {
@@ -22,7 +24,8 @@ export function createRetentionLoops(context: WorkerContext): readonly WorkerLoo
   const demoCapMinutes = config.TELLTALE_WORKER_KEEP_DEMO_MINUTES;
   const partitions = new PartitionRetention(database, new PartitionCreator(database), retentionDays, context);
   const rows = new RowRetention(database, retentionDays, context);
-  const demo = new DemoDataCleaner({ database, redis }, shards, demoCapMinutes);
+  const remover = new DeviceRemover({ database, redis }, shards);
+  const demo = new DemoDataCleaner({ database, redis }, remover, demoCapMinutes);
   return [
     { name: 'retention', pauseMs: RETENTION_INTERVAL_MS, pass: () => partitions.check(Date.now()) },
     {
@@ -33,10 +36,13 @@ export function createRetentionLoops(context: WorkerContext): readonly WorkerLoo
     { name: 'aged rows', pauseMs: RETENTION_INTERVAL_MS, pass: (signal) => rows.check(Date.now(), signal) },
     createPackingLoop(context),
     {
-      name: 'clean up demo',
-      pauseMs: DEMO_INTERVAL_MS,
+      name: 'remove devices',
+      pauseMs: REMOVAL_INTERVAL_MS,
       idle: { pauseMs: 15_000, until: context.activity.changes, lingerMs: 10_000 },
-      pass: whileLeaseHeld(leases, 'registry', (_token, signal) => demo.pass(Date.now(), signal)),
+      pass: whileLeaseHeld(leases, 'registry', async (_token, signal) => {
+        const isRemovingDemo = await demo.pass(Date.now(), signal);
+        return (await runErasures({ database }, remover, Date.now(), signal)) || isRemovingDemo;
+      }),
     },
     {
       name: 'sample storage',

@@ -21,6 +21,7 @@ const SAME: Readonly<Record<string, readonly string[]>> = {
   'devices maintenance': ['POST /v1/device-actions'],
   'devices replace': ['POST /v1/devices/{id}/replacements'],
   'devices retire': ['DELETE /v1/devices/{id}'],
+  'devices erase': ['POST /v1/devices/{id}/erasure'],
   'devices calibrate': ['POST /v1/devices/{id}/calibrations'],
   'devices correct-unit': ['PUT /v1/devices/{id}/metrics/{metric}/unit'],
   'metrics set': ['PATCH /v1/devices/{id}/metrics/{metric}'],

@@ -101,6 +101,20 @@ export const CREDENTIAL_CASES: Readonly<Record<string, RouteCases>> = {
     { ttl_s: 0 },
     '/ttl_s',
   ),
+  // The device has the calibration of an earlier case.
+  'POST /v1/devices/{id}/erasure': {
+    ...ofDevice(
+      '/erasure',
+      {
+        body: { reason: 'A test' },
+        status: 409,
+        check: ({ code }: { code: string }) => assert.equal(code, 'device-has-records'),
+      },
+      { reason: ' ' },
+      '/reason',
+    ),
+    needs: 'admin',
+  },
   'DELETE /v1/devices/{id}': {
     needs: 'operator',
     right: {

@@ -5,7 +5,7 @@ import { blockAbusiveClients } from '../../../control/security/traffic/block-abu
 import { PARTITIONED_TABLES } from '../../../platform/postgres/partitioned-tables.ts';
 import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 import { inTransaction } from '../../../platform/postgres/transaction.ts';
-import { trimDemoSeries } from '../../../services/worker/demo/demo-series.ts';
+import { trimSeries } from '../../../services/worker/removal/delete-series.ts';
 import { PositionsStore } from '../../../services/worker/persist/positions-store.ts';
 import { chunkPack, evenTimes, rowPack } from '../../../testbed/readings/waveforms.ts';
 import { openDatabase } from '../../../testbed/stack/clients.ts';
@@ -71,7 +71,7 @@ test('recurring queries leave old partitions alone, and silent devices keep thei
     await region.sumUp();
     const moved = packOf({ device: 'north-1', readings: positionReadings(daysAgoUs(0), 19.4, -99.1, 7) });
     await new PositionsStore(database, partitions).store([moved]);
-    await trimDemoSeries(database, new Date(daysAgo(1)), new Date(), new AbortController().signal);
+    await trimSeries(database, 'TABLE demo_devices', new Date(daysAgo(1)), new Date(), new AbortController().signal);
     assert.ok((await blockAbusiveClients(api.stores, BLOCKING, Date.now())).ok);
   });
 

@@ -209,6 +209,10 @@ export const ROUTE_CASES: Readonly<Record<string, RouteCases>> = {
   ),
   'GET /v1/devices/{id}/refusals': ofDevice('/refusals', (body) => assert.deepEqual(body, { items: [], accepted: 1 })),
   'GET /v1/devices/{id}/calibrations': ofDevice('/calibrations', (body) => assert.deepEqual(body, { items: [] })),
+  'GET /v1/devices/{id}/erasure': {
+    ...ofDevice('/erasure', ({ running }: { running: boolean }) => assert.equal(running, false)),
+    needs: 'admin',
+  },
   'GET /v1/maintenance-periods': {
     needs: 'viewer',
     right: { path: '/v1/maintenance-periods' },

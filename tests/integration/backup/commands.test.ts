@@ -76,8 +76,13 @@ test('a restore changes nothing until the archive is sound and the user agrees, 
   await site.database.query(
     `INSERT INTO rollouts (id, change, batch_size, allow_quorum_gap) VALUES ('r', '{}', 1, false)`,
   );
+  await site.database.query(
+    `INSERT INTO erased_devices (device_id, zones, in_service_from, in_service_to, alerts, thumbprints, reason, erased_by)
+     VALUES ('board', '{}', now(), now(), 0, '{key}', 'A test', 'operator:ana')`,
+  );
   const [archive, truncated] = [await site.backUp(), await site.backUp()];
   await site.write(after);
+  await site.database.query('DELETE FROM erased_devices');
   await site.redis.set(redisKeys.pushKey, after);
   await site.database.query('CREATE TABLE my_notes AS SELECT 1 AS kept');
   const { stderr } = await site.telltale('backup', site.backups);
@@ -107,6 +112,8 @@ test('a restore changes nothing until the archive is sound and the user agrees, 
   assert.deepEqual(await site.read(), [before, before, before]);
   assert.equal(await site.redis.get(redisKeys.pushKey), null);
   assert.deepEqual((await site.database.query('SELECT state FROM rollouts')).rows, [{ state: 'paused' }]);
+  const erased = await site.database.query('SELECT device_id, thumbprints FROM erased_devices');
+  assert.deepEqual(erased.rows, [{ device_id: 'board', thumbprints: ['key'] }]);
   const codes = (await new HealthMonitor(site).report()).findings.map(({ code }) => code);
   assert.deepEqual(
     codes.filter((code) => /probed|link/.test(code)),

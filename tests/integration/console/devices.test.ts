@@ -4,9 +4,16 @@ import { after, before, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { addKey } from '../../../control/fleet/credentials/change-keys.ts';
+import { retireDevice } from '../../../control/fleet/devices/change-device.ts';
+import { registerDevices } from '../../../control/fleet/devices/register-devices.ts';
+import { reviewReport } from '../../../control/fleet/records/reviews.ts';
 import { recordStatus } from '../../../platform/redis/device-management.ts';
+import { DeviceRemover } from '../../../services/worker/removal/device-remover.ts';
+import { runErasures } from '../../../services/worker/removal/run-erasures.ts';
 import { says, untilLoaded, visibleTexts, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
 import { numberReading } from '../../../testbed/readings/packs.ts';
+import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
+import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
 import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
 import {
   assertForEverybody,
@@ -248,6 +255,40 @@ test('the device page says why messages are rejected, clears a position, and rep
   await submitDialog();
   await says(page, 'Hardware replaced');
   await says(page, 'Waiting for enrolment');
+});
+
+test('a retired device is restored from its filter, and an erased one is gone but noted in reports', async () => {
+  await using _worker = startRegistryWorker(api.stores);
+  const board = deviceRegistration('board', { name: 'Test board' });
+  valueOf(await registerDevices(api.stores, ADMIN, [board]));
+  valueOf(await retireDevice(api.stores, ADMIN, board.id));
+  await browser.go(page, '/devices');
+  await press(page, 'Retired');
+  await shows(page, 'Test board', '.retired');
+  await click(page, 'Restore Test board');
+  await says(page, 'No retired devices');
+
+  await browser.go(page, '/devices/board');
+  await press(page, 'Erase');
+  await shows(page, /no Undo.*Will disappear.*all its readings.*Will stay.*audit log/s, 'dialog');
+  await fill(page, 'Reason', '<b>Bench</b> test');
+  await submitDialog();
+  await shows(page, 'Erasing Test board', 'dialog');
+  const remover = new DeviceRemover(api.stores, [...Array(SHARD_COUNT).keys()]);
+  await eventually(async () => {
+    assert.equal(await runErasures(api.stores, remover, Date.now(), new AbortController().signal), false);
+  });
+  await says(page, 'Test board erased');
+  const today = new Date().toISOString().slice(0, 10);
+  await browser.load(page, `/records?devices=south-1&from=${today}&to=${today}&time_zone=UTC&show=report`);
+  await shows(page, /Erased device: Test board.*by ana\. Reason: <b>Bench<\/b> test/s, '.report');
+
+  const review = { from: today, to: today, time_zone: 'UTC', devices: [{ id: 'south-1', digest: '0', metrics: [] }] };
+  valueOf(await reviewReport(api.stores, ADMIN, review));
+  await browser.go(page, '/devices/south-1');
+  await press(page, 'Erase');
+  await shows(page, /cannot be erased.*1 review of a report.*retire it/s, 'dialog');
+  await submitDialog();
 });
 
 test('the console credits GeoNames', async () => {

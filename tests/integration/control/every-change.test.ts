@@ -85,6 +85,7 @@ import {
 import { changeDevices } from '../../../control/fleet/devices/change-devices.ts';
 import { reissueEnrolmentToken, replaceHardware } from '../../../control/fleet/enrolment/replace-hardware.ts';
 import { recordCalibration } from '../../../control/fleet/calibrations/record-calibration.ts';
+import { eraseDevice } from '../../../control/fleet/erasure/erase-device.ts';
 import { correctMetricUnit } from '../../../control/fleet/devices/correct-unit.ts';
 import { changeMetric } from '../../../control/fleet/metrics/change-metric.ts';
 import { registerDevices } from '../../../control/fleet/devices/register-devices.ts';
@@ -379,6 +380,10 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
   replaceHardware: async () => resultOf(await replaceHardware(stores, ADMIN, 'dev-1')),
   reissueEnrolmentToken: async () => resultOf(await reissueEnrolmentToken(stores, ADMIN, 'dev-1', 60)),
   retireDevice: async () => resultOf(await retireDevice(stores, ADMIN, 'dev-1')),
+  eraseDevice: async () => {
+    resultOf(await registerDevices(stores, ADMIN, [deviceRegistration('test-board')]));
+    resultOf(await eraseDevice(stores, ADMIN, 'test-board', { reason: 'A test' }));
+  },
   addAccount: async () =>
     valueOf(await addAccount(people, ADMIN, valueOf(parseInput(newAccountSchema, { handle: 'maria', zones: null })))),
   changeAccount: async () => valueOf(await changeAccount(people, ADMIN, 'maria', { role: 'operator' })),
@@ -630,6 +635,7 @@ const ONLY_READ = [
   'loadPackingEnabled',
   'loadPushTargets',
   'previewDemoRemoval',
+  'previewErasure',
 ];
 /** Goes on with what was written down when it began; a theft is: see tests/integration/api/sessions.test.ts. */
 const GOES_ON = ['findPermissionsByActorName', 'findSessionPermissions', 'findTokenPermissions', 'refreshSession'];

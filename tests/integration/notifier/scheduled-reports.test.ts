@@ -4,11 +4,13 @@ import type { SMTPServerOptions } from 'smtp-server';
 import { planRollback } from '../../../cli/system/migrations/plan-rollback.ts';
 import type { ReportSchedule } from '../../../contracts/api/report-schedules.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { releaseReferences } from '../../../control/fleet/erasure/release-references.ts';
 import { loadChannels } from '../../../control/notifications/channels/stored-channel.ts';
 import { queueDueReports } from '../../../control/notifications/reports/change-schedules.ts';
 import { HealthMonitor } from '../../../control/system/health/monitor.ts';
 import { ResourceStack } from '../../../platform/lifecycle/resource-stack.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
+import { inTransaction } from '../../../platform/postgres/transaction.ts';
 import { createTopicLedger } from '../../../services/notifier/channels/fcm/topic-ledger.ts';
 import { createChannelSenders } from '../../../services/notifier/channels/open-senders.ts';
 import { loadNotifierConfig } from '../../../services/notifier/config.ts';
@@ -143,6 +145,30 @@ test('two processes send each missed week once, and a new schedule sends nothing
   );
   assert.match(text, /^=Freezer; "two"\nReadings: Not in service in this period\n\n/m);
   assert.match(partOf(first, 'text/html'), /=Freezer; &quot;two&quot;/);
+});
+
+test('an erased device leaves its schedule, and the email lists it with its reason as text', async () => {
+  await using site = await openSchedule({ devices: ['fridge-1', 'fridge-2'] });
+  const alone = { period: 'weekly', time_zone: 'UTC', channel: 'mail', recipients: RECIPIENTS, devices: ['fridge-1'] };
+  await site.ask('POST', '/v1/report-schedules', alone);
+  await site.database.query('DELETE FROM calibrations');
+  // No projector runs here, so nothing should wait for one.
+  await site.stores.redis.set(redisKeys.registryVersion, 1e6);
+  await site.ask('POST', '/v1/devices/fridge-1/erasure', { reason: '<b>Test</b> unit' });
+  await inTransaction(site.database, (client) => releaseReferences(client, 'fridge-1', '1'));
+  assert.deepEqual((await site.database.query('SELECT devices FROM report_schedules')).rows, [
+    { devices: ['fridge-2'] },
+  ]);
+  await site.catchUp();
+  await site.send();
+  const [mail] = site.server.mails;
+  const text = partOf(mail!, 'text/plain').replaceAll('\r', '');
+  assert.match(text, /Erased devices, whose data is not included: 1\./);
+  assert.match(
+    text,
+    /Erased device: Cámara 1.*\nIn service: .*\nErased by: root, .*\nReason: <b>Test<\/b> unit\nAlerts deleted with it: 1/,
+  );
+  assert.match(partOf(mail!, 'text/html'), /&lt;b&gt;Test&lt;\/b&gt; unit/);
 });
 
 test('a failure is visible and retried for that recipient alone, unless it is permanent', async () => {

@@ -18,7 +18,8 @@ import { APPLIANCE_PLACEMENTS } from '../../../firmware-sim/appliances/appliance
 import { listPartitions } from '../../../platform/postgres/partitioned-tables.ts';
 import { findReasonToSkipDemo } from '../../../runtime/demo/prepare-demo.ts';
 import { AlertStore } from '../../../control/alerting/alerts/alert-store.ts';
-import { DemoDataCleaner } from '../../../services/worker/demo/demo-cleaner.ts';
+import { DemoDataCleaner } from '../../../services/worker/removal/demo-cleaner.ts';
+import { DeviceRemover } from '../../../services/worker/removal/device-remover.ts';
 import { numberReading } from '../../../testbed/readings/packs.ts';
 import { chunkPack, evenTimes, noise } from '../../../testbed/readings/waveforms.ts';
 import { RELEASE_COMMITS } from '../../../testbed/releases/releases.ts';
@@ -87,7 +88,7 @@ function quake(subject: string, voters: readonly string[], atMs = Date.now() + 1
 async function finishRemoval(stores: WorkerStores): Promise<void> {
   await eventually(async () => {
     await storeAlerts(stores);
-    await new DemoDataCleaner(stores, [0], 30).pass(Date.now() + MINUTE_MS, RUNNING);
+    await new DemoDataCleaner(stores, new DeviceRemover(stores, [0]), 30).pass(Date.now() + MINUTE_MS, RUNNING);
     assert.equal((await loadDemoInstallation(stores.database))?.state, 'removed');
   });
 }
@@ -308,7 +309,7 @@ test("the cap expires simulated data and frees finished days, and spares the use
   // An open transaction keeps the first pass from freeing the space.
   const open = await stores.database.connect();
   await open.query('BEGIN; SELECT txid_current()');
-  await new DemoDataCleaner(stores, [0], 30).pass(nowMs, RUNNING);
+  await new DemoDataCleaner(stores, new DeviceRemover(stores, [0]), 30).pass(nowMs, RUNNING);
   await open.query('COMMIT');
   open.release();
   const times = [beforeUpgradeMs, tomorrowMs, nowMs - 29 * MINUTE_MS].map((ms) => new Date(ms));
@@ -316,7 +317,7 @@ test("the cap expires simulated data and frees finished days, and spares the use
   assert.deepEqual(await column(stores, 'SELECT last_at FROM chunks'), times);
   assert.deepEqual(await column(stores, 'SELECT subject FROM alerts'), ['annotated', 'old', 'real']);
   await eventually(async () => {
-    await new DemoDataCleaner(stores, [0], 30).pass(nowMs, RUNNING);
+    await new DemoDataCleaner(stores, new DeviceRemover(stores, [0]), 30).pass(nowMs, RUNNING);
     for (const { name, bytes } of await listPartitions(stores.database, 'readings'))
       assert.ok(bytes < 200_000, `${name}: ${bytes}`);
   });

@@ -4,6 +4,7 @@ import { IS_SIMULATED_ALERT_SQL } from '../../../control/system/demo/demo-manife
 import { deleteAlertBatchSql } from '../../../control/system/retention/delete-alerts.ts';
 import type { Stores } from '../../../control/stores.ts';
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
+import { Pacer } from '../evidence/pacer.ts';
 
 /** A receiver that got the start of an alert needs its end, which the notifier can send only while the alert exists. */
 const END_WAS_SENT = `
@@ -15,30 +16,37 @@ export async function trimDemoAlerts(stores: Stores, from: Date, to: Date, signa
   const isExpired = `a.raised_at >= $1 AND a.updated_at < $2 AND a.cause IS NULL
     AND NOT EXISTS (SELECT FROM alert_comments c WHERE c.alert_id = a.id)
     AND NOT EXISTS (SELECT FROM deliveries d WHERE d.alert_id = a.id AND d.state = 'waiting' AND d.kind IN ('cleared', 'cancelled'))`;
-  await deleteSimulated(stores, isExpired, [from, to], signal);
+  await deleteEnded(stores, `${isExpired} AND ${IS_SIMULATED_ALERT_SQL}`, [from, to], signal);
 }
 
-const CANCELLATION = {
-  kind: 'cancelled',
-  name: 'telltale',
-  endReason: 'unwatched',
-  note: 'The demo was removed.',
-} as const;
+export interface AlertSelection {
+  /** SQL condition on `alerts a`. */
+  readonly condition: string;
+  /** Tells the receivers of an active alert why it was cancelled. */
+  readonly note: string;
+}
 
-/** Cancels active simulated alerts and deletes ended ones. Returns whether none is left. */
-export async function deleteDemoAlerts(stores: Stores, now: Date, signal: AbortSignal): Promise<boolean> {
+const CANCELLATION = { kind: 'cancelled', name: 'telltale', endReason: 'unwatched' } as const;
+
+/** Cancels the active alerts of a selection and deletes the ended ones. Returns whether none is left. */
+export async function removeAlerts(
+  stores: Stores,
+  { condition, note }: AlertSelection,
+  now: Date,
+  signal: AbortSignal,
+): Promise<boolean> {
   const { database, redis } = stores;
-  await deleteSimulated(stores, END_WAS_SENT, [now], signal);
+  await deleteEnded(stores, `${END_WAS_SENT} AND ${condition}`, [now], signal);
   // Without `evidence`, no more waveforms are copied for an alert that is about to be deleted.
   const { rows: left } = await database.query<{ id: string; state: string }>(
-    `UPDATE alerts a SET evidence = NULL WHERE ${IS_SIMULATED_ALERT_SQL} RETURNING id, state`,
+    `UPDATE alerts a SET evidence = NULL WHERE ${condition} RETURNING id, state`,
   );
   const records = await loadAlertRecords(redis, { zones: null });
   const log = new AlertLog(redis);
   for (const [field, { transition }] of filterActiveRecords(records)) {
     const alertId = transition.alert_id;
     if (!left.some(({ id }) => id === alertId)) continue;
-    await log.appendByOperator({ field, alertId, ...CANCELLATION });
+    await log.appendByOperator({ field, alertId, ...CANCELLATION, note });
   }
   // An alert that Redis has lost would never end.
   await database.query(
@@ -48,15 +56,16 @@ export async function deleteDemoAlerts(stores: Stores, now: Date, signal: AbortS
   return left.length === 0;
 }
 
-async function deleteSimulated(
+async function deleteEnded(
   { database, redis }: Stores,
   condition: string,
   values: Date[],
   signal: AbortSignal,
 ): Promise<void> {
-  const statement = deleteAlertBatchSql(`${condition} AND ${IS_SIMULATED_ALERT_SQL}`);
+  const statement = deleteAlertBatchSql(condition);
+  const pacer = new Pacer();
   while (!signal.aborted) {
-    const { rows } = await database.query<{ id: string }>(statement, values);
+    const { rows } = await pacer.run(() => database.query<{ id: string }>(statement, values));
     if (rows.length === 0) return;
     // Also delete the Redis records, from which the feed lists ended alerts.
     for (const [field, { transition }] of await loadAlertRecords(redis, { zones: null })) {
