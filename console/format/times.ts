@@ -102,3 +102,7 @@ export function formatDateTimeWithSeconds(ms: number, userLocale: LocaleSettings
 
 /** `25 min 12 s`, as notifications write it. */
 export const formatExactDuration = (seconds: number): string => formatDuration(Math.max(0, seconds) * 1000);
+
+/** The value of a `datetime-local` input, in the browser's time zone. */
+export const toLocalInput = (ms: number): string =>
+  new Date(ms - new Date(ms).getTimezoneOffset() * 60_000).toISOString().slice(0, 16);

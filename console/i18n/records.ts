@@ -135,6 +135,11 @@ const en = {
   assumed: 'No rule is on record for this time, so these are the limits of the next one.',
   withoutAlert: (time: string) =>
     `Out of range without an alert: ${time} (too brief, in maintenance, or no rule was active).`,
+  upTo: (time: string) => `up to ${time}`,
+  deletedReadings: 'Deleted readings',
+  deleted: (period: string, author: string, time: string) =>
+    `Deleted readings, ${period}, which the figures leave out. Deleted by ${author} on ${time}.`,
+  deletionReason: (reason: string) => `Reason: ${reason}`,
   noCalibration: 'No calibration was recorded for this period. Values are not corrected.',
   recordedLater: (time: string) => `Recorded later (${time}), so its offset is not applied.`,
   calibration: (on: string, certificate: string, due: string) =>
@@ -276,6 +281,11 @@ const es: typeof en = {
   limitsChanged: 'Los límites cambiaron en este periodo. Cada lectura se compara con los límites de su momento.',
   assumed: 'No consta ninguna regla en este tiempo, por lo que se usan los límites de la siguiente.',
   withoutAlert: (time) => `Fuera de rango sin alerta: ${time} (demasiado breve, en mantenimiento o sin regla activa).`,
+  upTo: (time) => `hasta ${time}`,
+  deletedReadings: 'Lecturas eliminadas',
+  deleted: (period, author, time) =>
+    `Lecturas eliminadas, ${period}, que no cuentan en las cifras. Las eliminó ${author} el ${time}.`,
+  deletionReason: (reason) => `Motivo: ${reason}`,
   noCalibration: 'No se registró ninguna calibración para este periodo. Los valores no están corregidos.',
   recordedLater: (time) => `Se registró después (${time}), por lo que no se aplica su corrección.`,
   calibration: (on, certificate, due) => `Calibrada el ${on}, certificado ${certificate}, vence el ${due}.`,

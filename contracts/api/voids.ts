@@ -4,6 +4,7 @@ import { singleLineSchema, timestampSchema } from './common.ts';
 /** Voids: readings that an admin has deleted. They stay in storage, so a void can be undone. */
 
 export const MAX_VOIDS_PER_SERIES = 200;
+export const MAX_VOID_REASON_LENGTH = 500;
 
 const boundsFields = {
   /** A whole minute. Null if the void deletes the metric: it then covers all readings before `to`. */
@@ -53,11 +54,14 @@ const selectionFields = {
   from: boundSchema.optional(),
   to: boundSchema.optional(),
 };
-const reasonSchema = singleLineSchema(500);
+const reasonSchema = singleLineSchema(MAX_VOID_REASON_LENGTH);
 
 export const newVoidSchema = z.strictObject({ ...selectionFields, reason: reasonSchema });
 export type NewVoid = z.infer<typeof newVoidSchema>;
 
 /** A preview needs no reason. */
-export const voidSelectionSchema = z.strictObject({ ...selectionFields, reason: z.string().max(500).optional() });
+export const voidSelectionSchema = z.strictObject({
+  ...selectionFields,
+  reason: z.string().max(MAX_VOID_REASON_LENGTH).optional(),
+});
 export type VoidSelection = Omit<NewVoid, 'reason'>;

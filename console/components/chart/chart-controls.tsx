@@ -50,6 +50,7 @@ export function useChartRange(initial: RangeName) {
   );
   return {
     controls,
+    zoom,
     setZoom,
     key: zoom?.join() ?? name,
     refreshMs: zoom === undefined ? RANGES[name].refreshMs : undefined,

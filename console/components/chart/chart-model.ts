@@ -29,6 +29,8 @@ export interface ChartLine {
 
 export interface ChartLane {
   readonly metric: string;
+  /** Shown instead of `metric`. */
+  readonly label?: string | undefined;
   /** Unit of all values in the lane. */
   readonly unit: string | null;
   readonly isBoolean: boolean;
@@ -41,7 +43,8 @@ export interface ChartLane {
 }
 
 export interface LaneSource {
-  readonly label: string;
+  /** Defaults to the metric's label or name. */
+  readonly label?: string;
   readonly colour?: number | undefined;
   readonly readings: Pick<ReadingsResponse, 'from' | 'step_s'>;
   readonly series: ReadingsResponse['series'][number];
@@ -91,7 +94,7 @@ export function toChartLane(
   const base = ruleUnit ?? stored;
   const shown = unit ?? displayUnitOf(base, convertBetween(stored, base)?.(typical) ?? typical, metric).unit;
   const convert = convertBetween(stored ?? base, shown) ?? ((value: number): number => value);
-  const lines = sources.map(({ label, colour, readings, series }): ChartLine => {
+  const lines = sources.map(({ colour, readings, series, label = series.label ?? series.metric }): ChartLine => {
     const fromMs = Date.parse(readings.from);
     const points = series.at_ms.flatMap((offsetMs, index) => {
       const [min, max, mean] = [series.min[index], series.max[index], series.mean[index]];
@@ -111,7 +114,17 @@ export function toChartLane(
     return parts.flatMap(({ offset }) => (offset === 0 ? [] : convert(offset) - convert(0)));
   });
   const calibrated = offsets.length > 0 && { offsets: [...new Set(offsets)] };
-  return { metric, unit: shown, isBoolean, lines, ...calibrated, thresholds: isBoolean ? [] : [...new Set(limits)] };
+  const { label } = sources[0].series;
+  const labelled = label !== undefined && sources.every(({ series }) => series.label === label) && { label };
+  return {
+    metric,
+    ...labelled,
+    unit: shown,
+    isBoolean,
+    lines,
+    ...calibrated,
+    thresholds: isBoolean ? [] : [...new Set(limits)],
+  };
 }
 
 export const hasChartData = ({ lines }: ChartLane): boolean =>

@@ -1,4 +1,4 @@
-import { useMemo, useState } from 'preact/hooks';
+import { useMemo, useRef, useState } from 'preact/hooks';
 import { DAY_MS } from '../../../core/time/units.ts';
 import { serverNowMs } from '../../api/clock.ts';
 import { formatBoolean } from '../../format/booleans.ts';
@@ -26,8 +26,8 @@ interface TimeChartProps {
   readonly lanes: readonly ChartLane[];
   readonly spans: readonly ChartSpan[];
   readonly range: TimeRange;
-  /** Called when the user drags across a period. */
-  readonly onZoom?: (range: TimeRange) => void;
+  /** Called when the user drags across a period, with the metric of the lane in which the drag began. */
+  readonly onZoom?: (range: TimeRange, metric: string | undefined) => void;
 }
 
 const MIN_ZOOM_MS = 500;
@@ -46,6 +46,7 @@ export function TimeChart({ lanes, spans, range, onZoom }: TimeChartProps) {
   const [host, width] = useElementWidth();
   const [pointer, setPointer] = useState<{ readonly x: number; readonly y: number }>();
   const [dragFromX, setDragFromX] = useState<number>();
+  const draggedMetric = useRef<string>();
   const layout = useMemo(() => layOut(lanes, spans, range, width, locale), [lanes, spans, range, width, locale]);
   const { left, right, rows } = layout;
   const msPerPx = (range[1] - range[0]) / (right - left);
@@ -65,7 +66,9 @@ export function TimeChart({ lanes, spans, range, onZoom }: TimeChartProps) {
     setDragFromX(undefined);
     if (dragFromX === undefined || Math.abs(x - dragFromX) < MIN_DRAG_PX) return;
     const fromMs = Math.floor(timeAt(Math.min(x, dragFromX)));
-    onZoom?.([fromMs, Math.max(fromMs + MIN_ZOOM_MS, Math.ceil(timeAt(Math.max(x, dragFromX))))]);
+    const toMs = Math.max(fromMs + MIN_ZOOM_MS, Math.ceil(timeAt(Math.max(x, dragFromX))));
+    onZoom?.([fromMs, toMs], draggedMetric.current);
+    draggedMetric.current = undefined;
   };
   return (
     <div
@@ -88,9 +91,9 @@ export function TimeChart({ lanes, spans, range, onZoom }: TimeChartProps) {
       }}
     >
       {rows.map(({ lane, geometry, plot }, index) => (
-        <div key={index} class="chart-lane">
+        <div key={index} class="chart-lane" onPointerDown={() => (draggedMetric.current = lane.metric)}>
           <p>
-            <b>{lane.metric}</b> {unitSymbol(lane.unit)}
+            <b>{lane.label ?? lane.metric}</b> {unitSymbol(lane.unit)}
             {lane.offsets && ` · ${describeOffsets(lane, locale.locale)}`}
           </p>
           <svg class="plot" height={geometry.height}>

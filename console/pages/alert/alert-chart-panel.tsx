@@ -19,7 +19,8 @@ interface AlertChartPanelProps {
   readonly minMarginMs?: number | undefined;
   /** The lanes for the readings of one metric. */
   readonly lanesOf: (readings: ReadingsResponse) => ChartLane[];
-  readonly children: ComponentChildren;
+  /** The facts. They get the labels of the plotted metrics with the readings. */
+  readonly children: (labelOf: (metric: string) => string) => ComponentChildren;
 }
 
 const REFRESH_INTERVAL_MS = 5000;
@@ -52,6 +53,7 @@ export function AlertChartPanel(props: AlertChartPanelProps) {
     },
     isLive ? REFRESH_INTERVAL_MS : undefined,
   );
+  const plotted = loaded.data.value?.readings.flatMap(({ series }) => series) ?? [];
   return (
     <Panel
       id="excursion"
@@ -65,7 +67,7 @@ export function AlertChartPanel(props: AlertChartPanelProps) {
         )
       }
     >
-      {children}
+      {children((metric) => plotted.find((series) => series.metric === metric)?.label ?? metric)}
       {hasChart && (
         <AsyncContent from={loaded} keepsPrevious>
           {(found) => <AlertChart {...found} {...{ alert, lanesOf }} onZoom={setZoom} />}

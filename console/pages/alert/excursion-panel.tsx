@@ -34,19 +34,26 @@ export function ExcursionPanel({ alert, excursion }: ExcursionProps) {
       metrics={metric === null ? [] : [metric]}
       lanesOf={(readings) => lanesOf(excursion, readings)}
     >
-      <ExcursionFacts alert={alert} excursion={excursion} />
+      {(labelOf) => <ExcursionFacts {...{ alert, excursion, labelOf }} />}
     </AlertChartPanel>
   );
 }
 
-function ExcursionFacts({ alert, excursion }: ExcursionProps) {
+function ExcursionFacts({
+  alert,
+  excursion,
+  labelOf,
+}: ExcursionProps & { readonly labelOf: (metric: string) => string }) {
   const t = texts.value;
   const words = t.excursion;
   const { locale } = userLocale.value;
   const { measure, metric, peak, value } = excursion;
   const format = (number: number): string => formatExcursionValue(excursion, number, t, locale);
   const facts: readonly AlertFact[] = [
-    [words.metric, measure === 'silence' ? excursion.silent_metrics?.join(', ') : metric],
+    [
+      words.metric,
+      measure === 'silence' ? excursion.silent_metrics?.map(labelOf).join(', ') : metric && labelOf(metric),
+    ],
     [words.offlineSince, excursion.offline_since && formatFactTime(excursion.offline_since)],
     [words.zone, alert.transitions[0]?.evidence.zone],
     [words.threshold, describeThreshold(excursion, t, locale)],
@@ -54,7 +61,7 @@ function ExcursionFacts({ alert, excursion }: ExcursionProps) {
       ? [
           peakLabelOf(excursion, t),
           format(peak.value),
-          `${peak.metric === metric ? '' : `${peak.metric}, `}${formatFactTime(peak.at)}`,
+          `${peak.metric === metric ? '' : `${labelOf(peak.metric)}, `}${formatFactTime(peak.at)}`,
         ]
       : measure === 'silence' || measure === 'position' || value === null
         ? ['', null]
@@ -70,13 +77,13 @@ function lanesOf(excursion: Excursion, readings: ReadingsResponse): ChartLane[] 
   const [series] = readings.series;
   if (series === undefined) return [];
   const { readingUnit, unit, perS, convert } = excursionDisplayOf(excursion);
-  const lane = toChartLane([{ label: series.metric, readings, series }], [], readingUnit);
+  const lane = toChartLane([{ readings, series }], [], readingUnit);
   const thresholds = (threshold === null ? [] : condition === 'beyond' ? [threshold, -threshold] : [threshold]).map(
     convert,
   );
   if (measure === 'value' && !lane.isBoolean) return [{ ...lane, thresholds }];
   if (measure !== 'rate' || windowS === undefined) return [lane];
-  const label = chartTexts.value.rateOf(series.metric);
+  const label = chartTexts.value.rateOf(series.label ?? series.metric);
   const lines = lane.lines.map((line) => ({ ...toRateLine(line, windowS, perS), label }));
   return [{ metric: label, unit, isBoolean: false, lines, thresholds }, lane];
 }

@@ -22,21 +22,26 @@ export function FormulaPanel({ alert, formula }: FormulaPanelProps) {
   const lanesOf = (readings: ReadingsResponse): ChartLane[] =>
     readings.series.map((series) => {
       const input = raised.inputs.find(({ metric }) => metric === series.metric);
-      return toChartLane([{ label: series.metric, readings, series }], [], input?.unit);
+      return toChartLane([{ readings, series }], [], input?.unit);
     });
   const hasLaterResult = JSON.stringify(latest) !== JSON.stringify(raised);
   return (
     <AlertChartPanel {...{ alert, metrics, lanesOf }} title={words.formula.title}>
-      <AlertFacts alert={alert} period={formula} facts={factsOf(formula, alert.state === 'active')} />
-      <div class="formula-results">
-        <ResultTable caption={words.formula.whenRaised} result={raised} />
-        {hasLaterResult && (
-          <ResultTable
-            caption={words.formula[alert.state === 'cleared' ? 'whenEnded' : 'lastUpdate']}
-            result={latest}
-          />
-        )}
-      </div>
+      {(labelOf) => (
+        <>
+          <AlertFacts alert={alert} period={formula} facts={factsOf(formula, alert.state === 'active')} />
+          <div class="formula-results">
+            <ResultTable caption={words.formula.whenRaised} result={raised} labelOf={labelOf} />
+            {hasLaterResult && (
+              <ResultTable
+                caption={words.formula[alert.state === 'cleared' ? 'whenEnded' : 'lastUpdate']}
+                result={latest}
+                labelOf={labelOf}
+              />
+            )}
+          </div>
+        </>
+      )}
     </AlertChartPanel>
   );
 }
@@ -50,7 +55,13 @@ function factsOf(formula: FormulaExcursion, isActive: boolean): readonly AlertFa
   return [limit, [peak.label, peak.value, isActive ? t.excursion.formula.untilLastUpdate : formatFactTime(peak.at)]];
 }
 
-function ResultTable({ caption, result }: { readonly caption: string; readonly result: FormulaResult }) {
+interface ResultTableProps {
+  readonly caption: string;
+  readonly result: FormulaResult;
+  readonly labelOf: (metric: string) => string;
+}
+
+function ResultTable({ caption, result, labelOf }: ResultTableProps) {
   const style = formulaStyleOf(texts.value, userLocale.value.locale);
   return (
     <table>
@@ -63,7 +74,8 @@ function ResultTable({ caption, result }: { readonly caption: string; readonly r
         {result.inputs.map((input) => (
           <tr key={input.name}>
             <th scope="row">
-              <code>{input.name}</code> {input.name !== input.metric && <span class="soft">{input.metric}</span>}
+              <code>{input.name}</code>{' '}
+              {input.name !== labelOf(input.metric) && <span class="soft">{labelOf(input.metric)}</span>}
             </th>
             <td>{formatFormulaInput(input, style)}</td>
           </tr>

@@ -76,7 +76,7 @@ export function CalibrationDialog({ id, probes, onSaved, onClose }: CalibrationD
       <SelectField
         label={chartTexts.value.metric}
         value={metric}
-        options={probes.map(({ name }) => [name, name])}
+        options={probes.map(({ name, label }) => [name, label ?? name])}
         onValueChange={(name) => {
           setMetric(name);
           setTyped({});

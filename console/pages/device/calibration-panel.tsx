@@ -9,6 +9,7 @@ import { useResource } from '../../api/use-resource.ts';
 import { AsyncContent } from '../../components/async-content.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { Panel } from '../../components/layout.tsx';
+import { labelOf } from '../../components/metric/metric-actions.ts';
 import { formatOffset } from '../../format/measures.ts';
 import { formatDateTime, formatShortDate } from '../../format/times.ts';
 import { calibrationTexts } from '../../i18n/calibration.ts';
@@ -37,11 +38,15 @@ export function CalibrationPanel({ device, mayChange }: { readonly device: Devic
           const earlier = items.filter((each) => !current.includes(each)).reverse();
           return (
             <>
-              {current.length === 0 ? <p class="body soft">{t.none}</p> : <ul>{current.map(toRow)}</ul>}
+              {current.length === 0 ? (
+                <p class="body soft">{t.none}</p>
+              ) : (
+                <ul>{current.map((each) => toRow(each, device))}</ul>
+              )}
               {earlier.length > 0 && (
                 <details>
                   <summary class="body">{t.history}</summary>
-                  <ul>{earlier.map(toRow)}</ul>
+                  <ul>{earlier.map((each) => toRow(each, device))}</ul>
                 </details>
               )}
             </>
@@ -55,7 +60,7 @@ export function CalibrationPanel({ device, mayChange }: { readonly device: Devic
   );
 }
 
-function toRow(calibration: Calibration) {
+function toRow(calibration: Calibration, device: Device) {
   const [t, locale] = [calibrationTexts.value, userLocale.value];
   const { metric, offset, unit, ended_at: endedAt } = calibration;
   // Local noon keeps the date in every time zone, and another year as `now` makes it show its own.
@@ -73,7 +78,7 @@ function toRow(calibration: Calibration) {
     <li key={calibration.recorded_at} class={isLate ? 'row is-problem' : 'row'}>
       <Icon name={isLate ? 'cross' : endedAt === null ? 'check' : 'clock'} />
       <div>
-        <h3>{`${metric} ${formatOffset(offset, unit, locale.locale)}${isLate ? ` · ${t.overdue}` : ''}`}</h3>
+        <h3>{`${labelOf(device, metric)} ${formatOffset(offset, unit, locale.locale)}${isLate ? ` · ${t.overdue}` : ''}`}</h3>
         <p>{facts.join(' · ')}</p>
       </div>
     </li>

@@ -14,6 +14,7 @@ import { pointToPosition } from '../../components/arrivals.ts';
 import { LoadingPage } from '../../components/async-content.tsx';
 import { Dialog } from '../../components/dialog.tsx';
 import { useDocumentTitle, Panel } from '../../components/layout.tsx';
+import { CorrectionsPanel } from '../../components/metric/corrections-panel.tsx';
 import { formatMetricNames, formatNumber, formatPosition, formatPercent } from '../../format/measures.ts';
 import { formatShortDate, roundDuration } from '../../format/times.ts';
 import { GatewayLink } from '../../components/gateway-link.tsx';
@@ -50,6 +51,7 @@ export function DevicePage({ id: segment }: { readonly id: string }) {
   const t = texts.value.device;
   const id = segment.replace(/^~/, '');
   const [dialog, open] = useState<DialogName>();
+  const [revision, setRevision] = useState(0);
   const loaded = useResource(
     id,
     (signal) => callApiWithEtag(devicesApi.get, { params: { id: devicePathParam(id) }, signal }),
@@ -61,6 +63,10 @@ export function DevicePage({ id: segment }: { readonly id: string }) {
   if (current === undefined) return <LoadingPage error={loaded.error.value} reload={loaded.reload} />;
   const device = current.data;
   const mayChange = currentUser.value?.role !== 'viewer' && device.retired_at === null;
+  const onChanged = (): void => {
+    loaded.reload();
+    setRevision((count) => count + 1);
+  };
   const lastSeenMs = device.heard_at === null ? undefined : Date.parse(device.heard_at);
   return (
     <main id="main" class="page device" tabIndex={-1}>
@@ -84,8 +90,9 @@ export function DevicePage({ id: segment }: { readonly id: string }) {
         )}
       </header>
       <DeviceNotices device={device} mayChange={mayChange} open={open} reload={loaded.reload} />
-      {device.retired_at === null && <CurrentValues device={device} mayChange={mayChange} />}
-      <ReadingsPanel device={device} />
+      {device.retired_at === null && <CurrentValues {...{ device, mayChange, onChanged }} />}
+      <ReadingsPanel {...{ device, revision, onChanged }} />
+      <CorrectionsPanel {...{ device, revision, onChanged }} />
       <div class="cols">
         <div class="stack">
           <SensorHealthPanel device={device} />
@@ -201,7 +208,7 @@ function DeviceDetailsPanel({ device }: { readonly device: Device }) {
   const { position, metrics, rules, tags, availability } = device;
   const perS = metrics.reduce((sum, { per_s: each }) => sum + (each ?? 0), 0);
   const isNew = now.value - Date.parse(device.created_at) < 30 * 86_400_000;
-  const names = formatMetricNames(metrics.map(({ name }) => name));
+  const names = formatMetricNames(metrics.map(({ name, label }) => label ?? name));
   const facts: readonly (readonly [string, ComponentChildren])[] = [
     [t.site, device.site],
     [t.zone, formatAreaNames(device)],

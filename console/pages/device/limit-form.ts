@@ -10,6 +10,7 @@ import { parseFieldText } from '../rule/fields.ts';
 
 export interface Probe {
   readonly metric: string;
+  readonly label?: string | undefined;
   readonly unit: string | null;
   readonly value: number | boolean | string;
 }

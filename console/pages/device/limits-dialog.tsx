@@ -126,7 +126,7 @@ export function LimitsDialog({ device, name, probe, site, present, onClose }: Pr
   return (
     <Dialog
       title={t.title(name)}
-      hint={`${t.now(formatValue(probe.value, probe.unit, probe.metric))} (${probe.metric})`}
+      hint={`${t.now(formatValue(probe.value, probe.unit, probe.metric))} (${probe.label ?? probe.metric})`}
       submitLabel={texts.value.device.save}
       {...(present === undefined && { cancelLabel: t.notNow })}
       secondaryAction={own && !own.shared ? { text: t.remove, onSubmit: () => remove(own.rule) } : undefined}

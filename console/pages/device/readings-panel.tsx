@@ -1,4 +1,4 @@
-import { useMemo } from 'preact/hooks';
+import { useMemo, useState } from 'preact/hooks';
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import type { Device, ReadingsResponse } from '../../../contracts/api/devices.ts';
 import { withQuery } from '../../api/url.ts';
@@ -21,8 +21,10 @@ import {
 } from '../../components/chart/load-chart-data.ts';
 import { TimeChart } from '../../components/chart/time-chart.tsx';
 import { Panel } from '../../components/layout.tsx';
+import { DeleteSelection } from '../../components/metric/delete-selection.tsx';
 import { formatDateTime } from '../../format/times.ts';
 import { chartTexts } from '../../i18n/charts.ts';
+import { correctionTexts } from '../../i18n/corrections.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
 
 const newestReadingMs = ({ metrics }: Device): number =>
@@ -37,13 +39,21 @@ function initialRangeOf(device: Device): RangeName {
   return rangeCovering(Math.max(serverNowMs() - newestMs, Math.min(historyMs, intervalMs * 30)));
 }
 
-/** Plots the device's readings with the thresholds of its rules and its alerts; dragging zooms in. */
-export function ReadingsPanel({ device }: { readonly device: Device }) {
+interface ReadingsPanelProps {
+  readonly device: Device;
+  /** The readings are loaded again when this changes. */
+  readonly revision: number;
+  readonly onChanged: () => void;
+}
+
+/** Plots the device's readings with the thresholds of its rules and its alerts. Dragging zooms in, which also selects readings. */
+export function ReadingsPanel({ device, revision, onChanged }: ReadingsPanelProps) {
   const t = texts.value;
   const period = useChartRange(useMemo(() => initialRangeOf(device), [device.id]));
+  const [selectedMetric, setSelectedMetric] = useState<string>();
   const thresholds = useThresholds([device]);
   const loaded = useResource(
-    `${device.id} ${period.key}`,
+    `${device.id} ${period.key} ${revision}`,
     async (signal) => {
       const range = period.resolve();
       const [readings, alerts] = await Promise.all([
@@ -54,7 +64,15 @@ export function ReadingsPanel({ device }: { readonly device: Device }) {
     },
     period.refreshMs,
   );
-  const metric = device.metrics.find(({ value }) => typeof value !== 'string')?.name;
+  const metric = device.metrics.find(({ value, hidden }) => typeof value !== 'string' && !hidden)?.name;
+  const zoomIn = (range: TimeRange, dragged: string | undefined): void => {
+    period.setZoom(range);
+    setSelectedMetric(dragged);
+  };
+  const showChange = (): void => {
+    period.setZoom(undefined);
+    onChanged();
+  };
   return (
     <Panel
       id="readings"
@@ -70,8 +88,11 @@ export function ReadingsPanel({ device }: { readonly device: Device }) {
       aside={period.controls}
     >
       <AsyncContent from={loaded} keepsPrevious>
-        {(found) => <ReadingsChart {...found} {...{ device, thresholds }} onZoom={period.setZoom} />}
+        {(found) => <ReadingsChart {...found} {...{ device, thresholds }} onZoom={zoomIn} />}
       </AsyncContent>
+      {metric !== undefined && (
+        <DeleteSelection device={device} metric={selectedMetric ?? metric} range={period.zoom} onChanged={showChange} />
+      )}
     </Panel>
   );
 }
@@ -82,7 +103,7 @@ interface ReadingsChartProps {
   readonly readings: ReadingsResponse;
   readonly alerts: readonly Alert[];
   readonly thresholds: readonly MetricThreshold[] | undefined;
-  readonly onZoom: (range: TimeRange) => void;
+  readonly onZoom: (range: TimeRange, metric: string | undefined) => void;
 }
 
 function ReadingsChart({ device, range, readings, alerts, thresholds, onZoom }: ReadingsChartProps) {
@@ -90,12 +111,23 @@ function ReadingsChart({ device, range, readings, alerts, thresholds, onZoom }: 
   const locale = userLocale.value;
   const spans = useMemo(() => alerts.map(spanOfAlert), [alerts]);
   const lanes = useMemo(() => {
-    const all = readings.series.map((series) => {
+    // An active alert is shown with its readings, even if they are hidden.
+    const alerting = alerts.flatMap((alert) => (alert.state === 'active' ? [spanOfAlert(alert).metric] : []));
+    const shown = readings.series.filter(({ hidden, metric }) => !hidden || alerting.includes(metric));
+    const all = shown.map((series) => {
       const limits = thresholds?.filter(({ metric }) => metric === series.metric);
-      return toChartLane([{ label: series.metric, readings, series }], limits);
+      return toChartLane([{ readings, series }], limits);
     });
     return withSharedAxisSpans(all.filter(hasChartData));
-  }, [readings, thresholds, locale]);
+  }, [readings, alerts, thresholds, locale]);
+  if (lanes.length === 0 && readings.series.some(({ at_ms: times }) => times.length > 0)) {
+    return (
+      <div class="chart-frame">
+        <EmptyState title={correctionTexts.value.allHidden} />
+        <ChartAlertLinks alerts={alerts} />
+      </div>
+    );
+  }
   if (lanes.length === 0) {
     const newestMs = newestReadingMs(device);
     const last = Number.isFinite(newestMs) ? t.lastReading(formatDateTime(newestMs, locale, serverNowMs())) : undefined;

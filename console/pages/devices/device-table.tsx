@@ -200,7 +200,7 @@ function LatestValue({ latest, activity }: LatestValueProps) {
   if (latest === undefined || latest.unit === 'm/s2') return <span class="quiet">–</span>;
   return (
     <>
-      <span title={latest.metric}>
+      <span title={latest.label ?? latest.metric}>
         {latest.boolean === true
           ? formatBoolean(latest.value === 1, latest.metric, t)
           : formatReading(latest.value, latest.unit, locale, latest.metric)}

@@ -7,14 +7,11 @@ import { showToast } from '../../app/toast.tsx';
 import { Dialog } from '../../components/dialog.tsx';
 import { Field, SelectField, TextField } from '../../components/form.tsx';
 import { getFormText } from '../../format/form-data.ts';
+import { toLocalInput } from '../../format/times.ts';
 import { texts } from '../../i18n/texts.ts';
 import { applyDeviceAction } from './device-actions.ts';
 
 const PRESET_HOURS = [1, 2, 4, 8, 24, 168];
-
-/** The value of a `datetime-local` input, in the browser's time zone. */
-const toLocalInput = (ms: number): string =>
-  new Date(ms - new Date(ms).getTimezoneOffset() * 60_000).toISOString().slice(0, 16);
 
 interface MaintenanceDialogProps {
   readonly devices: readonly string[];

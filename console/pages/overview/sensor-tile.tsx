@@ -1,13 +1,12 @@
 import type { SensorTile, TileMetric } from '../../../contracts/api/overview.ts';
 import { sideOfBand } from '../../../core/detection/rules/allowed-band.ts';
 import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
-import { now } from '../../api/clock.ts';
+import { Age } from '../../components/age.tsx';
 import { describeBand } from '../../components/band-text.ts';
 import { Icon, severityIcon } from '../../components/icon.tsx';
 import { formatBoolean } from '../../format/booleans.ts';
 import { displayUnitOf } from '../../format/display-units.ts';
 import { formatInUnit } from '../../format/measures.ts';
-import { roundDuration } from '../../format/times.ts';
 import { overviewTexts } from '../../i18n/overview.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
 import { capitalise } from '../../live/health.ts';
@@ -18,7 +17,8 @@ import { deviceFlags, WarningFlag } from './ranked-list.tsx';
 const SELF_EVIDENT = /^(?:temperature|door|window|open|(?:water_)?leak|smoke)$/i;
 
 /** The API lists metrics outside their band first, then watched ones. The battery has an icon instead. */
-function mainMetricOf({ metrics }: SensorTile): TileMetric | undefined {
+function mainMetricOf(tile: SensorTile): TileMetric | undefined {
+  const metrics = tile.metrics.filter(({ hidden, value, band }) => !hidden || sideOfBand(value, band) !== undefined);
   const measured = metrics.filter(({ name }) => !/^batt/i.test(name));
   const [first = metrics[0]] = measured;
   return first?.watched ? first : (measured.find(({ name }) => SELF_EVIDENT.test(name)) ?? first);
@@ -40,7 +40,8 @@ export function SensorTileCard({ tile }: { readonly tile: SensorTile }) {
           </span>
         )}
       </h3>
-      {metric ? <Metric metric={metric} /> : <p class="soft">{overviewTexts.value.tiles.noReadings}</p>}
+      {metric && <Metric metric={metric} />}
+      {tile.metrics.length === 0 && <p class="soft">{overviewTexts.value.tiles.noReadings}</p>}
       <div class="flags">
         <TileState tile={tile} metric={metric} />
       </div>
@@ -58,7 +59,7 @@ function TileState({ tile, metric }: { readonly tile: SensorTile; readonly metri
       </a>
     );
   }
-  if (metric === undefined && tile.state === 'silent' && tile.maintenance === null) return null;
+  if (tile.metrics.length === 0 && tile.state === 'silent' && tile.maintenance === null) return null;
   const [flag] = deviceFlags({ ...tile, low_battery: undefined });
   if (flag !== undefined || metric === undefined) return flag ?? null;
   const side = sideOfBand(metric.value, metric.band);
@@ -90,7 +91,8 @@ function formatterOf({ name, unit, rule_unit: ruleUnit, value, band }: TileMetri
 
 function Metric({ metric }: { readonly metric: TileMetric }) {
   const t = overviewTexts.value.tiles;
-  const { name, value, at, band, history } = metric;
+  const { name, label, value, at, band, history, stale } = metric;
+  const caption = label ?? (SELF_EVIDENT.test(name) ? undefined : capitalise(name.replaceAll('_', ' ')));
   const format = formatterOf(metric);
   const text =
     typeof value === 'boolean'
@@ -99,12 +101,12 @@ function Metric({ metric }: { readonly metric: TileMetric }) {
         ? format(value)
         : value;
   return (
-    <div class="metric">
+    <div class="metric" data-stale={stale || undefined}>
       <p class="reading">
         <b class={typeof value === 'string' ? 'value' : `value ${typeof value}`}>{text ?? '–'}</b>
         {at !== null && <Age at={at} />}
       </p>
-      {!SELF_EVIDENT.test(name) && <p class="caption">{capitalise(name.replaceAll('_', ' '))}</p>}
+      {caption !== undefined && <p class="caption">{caption}</p>}
       {history !== null && (
         <>
           <BandSparkline
@@ -119,9 +121,4 @@ function Metric({ metric }: { readonly metric: TileMetric }) {
       )}
     </div>
   );
-}
-
-/** A component of its own, so that the clock does not redraw the sparklines. */
-function Age({ at }: { readonly at: string }) {
-  return <time dateTime={at}>{texts.value.ago(roundDuration(Math.max(0, now.value - Date.parse(at)) / 1000))}</time>;
 }

@@ -14,6 +14,7 @@ import {
   type ReportClock,
 } from './report-format.ts';
 import { UnbrokenDates } from './unbroken-dates.tsx';
+import { VoidRecords } from './void-records.tsx';
 
 /** A longer period is listed by month, with only the days that have remarks. */
 const MAX_DAILY_ROWS = 62;
@@ -54,6 +55,10 @@ export function MetricRecord({ metric, device, report, clock }: MetricRecordProp
       }),
     ...device.maintenance.map((each) => [t.maintenance, ...datesOf(each.starts_at, each.ends_at)] as const),
     ...device.mutes.map(({ from, to }) => [t.muted, ...datesOf(from, to)] as const),
+    ...metric.voids.map(({ from, to }) => {
+      const lastAt = new Date(Date.parse(to) - 1).toISOString();
+      return [t.deletedReadings, ...datesOf(from ?? report.from, lastAt)] as const;
+    }),
     ...device.replacements.map(({ at }) => [t.replaced, ...datesOf(at, at)] as const),
   ];
   const remarksOf = ({ date, coverage, approximate, out_of_range_s: outsideS }: ReportDay): string => {
@@ -79,6 +84,7 @@ export function MetricRecord({ metric, device, report, clock }: MetricRecordProp
     <>
       <ReportChart metric={metric} report={report} />
       <ul>
+        <VoidRecords metric={metric} clock={clock} />
         {!metric.watched && <li class="flagged">{t.unwatched}</li>}
         {new Set(limits.map(({ min, max }) => `${min} ${max}`)).size > 1 && <li class="flagged">{t.limitsChanged}</li>}
         {limits.map((each) => (

@@ -180,7 +180,10 @@ function SummaryRows({ device, end }: { readonly device: ReportDevice; readonly 
         return (
           <tr key={metric.metric}>
             <td>{name}</td>
-            <td>{format.label}</td>
+            <td>
+              {format.label}
+              {metric.voids.length > 0 && <div class="flagged">{t.deletedReadings}</div>}
+            </td>
             {countOf(metric.metric)}
             {count(metric.gaps.length)}
             <td class={metric.out_of_range_s ? 'num flagged nowrap' : 'num'}>{formatTimeOutside(metric)}</td>

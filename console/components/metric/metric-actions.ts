@@ -1,0 +1,56 @@
+import type { Device } from '../../../contracts/api/devices.ts';
+import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
+import { voidsApi } from '../../../contracts/api/endpoints/voids.ts';
+import type { MetricChange } from '../../../contracts/api/metrics.ts';
+import type { ReadingVoid } from '../../../contracts/api/voids.ts';
+import { devicePathParam } from '../../../core/identity/derive-device-id.ts';
+import { callApi } from '../../api/api.ts';
+import { serverNowMs } from '../../api/clock.ts';
+import { hasRole } from '../../api/permissions.ts';
+import { showErrorToast, showToast } from '../../app/toast.tsx';
+import { formatDateTime } from '../../format/times.ts';
+import { correctionTexts } from '../../i18n/corrections.ts';
+import { userLocale } from '../../i18n/texts.ts';
+
+export interface MetricProps {
+  readonly device: Device;
+  /** The metric's name. */
+  readonly metric: string;
+  /** Called after each change, and after its Undo, which may come when the component is gone. */
+  readonly onChanged: () => void;
+}
+
+export type MetricDialogProps = MetricProps & { readonly onClose: () => void };
+
+export const mayChangeMetrics = (device: Device): boolean => hasRole('operator') && device.retired_at === null;
+export const mayDeleteReadings = (): boolean => hasRole('admin');
+
+export const findMetric = ({ metrics }: Device, metric: string) => metrics.find(({ name }) => name === metric);
+export const labelOf = (device: Device, metric: string): string => findMetric(device, metric)?.label ?? metric;
+/** For a choice between metrics, whose labels may be equal. */
+export function labelWithName(device: Device, metric: string): string {
+  const label = labelOf(device, metric);
+  return label === metric ? metric : `${label} (${metric})`;
+}
+
+export async function changeMetric({ device, metric, onChanged }: MetricProps, body: MetricChange) {
+  const changed = await callApi(devicesApi.changeMetric, { params: { id: devicePathParam(device.id), metric }, body });
+  onChanged();
+  return changed;
+}
+
+export function showWithUndo(text: string, undo: () => Promise<unknown>): void {
+  showToast(text, () => void undo().catch(showErrorToast));
+}
+
+export async function undoVoid({ device, onChanged }: Omit<MetricProps, 'metric'>, id: number): Promise<void> {
+  await callApi(voidsApi.undo, { params: { id: devicePathParam(device.id), void: String(id) } });
+  onChanged();
+}
+
+export const formatTime = (iso: string): string => formatDateTime(Date.parse(iso), userLocale.value, serverNowMs());
+
+export function describeVoidPeriod({ from, to }: Pick<ReadingVoid, 'from' | 'to'>): string {
+  const t = correctionTexts.value;
+  return from === null ? t.allUpTo(formatTime(to)) : t.period(formatTime(from), formatTime(to));
+}
