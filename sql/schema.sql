@@ -1389,6 +1389,39 @@ CREATE TABLE public.enrolment_tokens (
 );
 
 --
+-- Name: erased_devices; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.erased_devices (
+    id bigint NOT NULL,
+    device_id text NOT NULL,
+    name text,
+    site text,
+    zones text[] NOT NULL,
+    in_service_from timestamp with time zone NOT NULL,
+    in_service_to timestamp with time zone NOT NULL,
+    alerts integer NOT NULL,
+    thumbprints text[] NOT NULL,
+    reason text NOT NULL,
+    erased_by text NOT NULL,
+    erased_at timestamp with time zone DEFAULT now() NOT NULL,
+    finished_at timestamp with time zone
+);
+
+--
+-- Name: erased_devices_id_seq; Type: SEQUENCE; Schema: public; Owner: -
+--
+
+ALTER TABLE public.erased_devices ALTER COLUMN id ADD GENERATED ALWAYS AS IDENTITY (
+    SEQUENCE NAME public.erased_devices_id_seq
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1
+);
+
+--
 -- Name: firmware_images; Type: TABLE; Schema: public; Owner: -
 --
 
@@ -2363,6 +2396,13 @@ ALTER TABLE ONLY public.enrolment_tokens
     ADD CONSTRAINT enrolment_tokens_pkey PRIMARY KEY (hash);
 
 --
+-- Name: erased_devices erased_devices_pkey; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.erased_devices
+    ADD CONSTRAINT erased_devices_pkey PRIMARY KEY (id);
+
+--
 -- Name: firmware_images firmware_images_board_version_key; Type: CONSTRAINT; Schema: public; Owner: -
 --
 
@@ -3030,6 +3070,18 @@ CREATE INDEX drills_starts ON public.drills USING btree (starts_at DESC, id DESC
 --
 
 CREATE INDEX enrolment_tokens_registry_version ON public.enrolment_tokens USING btree (registry_version);
+
+--
+-- Name: erased_devices_device; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX erased_devices_device ON public.erased_devices USING btree (device_id);
+
+--
+-- Name: erased_devices_unfinished; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE UNIQUE INDEX erased_devices_unfinished ON public.erased_devices USING btree (device_id) WHERE (finished_at IS NULL);
 
 --
 -- Name: ip_blocks_registry_version; Type: INDEX; Schema: public; Owner: -

@@ -61,10 +61,11 @@ async function listTablesNaming(database: Pool, id: string): Promise<string[]> {
   return found;
 }
 
-/** The keys whose name, fields or members have the id. Streams are trimmed by age. */
+/** The permanent keys whose name, fields or members have the id. Streams are trimmed by age. */
 async function listKeysNaming(redis: Redis, id: string): Promise<string[]> {
   const found: string[] = [];
   for (const key of await redis.keys('*')) {
+    if ((await redis.ttl(key)) !== -1) continue;
     const type = await redis.type(key);
     const fields = type === 'hash' ? await redis.hkeys(key) : [];
     const members = type === 'zset' ? await redis.zrange(key, '0', '-1') : [];
