@@ -141,7 +141,7 @@ $$;
 -- Name: FUNCTION calibrated_series(device text, metric text, from_time timestamp with time zone, to_time timestamp with time zone, step interval); Type: COMMENT; Schema: public; Owner: -
 --
 
-COMMENT ON FUNCTION public.calibrated_series(device text, metric text, from_time timestamp with time zone, to_time timestamp with time zone, step interval) IS 'f2569209fc2b7b28681e0c74c18f30bfbb9db0482c146ffcce1efb5421e856dd';
+COMMENT ON FUNCTION public.calibrated_series(device text, metric text, from_time timestamp with time zone, to_time timestamp with time zone, step interval) IS 'aa6d06ff13ca4db20ce96a2f9db85101aa1dd7f1f61d97b2e4bfc04e5f3871d4';
 
 --
 -- Name: chunk_float(bigint, integer, integer); Type: FUNCTION; Schema: public; Owner: -
@@ -199,24 +199,6 @@ BEGIN
     WHERE id = NEW.id AND version = NEW.version - 1 AND kind = NEW.kind
       AND (definition ? 'wave') = (NEW.definition ? 'wave')), '{}');
   RETURN NEW;
-END $$;
-
---
--- Name: is_deleted_metric(text, integer); Type: FUNCTION; Schema: public; Owner: -
---
-
-CREATE FUNCTION public.is_deleted_metric(device text, metric integer) RETURNS boolean
-    LANGUAGE plpgsql STABLE
-    SET plan_cache_mode TO 'force_custom_plan'
-    SET jit TO 'off'
-    AS $$
-DECLARE
-  deleted_at timestamptz := (SELECT max(v.to_at) FROM reading_voids v
-                             WHERE v.device_id = device AND v.metric_id = metric AND v.from_at = '-infinity');
-BEGIN
-  IF deleted_at IS NULL THEN RETURN false; END IF;
-  RETURN NOT EXISTS (SELECT FROM readings_hour h WHERE h.device_id = device AND h.metric_id = metric AND h.time >= deleted_at)
-    AND NOT EXISTS (SELECT FROM minutes_between(device, metric, deleted_at, deleted_at + interval '1 hour'));
 END $$;
 
 --

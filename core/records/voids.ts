@@ -29,6 +29,3 @@ export const widenPeriod = ({ fromUs, toUs }: Period, unitUs: number): Period =>
   fromUs: Math.floor(fromUs / unitUs) * unitUs,
   toUs: Math.ceil(toUs / unitUs) * unitUs,
 });
-
-/** Whether a void has deleted the metric. It is then unlisted for as long as it has no other reading. */
-export const isDeletedMetric = (voids: readonly Period[] | undefined): boolean => voids?.[0]?.fromUs === -Infinity;

@@ -41,6 +41,7 @@ import { runSitesBench } from './sites/sites-bench.ts';
 import { runSizingBench } from './sizing/sizing-bench.ts';
 import { runSmallBench } from './small/small-bench.ts';
 import { runUnitCost } from './unit-cost/unit-cost-bench.ts';
+import { runVoidsBench } from './voids/voids-bench.ts';
 import { runWaveformsBench } from './waveforms/waveforms-bench.ts';
 
 const BENCH_BY_NAME: Readonly<Record<string, Omit<Bench, 'name'>>> = {
@@ -140,6 +141,10 @@ const BENCH_BY_NAME: Readonly<Record<string, Omit<Bench, 'name'>>> = {
   erasure: {
     description: 'what erasing a device with ten million readings costs other alerts',
     run: runErasureBench,
+  },
+  voids: {
+    description: 'charts with 100 voids, and without any beside the previous release',
+    run: runVoidsBench,
   },
   scrape: {
     description: "Prometheus' scrape of the values of 10,000 devices, and what it costs alerts",

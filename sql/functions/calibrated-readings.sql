@@ -47,18 +47,6 @@ BEGIN
   END LOOP;
 END $$;
 
--- Whether a metric was deleted and has not been sent since.
-CREATE OR REPLACE FUNCTION is_deleted_metric(device text, metric integer)
-  RETURNS boolean LANGUAGE plpgsql STABLE SET plan_cache_mode = force_custom_plan SET jit = off AS $$
-DECLARE
-  deleted_at timestamptz := (SELECT max(v.to_at) FROM reading_voids v
-                             WHERE v.device_id = device AND v.metric_id = metric AND v.from_at = '-infinity');
-BEGIN
-  IF deleted_at IS NULL THEN RETURN false; END IF;
-  RETURN NOT EXISTS (SELECT FROM readings_hour h WHERE h.device_id = device AND h.metric_id = metric AND h.time >= deleted_at)
-    AND NOT EXISTS (SELECT FROM minutes_between(device, metric, deleted_at, deleted_at + interval '1 hour'));
-END $$;
-
 -- The parts of a series that are not voided, before calibration, each with a single offset. `time` is that of the point, and `at` that of the offset.
 CREATE OR REPLACE FUNCTION series_parts(device text, metric text, from_time timestamptz, to_time timestamptz)
   RETURNS TABLE ("time" timestamptz, at timestamptz, numbers bigint, mean double precision,

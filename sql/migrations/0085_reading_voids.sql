@@ -33,5 +33,5 @@ CREATE TABLE voided_hours (
 
 -- Down Migration
 
-DROP FUNCTION IF EXISTS voided_times, kept_hours, is_deleted_metric;
+DROP FUNCTION IF EXISTS voided_times, kept_hours;
 DROP TABLE voided_hours, reading_voids;

@@ -47,6 +47,7 @@ import { deviceRegistration } from '../../testbed/registry/registrations.ts';
 import { Registry } from '../../testbed/registry/registry.ts';
 import { assertRollupsAgree } from '../support/rollups.ts';
 import { openApi, operator } from '../support/running-api.ts';
+import { checkVoidHistories } from '../support/void-histories.ts';
 import { countTableRows } from '../support/waveforms.ts';
 import { openWorkerStores, SHARD_COUNT } from '../support/worker-stores.ts';
 
@@ -320,4 +321,18 @@ test('the jobs service reports a failure, and archives once its key is right', {
   await jobs.stop();
   await using _repaired = await startService('jobs', { settings });
   await eventually(async () => assert.equal(await countTableRows(database, 'chunks', 'dev'), 0));
+});
+
+test('the API, SQL and the report agree with a plain list after voids on archived days', { skip }, async () => {
+  await using api = await openApi();
+  const token = await api.signInAs({ handle: 'root', role: 'admin' });
+  const settle = (database: Pool) => archive(database);
+  await checkVoidHistories(api, token, {
+    name: 'archive',
+    midnightMs: MIDNIGHT_US / 1000,
+    hasChunks: true,
+    settle,
+    isArchived: true,
+  });
+  assert.ok((await listObjects(api.stores.database)).length > 0);
 });

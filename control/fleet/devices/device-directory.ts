@@ -10,9 +10,8 @@ import { formatTimestamptz } from '../../../platform/postgres/readings/series-qu
 import { CURRENT_MAINTENANCE_SQL, isoTimeSql as iso } from './maintenance-periods.ts';
 import { deviceNotFound } from './stored-device.ts';
 import { withOffsets } from '../calibrations/list-calibrations.ts';
-import { displayFieldsOf, isMergedAway, listConfiguredSeries, mergeOf } from '../metrics/metric-settings.ts';
+import { displayFieldsOf, isUnlisted, listConfiguredSeries, mergeOf } from '../metrics/metric-settings.ts';
 import { deviceAtSiteSql, deviceInAreaSql, deviceInZoneSql } from '../zones/device-in-zone.ts';
-import { isDeletedMetric } from '../../../core/records/voids.ts';
 import { withVoids } from '../voids/list-voids.ts';
 
 /** A device as the CLI prints it, so the field names are public. Times are ISO 8601. */
@@ -163,9 +162,9 @@ export async function findDeviceRecord(
   const newest = await readLatestReadings(database, corrected ? await withOffsets(database, series) : series);
   const metrics = series.flatMap((each, index): DeviceRecord['metrics'] => {
     const reading = newest[index];
-    if (isMergedAway(each, reading?.timeUs)) return [];
+    if (isUnlisted(each, reading?.timeUs)) return [];
     const named = { metric: each.name, ...displayFieldsOf(each), unit: each.unit };
-    if (reading === undefined) return isDeletedMetric(each.voids) ? [] : [{ ...named, time: null, value: null }];
+    if (reading === undefined) return [{ ...named, time: null, value: null }];
     return [{ ...named, time: formatTimestamptz(reading.timeUs), value: reading.value ?? reading.sum }];
   });
   const merges = series.flatMap((each) => mergeOf(each, series) ?? []);

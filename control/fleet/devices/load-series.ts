@@ -17,7 +17,7 @@ import { addOffset, offsetAt, splitByOffset } from '../../../core/records/calibr
 import { withOffsets } from '../calibrations/list-calibrations.ts';
 import { keptRollupsSql } from '../../../platform/postgres/readings/voided-rollups.ts';
 import { withVoids } from '../voids/list-voids.ts';
-import { mergedParts, withoutMergedAway, type ChartPart } from '../metrics/charted-metrics.ts';
+import { mergedParts, withoutUnlisted, type ChartPart } from '../metrics/charted-metrics.ts';
 import { mergePoints, type Point } from '../metrics/merge-points.ts';
 import { displayFieldsOf, CONFIGURED_SERIES_COLUMNS, type ConfiguredSeries } from '../metrics/metric-settings.ts';
 
@@ -187,7 +187,7 @@ async function findMetrics(
   );
   const all = rows[0]?.metrics;
   if (all === undefined) return undefined;
-  const listed = isCorrected && names === undefined ? await withoutMergedAway(database, all) : all;
+  const listed = isCorrected && names === undefined ? await withoutUnlisted(database, all) : all;
   const charts = listed.filter(({ name }) => names?.includes(name) ?? true);
   const own = charts.map((each): SelectedMetric => ({ ...each, chartId: each.metricId }));
   const metrics = isCorrected ? await withCorrections(database, [...own, ...mergedParts(all, charts)]) : own;

@@ -26,7 +26,7 @@ import type { FleetPresence } from './presence.ts';
 import { listFirmwareInUse, matchesFirmware, readFleetStatuses } from './reported-status.ts';
 import { withOffsets } from '../calibrations/list-calibrations.ts';
 import { withVoids } from '../voids/list-voids.ts';
-import { displayFieldsOf, type MetricSettings } from '../metrics/metric-settings.ts';
+import { displayFieldsOf, WAS_DELETED_SQL, type MetricSettings } from '../metrics/metric-settings.ts';
 
 type LabelledSeries = NamedSeries & Pick<MetricSettings, 'label' | 'isHidden'>;
 
@@ -37,13 +37,13 @@ interface PageRow extends Pick<DeviceListRow, 'id' | 'zones' | 'site_id'> {
 
 /**
  * The zones, first metric and most severe active alert of the devices in $2 that the actor ($1) may see. Numeric metrics
- * come first; a device that has none, such as a door, shows its first other one. Hidden and merged ones come last.
+ * come first; a device that has none, such as a door, shows its first other one. Hidden, merged and deleted ones come last.
  */
 const SELECT_PAGE = `
   SELECT d.id, ${DEVICE_ZONES_COLUMN}, alert,
     (SELECT json_build_object('device', device_id, 'metricId', metric_id, 'name', name, 'unit', unit,
-       'label', label, 'isHidden', hidden) FROM metrics
-     WHERE device_id = d.id ORDER BY hidden OR merged_into IS NOT NULL, is_number IS false, metric_id LIMIT 1) AS series
+       'label', label, 'isHidden', hidden) FROM metrics m
+     WHERE device_id = d.id ORDER BY hidden OR merged_into IS NOT NULL OR ${WAS_DELETED_SQL}, is_number IS false, metric_id LIMIT 1) AS series
   FROM unnest($2::text[]) AS page (id) JOIN devices d USING (id) LEFT JOIN (
     SELECT DISTINCT ON (a.subject) a.subject,
       json_build_object('id', a.id, 'headline', a.headline, 'severity', a.severity, 'status', a.status) AS alert

@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
 import { readLatestReadings } from '../../../platform/postgres/readings/read-series.ts';
 import { withVoids } from '../voids/list-voids.ts';
-import { isMergedAway, type ConfiguredSeries } from './metric-settings.ts';
+import { isUnlisted, type ConfiguredSeries } from './metric-settings.ts';
 
 /** A series that contributes to a chart. */
 export type ChartPart = ConfiguredSeries & {
@@ -23,14 +23,14 @@ export function mergedParts<Series extends ConfiguredSeries>(
   });
 }
 
-/** Leaves out the merged series that were not sent again. It needs no statement if none is merged. */
-export async function withoutMergedAway<Series extends ConfiguredSeries>(
+/** Leaves out the merged and deleted series that were not sent again. It needs no statement if there are none. */
+export async function withoutUnlisted<Series extends ConfiguredSeries>(
   database: Pool,
   series: readonly Series[],
 ): Promise<readonly Series[]> {
-  const merged = series.filter(({ mergedAtUs }) => mergedAtUs !== null);
-  if (merged.length === 0) return series;
-  const sinceMerge = merged.map((each) => ({ ...each, fromUs: each.mergedAtUs ?? 0 }));
+  const doubtful = series.filter(({ mergedAtUs, wasDeleted }) => mergedAtUs !== null || wasDeleted);
+  if (doubtful.length === 0) return series;
+  const sinceMerge = doubtful.map((each) => ({ ...each, fromUs: each.mergedAtUs ?? undefined }));
   const newest = await readLatestReadings(database, await withVoids(database, sinceMerge));
-  return series.filter((each) => !isMergedAway(each, newest[merged.indexOf(each)]?.timeUs));
+  return series.filter((each) => !isUnlisted(each, newest[doubtful.indexOf(each)]?.timeUs));
 }

@@ -12,14 +12,18 @@ export interface MetricSettings {
   readonly mergedAtUs: number | null;
 }
 
-export type ConfiguredSeries = NamedSeries & MetricSettings & { readonly isNumber: boolean };
+export type ConfiguredSeries = NamedSeries & MetricSettings & Readonly<Record<'isNumber' | 'wasDeleted', boolean>>;
+
+/** Whether the metric `m` has a void without bounds. */
+export const WAS_DELETED_SQL = `EXISTS (SELECT FROM reading_voids v
+  WHERE v.device_id = m.device_id AND v.metric_id = m.metric_id AND v.from_at = '-infinity')`;
 
 /** Selects `MetricSettings` from `metrics m`. */
 export const METRIC_SETTINGS_COLUMNS = `m.label, m.hidden AS "isHidden", m.merged_into AS "mergedInto",
   ${unixMicrosecondsSql('m.merged_at')} AS "mergedAtUs"`;
 
 export const CONFIGURED_SERIES_COLUMNS = `m.device_id AS device, m.metric_id AS "metricId", m.name, m.unit,
-  m.is_number IS NOT false AS "isNumber", ${METRIC_SETTINGS_COLUMNS}`;
+  m.is_number IS NOT false AS "isNumber", ${WAS_DELETED_SQL} AS "wasDeleted", ${METRIC_SETTINGS_COLUMNS}`;
 
 /** Like `listSeries`, with each metric's settings. */
 export async function listConfiguredSeries(
@@ -33,9 +37,16 @@ export async function listConfiguredSeries(
   return rows;
 }
 
-/** A merged metric is unlisted until it is sent again. */
+/** Whether a metric is merged, and has not been sent since. */
 export const isMergedAway = ({ mergedAtUs }: Pick<MetricSettings, 'mergedAtUs'>, newestUs = -Infinity): boolean =>
   mergedAtUs !== null && newestUs < mergedAtUs;
+
+/**
+ * A merged or deleted metric is unlisted until it is sent again.
+ * @param newestUs of the readings that no void hides
+ */
+export const isUnlisted = (series: ConfiguredSeries, newestUs: number | undefined): boolean =>
+  isMergedAway(series, newestUs) || (series.wasDeleted && newestUs === undefined);
 
 /** The values of `metricDisplayFields`. */
 export const displayFieldsOf = ({ label, isHidden }: Pick<MetricSettings, 'label' | 'isHidden'>) => ({

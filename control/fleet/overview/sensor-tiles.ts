@@ -10,7 +10,7 @@ import { alertVisibleSql, IS_ACKNOWLEDGED_SQL } from '../../alerting/alerts/stor
 import { TtlCache } from '../../ttl-cache.ts';
 import { describeMetricWatch, loadRuleTargets } from '../devices/metric-watch.ts';
 import { toApiSensorProblems } from '../devices/sensor-health.ts';
-import { mergedParts, withoutMergedAway } from '../metrics/charted-metrics.ts';
+import { mergedParts, withoutUnlisted } from '../metrics/charted-metrics.ts';
 import { displayFieldsOf, listConfiguredSeries, type ConfiguredSeries } from '../metrics/metric-settings.ts';
 import { findStale } from '../readings/find-stale.ts';
 import { matchesText, type RosterDevice } from './fleet-roster.ts';
@@ -175,7 +175,7 @@ export class SensorTileService {
     const { database, rules } = this.#stores;
     const ids = devices.map(({ id }) => id);
     const series = await listConfiguredSeries(database, ids);
-    const listed = await withoutMergedAway(database, series);
+    const listed = await withoutUnlisted(database, series);
     const candidates: KeyedMetric[] = [];
     const counts = new Map<string, number>();
     const fenced = new Set<string>();

@@ -1,6 +1,11 @@
 import type { Pool } from 'pg';
 import type { ErasedDevice } from '../../../contracts/api/erasure.ts';
-import { MAX_REPORT_DEVICES, type Premises, type ReportDevice } from '../../../contracts/api/records.ts';
+import {
+  MAX_REPORT_DEVICES,
+  type Premises,
+  type ReportDevice,
+  type ReportVoid,
+} from '../../../contracts/api/records.ts';
 import { probesOfExcursion } from '../../../core/records/excursion-mkt.ts';
 import { periodStartMs } from '../../../core/records/period.ts';
 import type { ScheduledPeriod } from '../../../core/records/report-period.ts';
@@ -13,6 +18,8 @@ import { findSite } from '../../fleet/zones/find-site.ts';
 import { errorOutcome, fieldErrorOutcome, type Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
 import { findAuthor, type StoredSchedule } from './stored-schedule.ts';
+
+const MAX_LISTED_VOIDS = 10;
 
 /** What an email says about a period. It is stored until the email is sent, so that every attempt says the same. */
 export interface ReportSummary extends Pick<ScheduledPeriod, 'from' | 'to'> {
@@ -122,6 +129,13 @@ function listMkts(alerts: ReportDevice['excursions'], name: string) {
   return all.length === 0 ? undefined : all.sort((a, b) => (b.value ?? -1e9) - (a.value ?? -1e9)).slice(0, 5);
 }
 
+/** The voids that hide most time out of range, and how many there are. A summary that an earlier release stored has none. */
+function listWorstVoids(voids: readonly ReportVoid[]) {
+  if (voids.length === 0) return undefined;
+  const worstFirst = voids.toSorted((a, b) => (b.out_of_range_s ?? 0) - (a.out_of_range_s ?? 0));
+  return { count: voids.length, worst: worstFirst.slice(0, MAX_LISTED_VOIDS) };
+}
+
 /** Leaves out the long lists, so that the notifier has little to parse. */
 function summariseDevice({ id, name, metrics, excursions: alerts, maintenance, mutes, ...device }: ReportDevice) {
   const isBeforeService = device.before_service;
@@ -139,6 +153,7 @@ function summariseDevice({ id, name, metrics, excursions: alerts, maintenance, m
       excursions: alerts.filter((alert) => probesOfExcursion(alert).includes(metric) && alert.measure !== 'silence')
         .length,
       mkts: listMkts(alerts, metric),
+      voids: listWorstVoids(rest.voids),
       gaps: gaps.length,
       gapsMs: gaps.reduce((sum, gap) => sum + Date.parse(gap.to) - Date.parse(gap.from), 0),
       calibration: calibrations.at(-1),

@@ -16,6 +16,10 @@ import { REPORT_TEXTS } from './report-texts.ts';
 type Device = ReportSummary['devices'][number];
 type Fact = readonly [label: string, value: string | undefined, needsReview?: boolean];
 
+/** Swedish has the ISO order. */
+const formatLocalMinute = (time: string, timeZone: string): string =>
+  new Date(time).toLocaleString('sv', { timeZone }).slice(0, 16);
+
 export function renderReportEmail(summary: ReportSummary, schedule: ReportSchedule, publicUrl: string): RenderedEmail {
   const { from, to, premises, sites = [], devices, erased = [] } = summary;
   const { language, time_zone: timeZone } = schedule;
@@ -125,8 +129,7 @@ function describeProbe(probe: Device['probes'][number], { language, time_zone: t
   const calibrated = calibration ? t.calibrated(calibration.calibrated_on, calibration.due_on) : t.noCalibration;
   const recordedLater = later && t.recordedLater(t.calibrated(later.calibrated_on, later.due_on));
   const mkts = (probe.mkts ?? []).map(({ at, value: mkt, covered_s: coveredS }): Fact => [
-    // Swedish has the ISO order.
-    t.mkt24h(new Date(at).toLocaleString('sv', { timeZone }).slice(0, 16)),
+    t.mkt24h(formatLocalMinute(at, timeZone)),
     `${value(mkt, 3) ?? '–'}${coveredS < 86_400 ? t.covered(coveredS > 0 ? formatDuration(coveredS * 1000) : '0 min') : ''}`,
   ]);
   return [
@@ -145,6 +148,31 @@ function describeProbe(probe: Device['probes'][number], { language, time_zone: t
     ...mkts,
     [t.otherMkts, mkts.length > 0 && excursions > mkts.length ? String(excursions - mkts.length) : undefined],
     [t.gaps, gaps === 0 ? '0' : `${gaps} (${formatDuration(probe.gapsMs)})`, gaps > 0],
+    ...describeVoids(probe, language, timeZone),
     [t.calibration, joinNonEmpty([isOverdue ? t.overdue : undefined, recordedLater ?? calibrated], '. '), isOverdue],
   ];
+}
+
+function describeVoids(
+  { voids, unit }: Device['probes'][number],
+  language: ReportSchedule['language'],
+  timeZone: string,
+): Fact[] {
+  if (voids === undefined) return [];
+  const t = REPORT_TEXTS[language];
+  const listed = voids.worst.map(
+    ({ from, to, readings, min, max, out_of_range_s: outsideS, by, name, reason }): Fact => {
+      const end = formatLocalMinute(to, timeZone);
+      const time = from === null ? t.before(end) : t.range(formatLocalMinute(from, timeZone), end);
+      const [low, high] = [min, max].map((each) => (each === null ? undefined : formatValue(each, unit, language, 4)));
+      const extremes = low === high || low === undefined || high === undefined ? low : t.range(low, high);
+      const outside = outsideS ? t.outOfRangeFor(formatDuration(outsideS * 1000)) : undefined;
+      const hidden = joinNonEmpty([extremes, outside], ', ');
+      const count = joinNonEmpty([readings.toLocaleString(language), hidden && `(${hidden})`], ' ');
+      const author = t.voidedBy(name ?? by.replace(/^operator:/, ''), reason);
+      return [t.voided(time), stripControlCharacters(`${count}. ${author}`), true];
+    },
+  );
+  const others = voids.count - listed.length;
+  return [...listed, [t.otherVoids, others > 0 ? String(others) : undefined, others > 0]];
 }

@@ -11,6 +11,7 @@ import { ROLLOUT_CASES } from './rollout-cases.ts';
 import { ROUTE_CASES } from './route-cases.ts';
 import { TOKEN_CASES } from './token-cases.ts';
 import { VISITOR_CASES } from './visitor-cases.ts';
+import { VOID_CASES } from './void-cases.ts';
 
 /** Those of accounts come last: some end the session that asks. */
 export const CASES = {
@@ -23,6 +24,7 @@ export const CASES = {
   ...OVERVIEW_CASES,
   ...ALERT_CASES,
   ...TOKEN_CASES,
+  ...VOID_CASES,
   ...CREDENTIAL_CASES,
   ...NOTIFICATION_CASES,
   ...VISITOR_CASES,

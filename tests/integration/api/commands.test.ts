@@ -25,6 +25,9 @@ const SAME: Readonly<Record<string, readonly string[]>> = {
   'devices calibrate': ['POST /v1/devices/{id}/calibrations'],
   'devices correct-unit': ['PUT /v1/devices/{id}/metrics/{metric}/unit'],
   'metrics set': ['PATCH /v1/devices/{id}/metrics/{metric}'],
+  'voids add': ['POST /v1/devices/{id}/voids'],
+  'voids undo': ['DELETE /v1/devices/{id}/voids/{void}'],
+  'metrics delete': ['POST /v1/devices/{id}/voids'],
   'devices import': ['POST /v1/devices/imports'],
   'fleet import': ['POST /v1/devices/imports'],
   'limits set': ['PUT /v1/limits', 'PUT /v1/devices/{id}/limits'],
@@ -63,7 +66,7 @@ const SAME: Readonly<Record<string, readonly string[]>> = {
 
 /** What people change by both ways: the first word of its commands, and the first part of its routes. */
 const COMMANDS =
-  /^(devices|metrics|fleet|keys|api-keys|enrol-token|limits|rules|mute|unmute|sites|zones|alerts|accounts|invitations|machine-tokens)\b/;
+  /^(devices|metrics|voids|fleet|keys|api-keys|enrol-token|limits|rules|mute|unmute|sites|zones|alerts|accounts|invitations|machine-tokens)\b/;
 const ROUTES =
   /^(POST|PUT|PATCH|DELETE) \/v1\/(devices|device-actions|api-keys|enrolment-tokens|limits|rules|sites|zones|alerts|accounts|invitations|tokens)\b/;
 const ONLY_READ = /^\S+ (list|history|show|tail|clocks|calibrations|export|test)$/;
@@ -74,6 +77,7 @@ const OTHERS = [
   'POST /v1/alerts/{id}/export',
   'POST /v1/accounts/join/sso',
   'POST /v1/devices/{id}/limits/checks',
+  'POST /v1/devices/{id}/voids/checks',
   'POST /v1/limits/checks',
   'POST /v1/rules/checks',
   'POST /v1/rules/backtests',

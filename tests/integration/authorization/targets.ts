@@ -53,6 +53,22 @@ export async function seedTargets(
   await succeed(root, 'POST /v1/gateways', { id: 'canary-gateway' });
   await succeed(root, 'POST /v1/blocks', { whom: '192.0.2.99', for_s: 3600 });
   await succeed(south, `POST /v1/alerts/${alerts.foreign?.[0]}/comments`, { text: 'canary-comment' });
+  // A short id would match unrelated rows in `snapshotOutside`.
+  await api.stores.database.query('ALTER TABLE reading_voids ALTER id RESTART 770077001');
+  const voidOf = async (device: string, reason: string) => {
+    const { rows } = await api.stores.database.query<{ name: string }>(
+      'SELECT name FROM metrics WHERE device_id = $1',
+      [device],
+    );
+    const time = '2025-01-10T10:00:00Z';
+    const added = await succeed(root, `POST /v1/devices/${device}/voids`, {
+      metric: rows[0]?.name,
+      from: time,
+      to: time,
+      reason,
+    });
+    return String(added['id']);
+  };
   const job = await succeed(south, 'POST /v1/devices/imports', { name: 'canary-file', content: btoa('id\n') });
 
   const ids = async (from: string) =>
@@ -77,6 +93,7 @@ export async function seedTargets(
     'firmware-images': { foreign: ['0'.repeat(64)] },
     keys: { own: ['spare', '1'] },
     metrics: { own: ['x'] },
+    voids: { own: [await voidOf('north-1', 'Test')], foreign: [await voidOf('canary-device', 'canary-reason')] },
     zones: { own: ['north'], foreign: ['south'] },
     sites: { own: ['north'], foreign: ['south'] },
     rules: { own: ['shaking'], shared: ['shared-rule', 'both-devices', 'quake'], foreign: ['canary-rule'] },

@@ -86,6 +86,7 @@ import { changeDevices } from '../../../control/fleet/devices/change-devices.ts'
 import { reissueEnrolmentToken, replaceHardware } from '../../../control/fleet/enrolment/replace-hardware.ts';
 import { recordCalibration } from '../../../control/fleet/calibrations/record-calibration.ts';
 import { eraseDevice } from '../../../control/fleet/erasure/erase-device.ts';
+import { addVoid, undoVoid } from '../../../control/fleet/voids/change-voids.ts';
 import { correctMetricUnit } from '../../../control/fleet/devices/correct-unit.ts';
 import { changeMetric } from '../../../control/fleet/metrics/change-metric.ts';
 import { registerDevices } from '../../../control/fleet/devices/register-devices.ts';
@@ -245,6 +246,8 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
     resultOf(await correctMetricUnit(stores, ADMIN, 'dev-1', 'temperature', 'Cel'));
   },
   changeMetric: async () => valueOf(await changeMetric(stores, ADMIN, 'dev-1', 'temperature', { label: 'Shelf' })),
+  addVoid: async () => valueOf(await addVoid(stores, ADMIN, 'dev-1', { metric: 'temperature', reason: 'Test' })),
+  undoVoid: async () => valueOf(await undoVoid(stores, ADMIN, 'dev-1', 1)),
   recordCalibration: async () => {
     const dates = { calibrated_on: '2025-01-10', due_on: '2026-01-10' };
     resultOf(

@@ -7,6 +7,7 @@ import { latestReadingsSchema } from '../../../contracts/api/latest-readings.ts'
 import type { MetricChange } from '../../../contracts/api/metrics.ts';
 import { changeMetric } from '../../../control/fleet/metrics/change-metric.ts';
 import { recordCalibration } from '../../../control/fleet/calibrations/record-calibration.ts';
+import { addVoid, undoVoid } from '../../../control/fleet/voids/change-voids.ts';
 import { correctMetricUnit } from '../../../control/fleet/devices/correct-unit.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../core/time/units.ts';
 import { DASHBOARDS } from '../../../generate/monitoring/grafana/dashboard-files.ts';
@@ -189,6 +190,28 @@ test('the wall shows labels, follows merges, and leaves out hidden metrics', asy
   await set('temperature', { hidden: false, label: null });
 });
 
+test('a voided value leaves the API, Prometheus, the overview and the dashboards, while its alert stays', async () => {
+  const input = { metric: 'temperature', from: iso(Date.now() - 5 * MINUTE_MS), to: iso(Date.now()), reason: 'Test' };
+  const added = valueOf(await addVoid(api.stores, ADMIN, 'north-1', input));
+  assert.match(added.warnings.join(), /has an active alert/);
+  const latest = '/v1/readings/latest?device=north-1&metric=temperature';
+  const shown = async () =>
+    JSON.stringify([
+      await get(latest),
+      await get(`${latest}&format=prometheus`),
+      await get('/v1/devices/north-1?corrected=true'),
+      await get('/v1/overview/sensors?corrected=true&text=north-1'),
+      await queryPanel('measurements', 'Latest values'),
+      await queryPanel('measurements', '$metric'),
+    ]).match(/[ :[",]8\.3\b/g)?.length ?? 0;
+  assert.equal(await shown(), 0);
+  assert.equal((await queryPanel('wall', 'Active alerts')).length, 1);
+  const deleted = valueOf(await addVoid(api.stores, ADMIN, 'north-1', { metric: 'temperature', reason: 'Test' }));
+  assert.deepEqual(await queryPanel('wall', 'Current values'), []);
+  for (const { id } of [added, deleted]) valueOf(await undoVoid(api.stores, ADMIN, 'north-1', id));
+  assert.ok((await shown()) >= 6);
+});
+
 test('the wall shows no value of a sensor that has missed three reports, or has never sent one', async () => {
   const { database } = api.stores;
   const tiles = async (intervalS: number | null) => {
@@ -276,7 +299,8 @@ test('hours stand in for minutes that have expired', async () => {
   assert.deepEqual(hours.flat(), [5, 8]);
 });
 
-test("Grafana's role sees neither certificates nor who recorded them", async () => {
+test("Grafana's role sees neither certificates and reasons, nor who recorded them", async () => {
+  await assert.rejects(reader.query('SELECT reason FROM reading_voids'), /permission denied/);
   for (const column of ['certificate', 'recorded_by'])
     await assert.rejects(reader.query(`SELECT ${column} FROM calibrations`), /permission denied/);
 });

@@ -171,6 +171,20 @@ test('an erased device leaves its schedule, and the email lists it with its reas
   assert.match(partOf(mail!, 'text/html'), /&lt;b&gt;Test&lt;\/b&gt; unit/);
 });
 
+test('the email lists a void with what it hides, and its reason as text', async () => {
+  await using site = await openSchedule();
+  const bounds = { from: '2025-10-26T10:00:00Z', to: '2025-10-26T10:30:00Z' };
+  await site.ask('POST', '/v1/devices/fridge-1/voids', { metric: 'temperature', ...bounds, reason: '<b>Test</b>' });
+  await site.catchUp();
+  await site.send();
+  const mail = site.server.mails[0] ?? assert.fail('no email');
+  const text = partOf(mail, 'text/plain');
+  assert.match(text, /Maximum: 4 °C.*Excursions: ▲ 1/s);
+  const hidden = '▲ 3 (8.5 °C to 11.25 °C, out of range for 30 min). Deleted by root: <b>Test</b>';
+  assert.ok(text.includes(`Deleted readings, 2025-10-26 11:00 to 2025-10-26 11:30: ${hidden}`), text);
+  assert.match(partOf(mail, 'text/html'), /&lt;b&gt;Test/);
+});
+
 test('a failure is visible and retried for that recipient alone, unless it is permanent', async () => {
   let isDown = true;
   await using site = await openSchedule(

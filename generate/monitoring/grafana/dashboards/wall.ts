@@ -1,3 +1,4 @@
+import { WAS_DELETED_SQL } from '../../../../control/fleet/metrics/metric-settings.ts';
 import { DIAGNOSTIC } from '../../../../control/fleet/overview/sensor-tiles.ts';
 import { MISSED_REPORTS } from '../../../../core/telemetry/expected-interval.ts';
 import { MIN_STALE_AFTER_S } from '../../../../core/telemetry/stale.ts';
@@ -30,6 +31,7 @@ SELECT concat_ws(' ', ${DEVICE_NAME}, coalesce(m.label, m.name)) AS sensor,
   LEFT JOIN metrics m ON m.device_id = d.id AND NOT m.hidden AND ${IS_MEASUREMENT}
   LEFT JOIN newest latest ON (latest.device_id, latest.metric_id) = (m.device_id, m.metric_id)
  WHERE ${IS_ON_WALL} AND (m.merged_at IS NULL OR latest.time >= m.merged_at)
+   AND (latest.time IS NOT NULL OR NOT ${WAS_DELETED_SQL})
  ORDER BY ${DEVICE_NAME}, d.id, m.metric_id`;
 
 /** The id and the metric's name keep equal names and labels from sharing a line. A merged metric continues its target's line. */
