@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { explainUnknownUnit, explainWrongTemperatureUnit } from '../../core/telemetry/senml/errors/unit-errors.ts';
+import { explainMappedUnit } from '../../core/telemetry/senml/errors/unit-errors.ts';
 import { parseMetricName } from '../../core/telemetry/reading.ts';
 import { namesStateTexts, parseStateTexts, STATE_TEXTS_SYNTAX } from '../../core/telemetry/state-texts.ts';
 import { isKnownUnit } from '../../core/telemetry/unit-conversion.ts';
@@ -48,8 +48,7 @@ const fieldsSchema = fieldMappingSchema.superRefine((fields, context) => {
     metrics.add(metric);
     if (namesStateTexts(unit))
       report(parseStateTexts(unit) && sourceTextSchema.safeParse(unit).success ? undefined : STATE_TEXTS_SYNTAX);
-    else if (unit !== null)
-      report(isKnownUnit(unit) ? explainWrongTemperatureUnit(metric, unit, undefined) : explainUnknownUnit(unit));
+    else if (unit !== null) report(explainMappedUnit(metric, unit, isKnownUnit(unit)));
   }
 });
 

@@ -7,6 +7,7 @@ import { headersTarget, mediaTypeTarget } from './targets/headers.ts';
 import { httpSignatureTarget } from './targets/http-signature.ts';
 import { addressTarget, identifierTarget, mqttTopicTarget, publicKeyTarget } from './targets/identifiers.ts';
 import { lineProtocolTarget } from './targets/line-protocol.ts';
+import { sensorFieldsTarget } from './targets/sensor-fields.ts';
 import { streamEntryTarget, registryRequestTarget } from './targets/registry.ts';
 import { senmlEquivalenceTarget, senmlCborTarget, senmlJsonTarget } from './targets/senml.ts';
 import { structuredFieldsTarget } from './targets/structured-fields.ts';
@@ -30,5 +31,6 @@ export const FUZZ_TARGETS: readonly FuzzTarget[] = [
   streamEntryTarget,
   chunkCodecTarget,
   lineProtocolTarget,
+  sensorFieldsTarget,
   formulaTarget,
 ];

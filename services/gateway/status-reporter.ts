@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { GATEWAY_LIMITS, type GatewayStatus } from '../../contracts/protocol/gateway.ts';
 import type { Logger } from '../../platform/log/logger.ts';
 import type { GatewayClock } from './clock.ts';
-import { clipMessage } from './control/inventory.ts';
+import { clipMessage } from './control/clip.ts';
 import type { DiskQueue } from './queue/disk-queue.ts';
 
 /** Ingest rejects older readings. */

@@ -7,7 +7,16 @@ export const readingSchema = z.strictObject({
   unit: z.string().nullable(),
   time: z.number(),
 });
-export const resultSchema = z.strictObject({ readings: z.array(readingSchema), dropped: z.array(z.string()) });
+const place = { device: z.string(), field: z.string() };
+const fieldSchema = z.union([
+  z.strictObject({ ...place, outcome: z.literal('stored'), metric: z.string() }),
+  z.strictObject({ ...place, outcome: z.enum(['ignored', 'lost']), code: z.string() }),
+]);
+export const resultSchema = z.strictObject({
+  readings: z.array(readingSchema),
+  dropped: z.array(z.string()),
+  fields: z.array(fieldSchema),
+});
 export const parseLines = <T>(schema: z.ZodType<T>, text: string): T[] =>
   text
     .trim()

@@ -1,12 +1,10 @@
 import { GATEWAY_LIMITS, type UnitSource } from '../../../contracts/protocol/gateway.ts';
 import type { FieldOutcome } from '../sources/decoder.ts';
 import { traitsOf, type DropCode } from '../sources/drop-codes.ts';
-import { truncate } from '../sources/source.ts';
+import { clipMessage, clipName } from './clip.ts';
 
 const UNMAPPED_REASON = 'No metric and unit are mapped to this field.';
-const DEFAULT_REASONS: Partial<Record<DropCode, string>> = {
-  free_text: 'The text is neither a number nor a known word for on or off.',
-};
+const FREE_TEXT_REASON = 'The text is neither a number nor a known word for on or off.';
 
 interface NotUnderstoodField {
   readonly field: string;
@@ -37,15 +35,15 @@ export class FieldLog {
       if (code === undefined && metric !== undefined) {
         const known = origins.get(metric);
         if (known?.field !== field || known.unitSource !== unitSource)
-          origins.set(metric, { field: clip(field), unitSource });
+          origins.set(metric, { field: clipName(field), unitSource });
       }
-      if (notUnderstood.size > 0) notUnderstood.delete(clip(field));
+      if (notUnderstood.size > 0) notUnderstood.delete(field.slice(0, GATEWAY_LIMITS.nameChars));
       if (code === undefined || traitsOf(code).isNotUnderstood !== true) continue;
-      notUnderstood.set(clip(field), {
-        field: clip(field),
+      notUnderstood.set(clipName(field), {
+        field: clipName(field),
         ...describeValue(value),
         code,
-        reason: truncate(reason ?? DEFAULT_REASONS[code] ?? UNMAPPED_REASON, GATEWAY_LIMITS.messageChars),
+        reason: clipMessage(reason ?? (code === 'free_text' ? FREE_TEXT_REASON : UNMAPPED_REASON)),
       });
       for (const oldest of notUnderstood.keys()) {
         if (notUnderstood.size <= GATEWAY_LIMITS.notUnderstood) break;
@@ -79,10 +77,8 @@ export class FieldLog {
   }
 }
 
-const clip = (text: string): string => truncate(text, GATEWAY_LIMITS.nameChars);
-
 function describeValue(value: unknown): Pick<NotUnderstoodField, 'value'> {
-  if (typeof value === 'string') return { value: clip(value) };
+  if (typeof value === 'string') return { value: clipName(value) };
   const isScalar = typeof value === 'boolean' || (typeof value === 'number' && Number.isFinite(value));
   return isScalar ? { value } : {};
 }

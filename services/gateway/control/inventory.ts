@@ -18,6 +18,7 @@ import {
   type MessageDecoder,
 } from '../sources/decoder.ts';
 import { remapReading } from '../sources/remap-reading.ts';
+import { clip, clipMessage, clipName } from './clip.ts';
 import { ALL_METRICS, DropLog } from './drop-log.ts';
 import { FieldLog } from './field-log.ts';
 import { canRenameMetrics, renameMetric } from './rename-metric.ts';
@@ -32,13 +33,6 @@ const ONGOING_DROPS = 3;
 const OVERFLOW_NOTE =
   `The broker sent over ${SAFE_ANNOUNCEMENTS} announcements at once, and may have dropped others. ` +
   "If sensors are missing, raise Mosquitto's max_queued_messages above their number of entities.";
-
-/** Shortens untrusted text, and replaces what a database cannot store. Copies it, so that no large message is retained. */
-export const clip = (text: string, length: number): string =>
-  Buffer.from(text.slice(0, length)).toString().replaceAll('\0', '\uFFFD');
-
-const clipName = (text: string): string => clip(text, GATEWAY_LIMITS.nameChars);
-export const clipMessage = (text: string): string => clip(text, GATEWAY_LIMITS.messageChars);
 
 function takeWithin<Item>(items: Iterable<Item>, count: number, bytes: number): Item[] {
   const taken: Item[] = [];

@@ -13,6 +13,7 @@ export const INFLUX_VERSION = '1.8.0';
 const CREATE_DATABASE = /^\s*CREATE DATABASE\s/i;
 const MAX_REASONS = 8;
 const PATHS_HINT = 'Post flat JSON to /sensors/<device>, and line protocol to /write.';
+const MODEL_HINT = 'To send flat JSON, leave out "model" until the sender is adopted.';
 
 /** InfluxDB 1's clients read `error`, and InfluxDB 2's read `code` and `message`. */
 export function refusal(path: string, status: number, message: string): Reply {
@@ -36,34 +37,45 @@ export function replyToQuery(statement: string): Reply {
 const explain = (reasons: DecodeResult['dropped']): string =>
   [...new Set(reasons.map(({ message }) => message))].slice(0, MAX_REASONS).join(' ');
 
-function replyToFlatJson({ devices, readings, dropped }: DecodeResult, isAdopted: (sensor: string) => boolean): Reply {
-  const isKept = readings.length > 0 || dropped.some(({ code }) => code === 'repeat');
-  if (!isKept) return { status: 400, body: explain(dropped) };
-  const notes = devices
-    .filter((sensor) => !isAdopted(sensor))
-    .map((sensor) => `"${sensor}" is not adopted, so its values are not stored yet. Adopt it on the gateway's page.`);
-  if (dropped.length > 0) notes.push(explain(dropped));
-  return { status: 202, ...(notes.length > 0 && { body: `Accepted. ${notes.join(' ')}` }) };
-}
+/** Whether any of the message's values is stored, or already was. */
+const isKept = ({ readings, dropped }: DecodeResult): boolean =>
+  readings.length > 0 || dropped.some(({ code }) => code === 'repeat');
 
 export function replyToMessage(path: string, result: DecodeResult, isAdopted: (sensor: string) => boolean): Reply {
-  const { source, devices, readings, dropped } = result;
-  if (source === 'flat-json') return replyToFlatJson(result, isAdopted);
-  const [sensor] = devices;
-  if (source === 'rtl_433' && isSensorsPath(path) && sensor !== undefined && !isAdopted(sensor)) {
-    const advice = 'To send flat JSON, leave out "model" until the sender is adopted.';
-    return { status: 202, body: `The body was read as an rtl_433 event of "${sensor}". ${advice}` };
+  const { source, dropped } = result;
+  if (source === 'line-protocol') return replyToLines(path, result);
+  if (source === 'things-stack' || source === 'chirpstack') {
+    // A network server disables a webhook that fails, which would cost the readings of all its other devices.
+    return isKept(result) ? { status: 202 } : { status: 202, body: `Nothing was stored. ${explain(dropped)}` };
   }
-  if (source === undefined && isWritePath(path)) return refusal(path, 400, explain(dropped));
+  if (source !== undefined) return replyToJson(path, result, isAdopted);
+  if (isWritePath(path)) return refusal(path, 400, explain(dropped));
+  const isUnknownPath = !isSensorsPath(path) && dropped[0]?.code === 'unrecognized';
+  return { status: isUnknownPath ? 404 : 400, body: `Nothing was read. ${explain(dropped)} ${PATHS_HINT}` };
+}
+
+function replyToJson(path: string, result: DecodeResult, isAdopted: (sensor: string) => boolean): Reply {
+  const { source, devices, dropped } = result;
+  const waiting = devices.filter((sensor) => !isAdopted(sensor));
+  const notes = dropped.length > 0 ? [explain(dropped)] : [];
   // Any object with a model counts as an rtl_433 event, such as a plain sender's at a mistyped path.
-  if (source === undefined || (source === 'rtl_433' && readings.length === 0)) {
-    // A LoRaWAN server disables a webhook that fails, so other paths keep their 202.
-    const status = source === undefined && isSensorsPath(path) ? 400 : 202;
-    return { status, body: `Nothing was read. ${explain(dropped)} ${PATHS_HINT}` };
+  if (source === 'rtl_433' && waiting.length > 0) {
+    const advice = isSensorsPath(path) ? MODEL_HINT : PATHS_HINT;
+    notes.unshift(`The body was read as an rtl_433 event of "${waiting[0]}". ${advice}`);
   }
-  if (source !== 'line-protocol') return { status: 202 };
+  if (!isKept(result)) return { status: 400, body: notes.join(' ') };
+  const adoptionNotes = waiting.map(
+    (sensor) => `"${sensor}" is not adopted, so its values are not stored yet. Adopt it on the gateway's page.`,
+  );
+  const text = [...adoptionNotes, ...notes].join(' ');
+  return text === '' ? { status: 202 } : { status: 202, body: `Accepted. ${text}` };
+}
+
+function replyToLines(path: string, result: DecodeResult): Reply {
+  const { dropped, fields = [] } = result;
   if (dropped[0]?.code === 'too_large') return refusal(path, 413, explain(dropped));
-  const faults = dropped.filter(({ code }) => traitsOf(code).isSenderFault);
+  const isAllLost = !isKept(result) && fields.some(({ outcome, code }) => outcome === 'lost' || code === 'free_text');
+  const faults = isAllLost ? dropped : dropped.filter(({ code }) => traitsOf(code).isSenderFault);
   // Clients do not send a batch again after a 400 with these words.
   return faults.length === 0 ? { status: 204 } : refusal(path, 400, `partial write: ${explain(faults)}`);
 }

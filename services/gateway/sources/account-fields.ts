@@ -32,11 +32,20 @@ export class FieldAccount {
   readonly #outcomes: FieldOutcome[] = [];
   readonly #result: SourceResult;
   /** The fields that no report claims. They count for the first device. */
-  #unclaimed: readonly SkippedField[];
+  #unclaimed: readonly SkippedField[] = [];
+  readonly #hasSharedFields: boolean = false;
 
   constructor(result: SourceResult) {
     this.#result = result;
-    this.#unclaimed = findUnclaimed(result);
+    if (result.fields === undefined) return;
+    const claims = result.reports.flatMap(({ values = [], skipped = [] }) => [...values, ...skipped]);
+    const claimed = new Set(claims.map(({ field }) => field));
+    this.#hasSharedFields = claimed.size < claims.length;
+    // A list or an object that is read as one value is one field.
+    const wholes = claims.filter(({ value }) => isObjectOrList(value)).map(({ field }) => field);
+    this.#unclaimed = result.fields
+      .filter(({ field }) => !claimed.has(field) && !wholes.some((whole) => isInside(field, whole)))
+      .map((field) => judgeUnclaimed(field, result.ignores?.(field)));
   }
 
   get losses(): DropReason[] {
@@ -45,7 +54,7 @@ export class FieldAccount {
 
   /** Several metrics or devices may read one field of a JSON message. It counts as stored if any of them stores it. */
   get outcomes(): readonly FieldOutcome[] {
-    if (this.#result.fields === undefined || this.#outcomes.length <= this.#result.fields.length) return this.#outcomes;
+    if (!this.#hasSharedFields) return this.#outcomes;
     const byField = new Map<string, FieldOutcome>();
     for (const each of this.#outcomes) if (byField.get(each.field)?.outcome !== 'stored') byField.set(each.field, each);
     return [...byField.values()];
@@ -60,10 +69,11 @@ export class FieldAccount {
     const skipped = [...(report.skipped ?? []), ...this.#takeUnclaimed()];
     const values = this.#nameValues(withUsableTimes(report, context), skipped, context);
     const unread = skipped.map((field) => this.#skip(device.id, field));
-    dropped.push(...explainSkipped(unread, device.id));
-    const isEmpty = report.values?.length === 0 && values.length === 0;
-    if (isEmpty && !dropped.some((reason) => (reason.device ?? device.id) === device.id && isExplanation(reason)))
-      dropped.push({ code: 'no_value', message: 'The message has no sensor values.', device: device.id });
+    const reasons = explainSkipped(unread, device.id);
+    const isExplained = reasons.length > 0 || this.#result.dropped.some(isExplanation);
+    if (report.values !== undefined && values.length === 0 && !isExplained)
+      reasons.push({ code: 'no_value', message: 'The message has no sensor values.', device: device.id });
+    for (const reason of reasons) dropped.push(reason);
     offerForMapping(device, report.values ?? [], skipped);
     if (values.length === 0 && device.metrics.size === 0 && device.unmapped.length > 0) device.needs = 'fields';
     const verdicts = normalizeValues(values, context);
@@ -91,13 +101,15 @@ export class FieldAccount {
     const { table, device, dropped } = context;
     const maxValues = this.#result.source === 'line-protocol' ? Infinity : MAX_VALUES_PER_DEVICE;
     const named: NamedValue[] = [];
+    const newKeys = new Set<string>();
     for (const [index, each] of values.entries()) {
       const given = index < maxValues ? each : { ...each, value: TOO_MANY_VALUES };
       const known = table.findMetric(device, given);
-      if (given.mayBeFreeText === true && known === undefined && isFreeText(given.value)) {
+      if (given.mayBeFreeText === true && known === undefined && !newKeys.has(given.key) && isFreeText(given.value)) {
         skipped.push({ field: given.field, value: given.value, code: 'free_text' });
         continue;
       }
+      if (known === undefined) newKeys.add(given.key);
       const name = known?.name ?? toMetricName(given.metric);
       const unit = chooseUnit(given, known);
       if (unit.warning !== undefined)
@@ -132,28 +144,17 @@ const isExplanation = ({ code }: DropReason): boolean => traitsOf(code).kind !==
 const isFreeText = (value: unknown): boolean =>
   typeof value === 'string' && parseScalar(value) === 'text' && parseStateWord(value) === undefined;
 
-function findUnclaimed({ fields, reports, ignores }: SourceResult): SkippedField[] {
-  if (fields === undefined) return [];
-  const claimed = new Set<string>();
-  for (const { values = [], skipped = [] } of reports) {
-    for (const { field } of values) claimed.add(field);
-    for (const { field } of skipped) claimed.add(field);
-  }
-  const unclaimed: SkippedField[] = [];
-  for (const each of fields) {
-    if (claimed.has(each.field)) continue;
-    const { field, value } = each;
-    const ignoredAs = ignores?.(each);
-    if (ignoredAs === undefined && value instanceof UnreadValue)
-      unclaimed.push({ field, value, code: value.code, reason: value.reason });
-    else unclaimed.push({ field, value, code: ignoredAs ?? judgeUnclaimed(value) });
-  }
-  return unclaimed;
-}
+const isObjectOrList = (value: unknown): boolean =>
+  typeof value === 'object' && value !== null && !(value instanceof UnreadValue);
 
-function judgeUnclaimed(value: unknown): DropCode {
-  if (parseScalar(value) === 'no_value') return 'not_a_reading';
-  return isFreeText(value) ? 'free_text' : 'unmapped';
+const isInside = (field: string, whole: string): boolean =>
+  field.startsWith(`${whole}.`) || field.startsWith(`${whole}[`);
+
+function judgeUnclaimed({ field, value }: SourceField, ignoredAs: DropCode | undefined): SkippedField {
+  if (ignoredAs !== undefined) return { field, value, code: ignoredAs };
+  if (value instanceof UnreadValue) return { field, value, code: value.code, reason: value.reason };
+  if (parseScalar(value) === 'no_value') return { field, value, code: 'not_a_reading' };
+  return { field, value, code: isFreeText(value) ? 'free_text' : 'unmapped' };
 }
 
 /** Replaces the time of the values that a time field dates, if that field is no usable clock. */

@@ -244,7 +244,7 @@ export class HomeAssistantSource {
         value = parseStateWord(value);
       else if (/^true false$/i.test(`${payloads.on} ${payloads.off}`) && /^(?:[01]|on|off)$/i.test(textOf(value)))
         value = Boolean(parseScalar(value));
-      else if (parseScalar(value) !== 'no_value') {
+      else if (typeof value !== 'object' && parseScalar(value) !== 'no_value') {
         const reason = `${quote(objectId)} is ${quote(textOf(value))}, which is neither ${quote(payloads.on)} nor ${quote(payloads.off)}.`;
         value = new UnreadValue('text', reason);
       }

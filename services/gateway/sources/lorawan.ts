@@ -1,6 +1,8 @@
 import { configuredFields, mapFields } from './field-mapping.ts';
 import { isObject, namedLeavesOf } from './json-fields.ts';
+import { readStatedUnits } from './plain-fields.ts';
 import type { DeviceReport, SourceContext, SourceField, SourceResult, SourceValue } from './source.ts';
+import { UnreadValue } from './unread-value.ts';
 
 /** The same id in every network server. Undefined for a missing or all-zero EUI. */
 export function idOfEui(eui: string | undefined): string | undefined {
@@ -28,9 +30,11 @@ export function mapUplink(
   const isDecoded = isObject(payload) && (hasData || decoded.length > 0);
   if (isDecoded || preset.length > 0) {
     const fields = configuredFields(device.hardwareId, context) ?? context.settings.defaultFields;
-    const read = isDecoded ? mapFields({ payload, fields, time, preset }) : { values: preset };
+    const { unitOf, isStatement } = readStatedUnits(decoded);
+    const read = isDecoded ? mapFields({ payload, fields, time, preset, unitOf }) : { values: preset };
     const ignores = (field: SourceField) => {
-      if (normalized.includes(field) && typeof field.value !== 'object') return 'metadata';
+      if (field.value instanceof UnreadValue) return undefined;
+      if (isStatement(field.field) || normalized.includes(field)) return 'metadata';
       return preset.some(({ value }) => value === field.value) ? 'duplicate' : undefined;
     };
     return { reports: [{ ...device, ...read }], dropped: [], fields: [...decoded, ...normalized], ignores };

@@ -17,11 +17,11 @@ import {
 } from './decoder.ts';
 import { DeviceTable, type DeviceState } from './device-table.ts';
 import { traitsOf, type DropCode } from './drop-codes.ts';
-import { decodeMappedJson } from './field-mapping.ts';
 import { decodeFlatJson, FLAT_JSON_TOPICS } from './flat-json.ts';
 import { DEFAULT_DISCOVERY_PREFIX, HomeAssistantSource } from './home-assistant.ts';
 import { decodeInfluxWrite } from './influx-write.ts';
 import { fieldAt, listOf, parseJson } from './json-fields.ts';
+import { decodeMappedJson } from './mapped-json.ts';
 import { fingerprint } from './names.ts';
 import { decodeRaspberryShake, offeredShakeId } from './raspberry-shake.ts';
 import { decodeRtl433, RTL_433_TOPICS } from './rtl-433.ts';

@@ -15,6 +15,8 @@ const DIAGNOSTIC = /batt|rssi|snr|signal|uptime/i;
 const OTHER_QUANTITY = /humid|press|co2|moisture|batt|rssi|snr|signal|uptime/i;
 /** Ampere and byte, but more often the label of a machine. */
 const LABEL = /^[AB]$/;
+/** Each is compared with every field of its message. Further ones count as texts. */
+const MAX_STATEMENTS = 256;
 
 export interface StatedUnits<Given> {
   readonly units: ReadonlyMap<Given, string>;
@@ -39,7 +41,8 @@ export function findStatedUnits<Given extends Field>(given: readonly Given[], ta
     for (const each of targets) if (!units.has(each)) units.set(each, spell(text, each));
   };
   // The most specific statement wins: one about a field or inside an object has the longer name.
-  for (const statement of texts.slice(0, MAX_STATEMENTS).sort((a, b) => subjectOf(b).length - subjectOf(a).length)) {
+  texts.sort((a, b) => subjectOf(b).length - subjectOf(a).length);
+  for (const statement of texts.slice(0, MAX_STATEMENTS)) {
     if (typeof statement.value !== 'string') continue;
     const targets = findTargets(statement, statement.value, byParent.get(parentOf(statement.field)) ?? [], quantities);
     if (targets.length > 0) statements.add(statement);
@@ -48,9 +51,6 @@ export function findStatedUnits<Given extends Field>(given: readonly Given[], ta
   if (tag !== undefined) state(findTargetsOfBareUnit(tag, quantities, quantities), tag);
   return { units, statements };
 }
-
-/** Each is compared with every field of its message. */
-const MAX_STATEMENTS = 64;
 
 const subjectOf = ({ field }: Field): string => field.replace(UNIT_ENDING, '');
 const parentOf = (field: string): string =>

@@ -227,7 +227,7 @@ test("plain senders log in as InfluxDB's clients do, and are told what became of
     paths.add(message.path);
     message.onDecoded?.(
       decoder.decode({ ...message, at: 1_800_000_000 }),
-      (sensor) => !['tpyo', 'TH2-1'].includes(sensor),
+      (sensor) => !['tpyo', 'TH2', 'TH2-1'].includes(sensor),
     );
     return () => Promise.resolve();
   };
@@ -264,7 +264,13 @@ test("plain senders log in as InfluxDB's clients do, and are told what became of
     [/^400 .*partial write: temperature is .*not a number/, '/write', 'm,device=a temperature="err"'],
     [/^400 .*partial write: temperature is -127/, '/write', 'm,device=a temperature=-127'],
     [/^204$/, '/write', 'm,device=a v=2,firmware="1.2.3"'],
-    [/^202 Nothing was read.* line protocol to \/write/, '/wirte', line],
+    [/^400 .*partial write: No metric .*firmware/, '/write', 'm,device=a firmware="1.2.3"'],
+    [/^400 .*partial write: The unit .*V.* does not fit/, '/write', 'm,device=a,unit=V temperature=3'],
+    [/^204$/, '//write', line],
+    [/^204$/, '/api/v3/write_lp?db=home', `${line} 1799999990`],
+    [/^204$/, '/api/v3/write_lp?db=home&precision=millisecond', gzipSync(`${line} 1799999991000`), gzip],
+    [/^404 Nothing was read/, '/api/v4/write', line],
+    [/^404 Nothing was read.* line protocol to \/write/, '/wirte', line],
     [/^400 .*not valid gzip/, '/write', line, gzip],
     [/^415 /, '/write', line, { ...token, 'content-encoding': 'zstd' }],
     [/^413 .*5242880 bytes/, '/write', gzipSync(Buffer.alloc(5 * 2 ** 20 + 1)), gzip],
@@ -275,14 +281,16 @@ test("plain senders log in as InfluxDB's clients do, and are told what became of
     [/^400 temperature is "true", which is not a number/, '/sensors/a', '{"temperature": true}'],
     [/^400 temperature is "on", which is not a number/, '/sensors/a', '{"temperature_F": "on"}'],
     [/^202$/, '/sensors/a', '{"moisture": true}'],
-    [/^202 Accepted. .*"12345", which is before 2001/, '/sensors/a', '{"level": 1, "ts": 12345}'],
+    [/^202 Accepted. .*"12345", which is an uptime/, '/sensors/a', '{"level": 1, "ts": 12345}'],
     [/^202 Accepted. "tpyo" is not adopted, so its values are not stored/, '/sensors/tpyo', '{"level": 1}'],
-    [/^202 .*an rtl_433 event of "TH2-1".*leave out "model"/, '/sensors/b', '{"model": "TH2", "id": 1, "time": 1}'],
+    [/^400 .*an rtl_433 event of "TH2-1".*leave out "model"/, '/sensors/b', '{"model": "TH2", "id": 1, "time": 1}'],
+    [/^202 .*not adopted.*leave out "model"/, '/sensors/b', '{"model": "TH2", "id": 1, "time": 1, "humidity": 5}'],
     [/^400 .*not a JSON object/, '/sensors/a', '{temperature: 21.5}'],
     [/^400 .*flat JSON to \/sensors\/<device>/, '/sensors/a/back', '{"temperature": 21.5}'],
-    [/^202 Nothing was read/, '/sensor/a', '{"temperature": 21.5}'],
-    [/^202 Nothing was read/, '/sensor/a', '{"model": "TH2", "temperature": 21.5}'],
-    [/^202$/, '/sensors/mapped', '{temperature: 21.5}'],
+    [/^404 Nothing was read/, '/sensor/a', '{"temperature": 21.5}'],
+    [/^400 .*flat JSON to \/sensors/, '/sensor/a', '{"model": "TH2", "temperature": 21.5}'],
+    [/^400 .*not valid JSON/, '/sensors/mapped', '{temperature: 21.5}'],
+    [/^202 Nothing was stored. .*not an uplink/, '/lora', '{"end_device_ids": {}}'],
   ] satisfies [RegExp, ...Parameters<typeof ask>][])
     assert.match(await ask(...(request as Parameters<typeof ask>)), expected);
 });

@@ -4,6 +4,8 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { z } from 'zod';
 import { primaryUnitOf } from '../../../core/telemetry/units.ts';
+import { assertEachFieldOnce } from '../../../measure/fuzz/field-coverage.ts';
+import { CaptureReplay } from '../../../services/gateway/sources/capture-replay.ts';
 import { runTelltale } from '../../support/command-line.ts';
 import { parseLines, readingSchema, resultSchema } from '../../support/gateway-decode-output.ts';
 import { skipWithout } from '../../support/outside-data.ts';
@@ -23,7 +25,22 @@ test('the samples of all sources decode to the expected readings', { skip: skipW
   for (const name of readdirSync(SAMPLES)) await assertDecoded(join(SAMPLES, name));
 });
 
+test("each field of the earlier releases' captures has one outcome", () => {
+  assertAccounted('tests/fixtures/0.3.0/files/messages.jsonl');
+  assertAccounted('tests/fixtures/0.6.0/files/plain-messages.jsonl');
+});
+
+function assertAccounted(path: string): void {
+  const replay = new CaptureReplay();
+  for (const line of readFileSync(path, 'utf8').trim().split('\n')) {
+    const result = replay.decodeLine(line);
+    if (typeof result === 'string') assert.fail(result);
+    assertEachFieldOnce(z.object({ payload: z.string() }).parse(JSON.parse(line)).payload, result);
+  }
+}
+
 async function assertDecoded(path: string): Promise<void> {
+  assertAccounted(path);
   const samples = parseLines(sampleSchema, readFileSync(path, 'utf8'));
   const { stdout, code } = await runTelltale(['gateway', 'decode', path, '--json'], {});
   const results = parseLines(resultSchema, stdout);

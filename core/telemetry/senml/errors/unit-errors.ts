@@ -59,6 +59,13 @@ export function explainUnknownUnit(unit: string): string {
   return `${quoted} not a SenML unit${meant === undefined ? ': see RFC 8428 and RFC 8798' : `: write ${meant}`}`;
 }
 
+/** Returns undefined if a gateway's mapping can have this unit. The gateway converts from it, so Fahrenheit is `degF`. */
+export function explainMappedUnit(metric: string, unit: string, isKnown: boolean): string | undefined {
+  const isFahrenheit = isKnown ? unit === CAPACITANCE && TEMPERATURE.test(metric) : FAHRENHEIT.test(unit.trim());
+  if (isFahrenheit) return `has the unit "${unit}": write degF for degrees Fahrenheit`;
+  return isKnown ? explainWrongTemperatureUnit(metric, unit, undefined) : explainUnknownUnit(unit);
+}
+
 /** Explains `C` (coulomb) or `F` (farad) on a metric that is named like a temperature. Returns undefined otherwise. */
 export function explainWrongTemperatureUnit(metric: string, unit: string, value: unknown): string | undefined {
   const explanation = explainCoulombOrFarad(unit, value);
