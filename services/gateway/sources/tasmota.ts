@@ -49,6 +49,11 @@ const METADATA = /^(?:Time|Epoch|Id|UID|mac|TotalStartTime|\w+Unit)$/;
 /** Bridges that relay other devices' messages under addresses that change. */
 const BRIDGES = /^(?:Zb|Ir|Rf|Serial|SSerial|Tuya|Lw)(?:Received|Info)$/;
 
+const RELAYED: DropReason = {
+  code: 'not_understood',
+  message: 'Messages that Tasmota relays for other devices need a field mapping.',
+};
+
 const UNITS: ReadonlyMap<string, string> = new Map(
   Object.entries({
     '%RH': 'humidity',
@@ -149,6 +154,7 @@ export class TasmotaSource {
     const sensorTime = parseSensorTime(fieldAt(message.json(), 'Time'));
     const reports = readSensors(sender, json, isResult ? '.Action' : '').map((report) => ({ ...report, sensorTime }));
     const [own, ...probes] = reports;
+    const relayed = Object.keys(json).some((key) => BRIDGES.test(key)) ? [RELAYED] : [];
     const read = { source: SOURCE, fields: namedLeavesOf(message.json()), ignores: explainUnread } as const;
     if (routes.length > 1 && own?.hardwareId === sender.hardwareId) {
       // A mixed series would raise and clear false alerts. Switches are kept, because each change may be an alarm.
@@ -157,12 +163,11 @@ export class TasmotaSource {
       const dropped = explainSharedTopic(routes, message.topic, given.some(isSwitch) ? own.hardwareId : undefined);
       const unread = new UnreadValue('conflict', dropped.at(-1)?.message ?? '');
       const values = given.map((each) => (isSwitch(each) ? each : { ...each, value: unread }));
-      return { ...read, reports: [{ ...own, values }, ...probes], dropped };
+      return { ...read, reports: [{ ...own, values }, ...probes], dropped: [...dropped, ...relayed] };
     }
-    if (reports.length > 0) return { ...read, reports, dropped: [] };
-    return Object.keys(json).some((key) => BRIDGES.test(key))
-      ? dropMessage(SOURCE, 'not_understood', 'Messages that Tasmota relays for other devices need a field mapping.')
-      : dropMessage(SOURCE, 'no_value', 'The message has no sensor values.');
+    if (reports.length === 0 && relayed.length === 0)
+      return dropMessage(SOURCE, 'no_value', 'The message has no sensor values.');
+    return { ...read, reports, dropped: relayed };
   }
 
   #routesOf(topic: string): readonly Route[] {
