@@ -12,6 +12,7 @@ import { visibleText, visibleTexts, type ConsoleBrowser } from '../../../testbed
 import { metricName, numberReading } from '../../../testbed/readings/packs.ts';
 import {
   assertForEverybody,
+  choose,
   click,
   fill,
   openConsoleBrowser,
@@ -81,6 +82,10 @@ test('the device page leads with the value and sets limits, and the rules state 
   assert.doesNotMatch(await visibleText(page), /Station code|Signing keys|Clock offset/);
   await assertForEverybody(page);
   await press(page, 'Set limits');
+  await shows(page, 'Enter a lower limit', 'dialog');
+  await choose(page, 'Limits', 'Fridge');
+  await shows(page, 'already outside these limits', 'dialog');
+  await assertForEverybody(page);
   await page.select('dialog select', 'freezer');
   await shows(page, 'For this device it replaces “Temperature out of range”', 'dialog');
   await press(page, 'Save');
