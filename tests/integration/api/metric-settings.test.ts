@@ -167,3 +167,9 @@ test('the command sets and clears a label, and names the option that it refuses'
   assert.match((await set('--label', '', '--show')).stderr, /has no label, is not merged, and is not hidden/);
   assert.match((await set('--merge-into', 'damp')).stderr, /--merge-into must have the same unit/);
 });
+
+test('a rollback warns that it drops labels and merges', async () => {
+  const settings = { DATABASE_URL: api.stores.databaseUrl, REDIS_URL: api.stores.server.url };
+  const { stdout, stderr } = await runTelltale(['migrate', '--to', '0.6.0', '--dry-run'], settings);
+  assert.match(stdout + stderr, /drops the labels and merges of metrics/);
+});

@@ -80,9 +80,16 @@ test('a restore changes nothing until the archive is sound and the user agrees, 
     `INSERT INTO erased_devices (device_id, zones, in_service_from, in_service_to, alerts, thumbprints, reason, erased_by)
      VALUES ('board', '{}', now(), now(), 0, '{key}', 'A test', 'operator:ana')`,
   );
+  await site.register('Exercise');
+  const { rows: metrics } = await site.database.query(
+    `INSERT INTO metrics (device_id, metric_id, name, label, hidden, merged_into, merged_at)
+     VALUES ('exercise', 1, 'tmp', NULL, true, 2, now()), ('exercise', 2, 'temp', $1, false, NULL, NULL) RETURNING *`,
+    [before],
+  );
   const [archive, truncated] = [await site.backUp(), await site.backUp()];
   await site.write(after);
   await site.database.query('DELETE FROM erased_devices');
+  await site.database.query('DELETE FROM metrics');
   await site.redis.set(redisKeys.pushKey, after);
   await site.database.query('CREATE TABLE my_notes AS SELECT 1 AS kept');
   const { stderr } = await site.telltale('backup', site.backups);
@@ -112,6 +119,7 @@ test('a restore changes nothing until the archive is sound and the user agrees, 
   assert.deepEqual(await site.read(), [before, before, before]);
   assert.equal(await site.redis.get(redisKeys.pushKey), null);
   assert.deepEqual((await site.database.query('SELECT state FROM rollouts')).rows, [{ state: 'paused' }]);
+  assert.deepEqual((await site.database.query('SELECT * FROM metrics ORDER BY metric_id')).rows, metrics);
   const erased = await site.database.query('SELECT device_id, thumbprints FROM erased_devices');
   assert.deepEqual(erased.rows, [{ device_id: 'board', thumbprints: ['key'] }]);
   const codes = (await new HealthMonitor(site).report()).findings.map(({ code }) => code);
