@@ -57,6 +57,20 @@ export async function loadReport(
   };
 }
 
+/** The report of a site or zone without devices, which exists only if some of them were erased. */
+export async function loadEmptyZoneReport(
+  { zone, from, to, timeZone }: RecordSelection,
+  signal: AbortSignal,
+): Promise<Report | undefined> {
+  if (zone === undefined) return undefined;
+  try {
+    return await callWhenAdmitted({ zone, from, to, time_zone: timeZone }, signal);
+  } catch (error) {
+    if (error instanceof ApiError && error.status === 422) return undefined;
+    throw error;
+  }
+}
+
 const MAX_ATTEMPTS = 3;
 /** A year of one device is read in many short statements, with pauses on the embedded database. */
 export const REPORT_TIMEOUT_MS = 180_000;

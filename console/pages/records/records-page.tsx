@@ -16,7 +16,7 @@ import { listTimeZones, toLocalDate } from '../../format/days.ts';
 import { formatNumber } from '../../format/measures.ts';
 import { recordTexts } from '../../i18n/records.ts';
 import { userLocale } from '../../i18n/texts.ts';
-import { listAllDeviceIds, loadReport, withoutDevicesRetiredEarlier } from './load-report.ts';
+import { listAllDeviceIds, loadEmptyZoneReport, loadReport, withoutDevicesRetiredEarlier } from './load-report.ts';
 import { ReportActions } from './report-actions.tsx';
 import { ReportDocument } from './report-document.tsx';
 import { createReportClock } from './report-format.ts';
@@ -72,7 +72,12 @@ export function RecordsPage() {
     setReport(undefined);
     try {
       const devices = selection.devices.length > 0 ? selection.devices : await listAllDeviceIds(selection.zone, signal);
-      if (devices.length === 0) throw new SelectionError(t.noDevices);
+      if (devices.length === 0) {
+        const ofErased = await loadEmptyZoneReport(selection, signal);
+        if (ofErased === undefined) throw new SelectionError(t.noDevices);
+        setReport(ofErased);
+        return;
+      }
       if (devices.length > MAX_REPORT_DEVICES) throw new SelectionError(t.tooMany(MAX_REPORT_DEVICES));
       const onProgress = (done: number): void => setStatus(t.progress(done, devices.length));
       const loaded = await loadReport({ ...selection, devices }, signal, onProgress);

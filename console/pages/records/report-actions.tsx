@@ -27,7 +27,7 @@ export function ReportActions(props: { report: Report; selection: RecordSelectio
     }).then(onChange);
   return (
     <div class="toolbar">
-      {hasRole('operator') && (
+      {hasRole('operator') && report.devices.length > 0 && (
         <ConfirmButton label={t.review} title={t.review} hint={t.reviewHint} submitLabel={t.save} onSubmit={review}>
           <TextField label={t.note} name="note" maxLength={500} />
         </ConfirmButton>

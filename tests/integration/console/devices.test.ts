@@ -259,7 +259,8 @@ test('the device page says why messages are rejected, clears a position, and rep
 
 test('a retired device is restored from its filter, and an erased one is gone but noted in reports', async () => {
   await using _worker = startRegistryWorker(api.stores);
-  const board = deviceRegistration('board', { name: 'Test board' });
+  await insertSite(api.stores.database, 'bench', 'Bench');
+  const board = deviceRegistration('board', { name: 'Test board', site: 'Bench' });
   valueOf(await registerDevices(api.stores, ADMIN, [board]));
   valueOf(await retireDevice(api.stores, ADMIN, board.id));
   await browser.go(page, '/devices');
@@ -280,7 +281,7 @@ test('a retired device is restored from its filter, and an erased one is gone bu
   });
   await says(page, 'Test board erased');
   const today = new Date().toISOString().slice(0, 10);
-  await browser.load(page, `/records?devices=south-1&from=${today}&to=${today}&time_zone=UTC&show=report`);
+  await browser.load(page, `/records?zone=bench&from=${today}&to=${today}&time_zone=UTC&show=report`);
   await shows(page, /Erased device: Test board.*by ana\. Reason: <b>Bench<\/b> test/s, '.report');
 
   const review = { from: today, to: today, time_zone: 'UTC', devices: [{ id: 'south-1', digest: '0', metrics: [] }] };
