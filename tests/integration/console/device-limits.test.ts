@@ -82,6 +82,7 @@ test('the device page leads with the value and sets limits, and the rules state 
   assert.doesNotMatch(await visibleText(page), /Station code|Signing keys|Clock offset/);
   await assertForEverybody(page);
   await press(page, 'Set limits');
+  await type(page, 'Lower limit', '9');
   await shows(page, 'Enter a lower limit', 'dialog');
   await choose(page, 'Limits', 'Fridge');
   await shows(page, 'already outside these limits', 'dialog');
