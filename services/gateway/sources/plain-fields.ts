@@ -3,7 +3,7 @@ import type { FieldMap } from './decoder.ts';
 import { ALARM_METRIC, applyMapping, toMappedValue, type ReadFields } from './field-mapping.ts';
 import { presetOf } from './rtl-433.ts';
 import type { SkippedField, SourceField, SourceValue } from './source.ts';
-import { findStatedUnits, TEMPERATURE } from './stated-units.ts';
+import { findStatedUnits, mayStateUnit, TEMPERATURE } from './stated-units.ts';
 
 const DEGREES_SUFFIX = /_[CF]$/i;
 const JOINED_DEGREES_SUFFIX = /^temp(?:erature)?[CF]$/i;
@@ -47,11 +47,14 @@ export function suggestMetric(field: string): Pick<SourceValue, 'metric' | 'unit
 
 /** The units that a message states for its fields, by their endings or in other fields. A mapping is compared with them. */
 export function readStatedUnits(fields: readonly SourceField[]) {
-  const given = fields.map(({ field, value }) => ({ field, value, ...suggestMetric(field) }));
-  const { units, statements } = findStatedUnits(given);
-  const byField = new Map(given.map((each) => [each.field, each.unit ?? units.get(each) ?? undefined]));
+  const related = fields.some(mayStateUnit) ? fields : [];
+  const { units, statements } = findStatedUnits(related.map((each) => ({ ...each, ...suggestMetric(each.field) })));
+  const byField = new Map([...units].map(([{ field }, unit]) => [field, unit]));
   const stating = new Set([...statements].map(({ field }) => field));
-  return { unitOf: (field: string) => byField.get(field), isStatement: (field: string) => stating.has(field) };
+  return {
+    unitOf: (field: string) => suggestMetric(field).unit ?? byField.get(field),
+    isStatement: (field: string) => stating.has(field),
+  };
 }
 
 /** Makes each field a value, under its mapped or suggested name, unless it states the unit of another. */

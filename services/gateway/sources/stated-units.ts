@@ -16,7 +16,7 @@ const OTHER_QUANTITY = /humid|press|co2|moisture|batt|rssi|snr|signal|uptime/i;
 /** Ampere and byte, but more often the label of a machine. */
 const LABEL = /^[AB]$/;
 /** Each is compared with every field of its message. Further ones count as texts. */
-const MAX_STATEMENTS = 256;
+const MAX_STATEMENTS = 64;
 
 export interface StatedUnits<Given> {
   readonly units: ReadonlyMap<Given, string>;
@@ -24,11 +24,14 @@ export interface StatedUnits<Given> {
   readonly statements: ReadonlySet<Given>;
 }
 
+export const mayStateUnit = ({ field, value }: Pick<Field, 'field' | 'value'>): boolean =>
+  typeof value === 'string' && UNIT_ENDING.test(field) && parseScalar(value) === 'text';
+
 /** @param tag the `unit` tag of a line */
 export function findStatedUnits<Given extends Field>(given: readonly Given[], tag?: string): StatedUnits<Given> {
   const units = new Map<Given, string>();
   const statements = new Set<Given>();
-  const texts = given.filter(({ field, value }) => UNIT_ENDING.test(field) && parseScalar(value) === 'text');
+  const texts = given.filter(mayStateUnit);
   if (texts.length === 0 && tag === undefined) return { units, statements };
   const byParent = new Map<string, Given[]>();
   for (const each of given) {
@@ -72,10 +75,10 @@ function findTargets<Given extends Field>(
   const subject = subjectOf(statement).toLowerCase();
   const parent = parentOf(statement.field);
   const stem = subject.slice(parent.length);
+  if (stem !== '' && !TEMPERATURE_STEM.test(stem))
+    return siblings.filter(({ field }) => field.length === subject.length && field.toLowerCase() === subject);
   const inScope = all.filter(({ field }) => field.startsWith(parent));
-  if (stem === '') return findTargetsOfBareUnit(text, siblings, inScope);
-  if (TEMPERATURE_STEM.test(stem)) return inScope.filter(isTemperature);
-  return siblings.filter(({ field }) => field.toLowerCase() === subject);
+  return stem === '' ? findTargetsOfBareUnit(text, siblings, inScope) : inScope.filter(isTemperature);
 }
 
 /** A `unit` is about the only quantity beside it, or else about those whose names fit it. */
