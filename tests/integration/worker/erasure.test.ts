@@ -186,7 +186,7 @@ test('an erasure that is killed halfway finishes after the restart, and a new de
       ['temperature', 'K', 1, 300],
     ]);
     assert.deepEqual([device?.replacements, device?.mutes], [[], []]);
-    assert.ok(device?.metrics[1]?.limits.every(({ max }) => max === null || max >= 500));
+    assert.deepEqual(new Set(device?.metrics[1]?.limits.map(({ max }) => max)), new Set([500]));
   }, DEADLINE_MS);
 });
 
