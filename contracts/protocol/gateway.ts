@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { MISREADING_KINDS } from '../../core/health/misreadings.ts';
 
 /**
  * Control protocol between a gateway and the API service: JSON over HTTP, errors as problem details with a `code`.
@@ -38,6 +39,7 @@ export const GATEWAY_LIMITS = {
   /** Fields of one sensor that were not understood. */
   notUnderstood: 16,
   droppedValues: 50,
+  misreadings: 200,
   inputs: 16,
   keysPerRequest: 100,
 } as const;
@@ -189,6 +191,26 @@ export const droppedValuesSchema = z
   .max(GATEWAY_LIMITS.droppedValues);
 export type DroppedValues = z.output<typeof droppedValuesSchema>;
 
+/**
+ * Decoded field to metric and SenML unit (null for none, or `on=<text>,off=<text>` for a state). For a sensor with
+ * `suggested_names`, also old to new metric name.
+ */
+export const fieldMappingSchema = z.record(name, z.tuple([name, name.nullable()]));
+export type FieldMapping = z.output<typeof fieldMappingSchema>;
+
+/** Something wrong with how an adopted sensor's values are stored, which only a person may change. */
+const misreadingSchema = z.object({
+  kind: z.enum(MISREADING_KINDS),
+  /** The platform's device id and metric name. */
+  device: name,
+  metric: name,
+  /** What `MISREADING_KINDS` describes for each kind. */
+  detail: message,
+  /** The sensor's whole mapping after the correction, if that needs one. */
+  fields: fieldMappingSchema.optional(),
+});
+export const misreadingsSchema = z.array(misreadingSchema).max(GATEWAY_LIMITS.misreadings);
+
 export const gatewaySyncRequestSchema = z.object({
   /** Revision of the adoptions that the gateway holds; null requests them in any case. */
   revision: z.int().nullable(),
@@ -197,15 +219,9 @@ export const gatewaySyncRequestSchema = z.object({
   inventory: gatewayInventorySchema.optional(),
   /** Metrics that a rule reads and whose latest value was dropped, by the platform's device ids and metric names. */
   dropped_values: droppedValuesSchema.optional(),
+  misreadings: misreadingsSchema.optional(),
 });
 export type GatewaySyncRequest = z.output<typeof gatewaySyncRequestSchema>;
-
-/**
- * Decoded field to metric and SenML unit (null for none, or `on=<text>,off=<text>` for a state). For a sensor with
- * `suggested_names`, also old to new metric name.
- */
-export const fieldMappingSchema = z.record(name, z.tuple([name, name.nullable()]));
-export type FieldMapping = z.output<typeof fieldMappingSchema>;
 
 export const adoptionSchema = z.object({
   sensor: z.string(),
@@ -218,10 +234,16 @@ export const adoptionSchema = z.object({
 });
 export type Adoption = z.output<typeof adoptionSchema>;
 
+export const syncedAdoptionSchema = adoptionSchema.extend({
+  /** The unit of each metric that the device has stored. A gateway keeps these names, even if it has lost its data. */
+  metrics: z.record(z.string(), z.string().nullable()).optional(),
+});
+export type SyncedAdoption = z.output<typeof syncedAdoptionSchema>;
+
 export const gatewaySyncReplySchema = gatewayEnrolReplySchema.extend({
   revision: z.int(),
   /** All adopted sensors. Omitted if the request had the current revision. */
-  adopted: z.array(adoptionSchema).optional(),
+  adopted: z.array(syncedAdoptionSchema).optional(),
   /** True while somebody has the gateway's page open, and every few seconds otherwise. */
   send_inventory: z.boolean(),
   /**

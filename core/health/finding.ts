@@ -239,6 +239,18 @@ export interface FeedOutage {
   readonly stopsDetection?: boolean;
 }
 
+/** The first of `total` devices of a gateway that have one kind of misreading. */
+export interface MisreadMetric {
+  readonly device: string;
+  readonly metric: string;
+  readonly detail: string;
+  readonly total: number;
+}
+
+export interface CorrectableMetric extends MisreadMetric {
+  readonly command: string;
+}
+
 export interface GatewayFindingParams {
   /** `rules`: those that cannot fire as a result. */
   'gateway-offline': { readonly sensors: number; readonly rules?: readonly string[] };
@@ -249,6 +261,12 @@ export interface GatewayFindingParams {
     | FeedOutage;
   'gateway-queue-full': { readonly percent: number };
   'gateway-dropping': { readonly readings: number };
+  'metric-misnamed': CorrectableMetric;
+  'metric-unit-ignored': CorrectableMetric;
+  'metric-by-position': CorrectableMetric;
+  'sensors-merged': CorrectableMetric;
+  'metric-moved': MisreadMetric;
+  'metric-shared': MisreadMetric;
 }
 
 export type FindingParamsByCode = SystemFindingParams &

@@ -1,6 +1,7 @@
 import type { DeviceStates, GatewayDeviceState } from './device-states.ts';
 import { findStationsLostWithFeed, type GatewayFeeds } from './feeds.ts';
 import type { Finding } from './finding.ts';
+import { checkMisreadings, type Misreading } from './misreadings.ts';
 
 /** A gateway syncs every 2 s; this allows for a restart of the gateway or the API. */
 export const GATEWAY_OFFLINE_AFTER_MS = 30_000;
@@ -26,6 +27,7 @@ export interface GatewayHealth {
     | undefined;
   /** By device. */
   readonly adopted?: ReadonlyMap<string, GatewayDeviceState>;
+  readonly misreadings?: readonly Misreading[] | undefined;
   readonly ingestError: string | null;
   /** From 0 to 1. */
   readonly queueShare: number;
@@ -60,7 +62,8 @@ export function checkGateways(gateways: readonly GatewayHealth[], context: Gatew
     if (feed !== undefined) for (const device of lost) cutOff.add(device);
     const queue =
       outage?.code === 'gateway-offline' || gateway.isRevoked ? undefined : checkQueue(gateway, context.nowMs);
-    for (const finding of [outage, feed, queue]) {
+    const misread = outage?.code === 'gateway-offline' || gateway.isRevoked ? [] : checkMisreadings(gateway);
+    for (const finding of [outage, feed, queue, ...misread]) {
       if (finding !== undefined) findings.push({ ...finding, subject: { type: 'gateway', id: gateway.id } });
     }
   }

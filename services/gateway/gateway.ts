@@ -157,6 +157,8 @@ class Gateway {
       status: () => this.#status(),
       droppedValues: () =>
         inventory.droppedValues(adoptions.devices, (metric) => adoptions.isWatched(metric), forwarder.rejectedValues),
+      misreadings: () =>
+        inventory.misreadings(adoptions.devices, (metric) => adoptions.isWatched(metric), clock.nowUs() / 1e6),
       inventory: () => inventory.report(this.#feed?.sensors()),
       addressOf: (sensor) => decoder.device(sensor)?.address,
       onIngestUrl: (url) => setup.saveIngestUrl(url),

@@ -11,7 +11,13 @@ import type { Receipts } from './inputs/receipts.ts';
 import type { GatewayMetrics } from './metrics.ts';
 import type { DiskQueue, QueueRecord } from './queue/disk-queue.ts';
 import type { QueueEntry } from './queue/entry.ts';
-import { tooLarge, type DecodedReading, type DecodeResult, type MessageDecoder } from './sources/decoder.ts';
+import {
+  isPlainSource,
+  tooLarge,
+  type DecodedReading,
+  type DecodeResult,
+  type MessageDecoder,
+} from './sources/decoder.ts';
 import { traitsOf } from './sources/drop-codes.ts';
 
 export interface MessageRouterOptions {
@@ -63,11 +69,16 @@ export class MessageRouter {
   };
 
   /** Queues a newly adopted sensor's last values with their own times: it may send only changes, or sleep for a day. */
-  queueLatestValues({ sensor, fields }: AdoptedDevice): void {
+  queueLatestValues({ sensor, fields, metrics = {} }: AdoptedDevice): void {
     const { decoder, inventory } = this.#options;
-    if (decoder.device(sensor)?.source === 'raspberry-shake') return;
+    const source = decoder.device(sensor)?.source;
+    if (source === 'raspberry-shake') return;
     if (fields !== null) inventory.remapLatestValues(sensor, fields);
-    this.#queue({ isBacklog: true }, inventory.latestValues(sensor));
+    const latest = inventory.latestValues(sensor);
+    // These were named before the gateway knew under which names the device that they continue is stored.
+    const isContinued = isPlainSource(source) && Object.keys(metrics).length > 0;
+    if (isContinued && latest.some(({ metric }) => !Object.hasOwn(metrics, metric))) return;
+    this.#queue({ isBacklog: true }, latest);
   }
 
   flush(): void {

@@ -71,6 +71,7 @@ export async function runAdoptSensor(gateway: string, sensor: string, options: A
   const text =
     previous === undefined ? `adopted ${sensor} as the device ${result.device}` : `updated the device ${result.device}`;
   printConfirmation(options, { gateway, sensor, ...result }, text);
+  printWarnings(result.warnings ?? []);
   await warnOfMereLabel(input.site);
   if (resume) await warnOfEndedCalibrations(result.device);
   if (heard !== undefined) printWarnings(mappingWarnings(heard, previous?.fields ?? {}, input.fields));

@@ -21,6 +21,7 @@ import {
 import { declareEndpoints } from '../endpoint.ts';
 import {
   addedGatewaySchema,
+  adoptionResultSchema,
   gatewayDetailsSchema,
   gatewaysSchema,
   newSensorsQuerySchema,
@@ -46,7 +47,7 @@ export const gatewaysApi = {
   adopt: operator(
     'POST /v1/gateways/:id/adoptions',
     'Adopt a sensor as a device, or change its model or field mapping',
-    { params, body: adoptSensorSchema, reply: z.object({ device: z.string() }) },
+    { params, body: adoptSensorSchema, reply: adoptionResultSchema },
   ),
   listNewSensors: operator('GET /v1/new-sensors', 'List the sensors that gateways hear and nobody has adopted', {
     query: newSensorsQuerySchema,

@@ -13,7 +13,8 @@ import { errorOutcome, fieldErrorOutcome, type Outcome } from '../../outcome.ts'
 import { deviceAuditSubject, type AuditEvent } from '../../security/audit/audit-entry.ts';
 import type { Stores } from '../../stores.ts';
 import { writeDeviceRegistrations } from '../devices/register-devices.ts';
-import { findRefusedDevices, readGatewayReports, watchGatewayInventory } from './gateway-reports.ts';
+import { findMergedSensor, findRefusedDevices, readGatewayReports, watchGatewayInventory } from './gateway-reports.ts';
+import { warnOfRenamedMetrics } from './rename-warnings.ts';
 import { withStoredMetricNames } from './resumed-metric-names.ts';
 import {
   findGatewayToChange,
@@ -43,11 +44,11 @@ export async function adoptSensor(
   actor: Actor,
   gateway: string,
   input: AdoptSensor,
-): Promise<Outcome<RegistryWriteResult<{ readonly device: string }>>> {
-  const heard = (await watchGatewayInventory(stores.redis, gateway)).sensors.find(
-    ({ sensor }) => sensor === input.sensor,
-  );
-  const refused = findRefusedDevices((await readGatewayReports(stores.redis)).get(gateway)?.status.notes);
+): Promise<Outcome<RegistryWriteResult<{ readonly device: string; readonly warnings?: string[] }>>> {
+  const { sensors } = await watchGatewayInventory(stores.redis, gateway);
+  const report = (await readGatewayReports(stores.redis)).get(gateway);
+  const heard = sensors.find(({ sensor }) => sensor === input.sensor) ?? findMergedSensor(report, input.sensor);
+  const refused = findRefusedDevices(report?.status.notes);
   return await changeRegistry(stores, actor, { needs: 'operator', revokesAccess: true }, async (client, version) => {
     const stored = await findGatewayToChange(client, actor, gateway);
     if (!stored.ok) return stored;
@@ -117,7 +118,9 @@ export async function adoptSensor(
       const [before, after] = [{ sensor: previous.sensor }, { sensor: input.sensor }];
       audit.push({ action: 'device.replace', subject: event.subject, before, after });
     }
-    return successResult({ result: { device: id }, audit });
+    const change = { heard, before: previous?.fields ?? {}, after: settings.fields ?? {} };
+    const warnings = previous === undefined ? [] : await warnOfRenamedMetrics(client, id, change);
+    return successResult({ result: { device: id, ...(warnings.length > 0 && { warnings }) }, audit });
   });
 }
 

@@ -3,8 +3,10 @@ import {
   droppedValuesSchema,
   gatewayInventorySchema,
   gatewayStatusSchema,
+  misreadingsSchema,
   type GatewayInventory,
   type GatewaySyncRequest,
+  type HeardSensor,
 } from '../../../contracts/protocol/gateway.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
@@ -21,6 +23,7 @@ const reportSchema = z.object({
   at_ms: z.number(),
   status: gatewayStatusSchema,
   dropped_values: droppedValuesSchema.optional(),
+  misreadings: misreadingsSchema.optional(),
 });
 export type GatewayReport = z.infer<typeof reportSchema>;
 
@@ -28,7 +31,7 @@ export type GatewayReport = z.infer<typeof reportSchema>;
 export async function saveGatewayReport(
   redis: Redis,
   gateway: string,
-  { status, inventory, dropped_values: dropped }: GatewaySyncRequest,
+  { status, inventory, dropped_values: dropped, misreadings }: GatewaySyncRequest,
 ): Promise<boolean> {
   const key = redisKeys.gatewayInventory(gateway);
   const [remainingS, watchers] = await Promise.all([
@@ -39,7 +42,7 @@ export async function saveGatewayReport(
     redis.hset(
       redisKeys.gatewayReports,
       gateway,
-      JSON.stringify({ at_ms: Date.now(), status, dropped_values: dropped }),
+      JSON.stringify({ at_ms: Date.now(), status, dropped_values: dropped, misreadings }),
     ),
   ]);
   return watchers > 0 || INVENTORY_TTL_S - remainingS >= INVENTORY_REFRESH_S;
@@ -58,6 +61,14 @@ export function findRefusedDevices(notes: readonly string[] = []): ReadonlyMap<s
       return device === undefined || code === undefined ? [] : [[device, code] as const];
     }),
   );
+}
+
+/** A sensor whose values an adopted device stores. The gateway does not list it as new, but it can be adopted. */
+export function findMergedSensor(report: GatewayReport | undefined, sensor: string): HeardSensor | undefined {
+  const isMerged = report?.misreadings?.some(({ kind, detail }) => kind === 'sensor' && detail === sensor) === true;
+  return isMerged
+    ? { sensor, source: 'line-protocol', name: null, product: null, last_seen: null, values: [] }
+    : undefined;
 }
 
 /** Also asks the gateway to send its inventory with every sync for a while. */

@@ -1,8 +1,8 @@
 import type {
-  Adoption,
   GatewayEnrolRequest,
   GatewaySyncReply,
   GatewaySyncRequest,
+  SyncedAdoption,
 } from '../../../contracts/protocol/gateway.ts';
 import { successResult } from '../../../core/result.ts';
 import { inTransaction } from '../../../platform/postgres/transaction.ts';
@@ -89,8 +89,10 @@ export async function syncGateway(
     rule_revisions: await readRuleRevisions({ database, redis }),
   };
   if (reply.revision === request.revision) return reply;
-  const { rows: adopted } = await database.query<Adoption>(
-    `SELECT a.sensor, a.device_id AS device, a.model, a.fields, a.key_id FROM ${OWN_DEVICES} AND NOT d.disabled ORDER BY d.id`,
+  const { rows: adopted } = await database.query<SyncedAdoption>(
+    `SELECT a.sensor, a.device_id AS device, a.model, a.fields, a.key_id,
+       (SELECT coalesce(json_object_agg(m.name, m.unit), '{}') FROM metrics m WHERE m.device_id = d.id) AS metrics
+     FROM ${OWN_DEVICES} AND NOT d.disabled ORDER BY d.id`,
     [gateway],
   );
   return { ...reply, adopted };

@@ -62,6 +62,7 @@ export async function readGatewayHealth(
       devices,
       lastSeenMs,
       adopted: toGatewayDeviceStates({ id, adoptions }, reports.get(id), Date.now()),
+      misreadings: reports.get(id)?.misreadings,
       feeds: feeds.get(id),
       brokenInput: input && { address: input.address, error: input.error, ...(input.connected && { isRefused: true }) },
       ingestError: status?.ingest_error ?? null,

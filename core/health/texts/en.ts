@@ -571,6 +571,36 @@ export const englishFindingTexts: FindingTranslations = {
     `its queue overflowed in the last hour; ${count(readings, 'reading')} discarded so far`,
     'check its connection to ingest, or raise its queue limit',
   ],
+  'metric-misnamed': ({ device, metric, detail, command, total }) => [
+    `rules on ${detail} do not watch the right value of ${list([device], total)}`,
+    `${device} stores it as ${metric}, the name that it had at adoption`,
+    `to rename it, run: ${command}`,
+  ],
+  'metric-unit-ignored': ({ device, metric, detail, command, total }) => [
+    `a metric of ${list([device], total)} is not read in its unit`,
+    `${metric} of ${device} keeps the unit that it had at adoption, although its messages indicate ${detail}`,
+    `if ${detail} is right, check the limits on ${metric}, and run: ${command}`,
+  ],
+  'metric-by-position': ({ device, metric, detail, command, total }) => [
+    `a list from ${list([device], total)} is read by position`,
+    `${metric} of ${device} gets whichever entry is in that place, although the entries have ids or times`,
+    `to read those instead, move its rules to the new names, such as ${detail}, and run: ${command}`,
+  ],
+  'sensors-merged': ({ device, metric, detail, command, total }) => [
+    `values of other sensors are stored under ${list([device], total)}`,
+    `${metric} of ${device} comes from the sensor ${detail}, and rules on the usual name do not watch it`,
+    `to give that sensor a device of its own, run: ${command}`,
+  ],
+  'metric-moved': ({ device, metric, detail, total }) => [
+    `a watched metric of ${list([device], total)} has moved, so an alarm may be missed`,
+    `${device} now sends ${detail} instead of ${metric}, because a tag has changed`,
+    'keep what changes out of the tags, and set the rule on the metric that the sender then has',
+  ],
+  'metric-shared': ({ device, detail, total }) => [
+    `several sensors send a watched metric of ${list([device], total)}, so an alarm may be missed`,
+    `on ${device}, ${detail}`,
+    'give each sensor its own path, topic or device id',
+  ],
   'too-far-apart': (facts, context) => [
     agrees(context),
     `its sensors are too far apart: ${stationCount(facts)} within ${facts.withinKm} km`,

@@ -580,6 +580,36 @@ export const spanishFindingTexts: FindingTranslations = {
     `su cola se desbordó en la última hora; ${count(readings, 'lectura descartada', 'lecturas descartadas')} hasta ahora`,
     'revise su conexión con ingest, o aumente el límite de su cola',
   ],
+  'metric-misnamed': ({ device, metric, detail, command, total }) => [
+    `las reglas sobre ${detail} no vigilan el valor correcto de ${list([device], total)}`,
+    `${device} lo guarda como ${metric}, el nombre que tenía al adoptarse`,
+    `para cambiarle el nombre, ejecute: ${command}`,
+  ],
+  'metric-unit-ignored': ({ device, metric, detail, command, total }) => [
+    `una métrica de ${list([device], total)} no se lee en su unidad`,
+    `${metric} de ${device} conserva la unidad que tenía al adoptarse, aunque sus mensajes indican ${detail}`,
+    `si ${detail} es correcta, revise los límites de ${metric} y ejecute: ${command}`,
+  ],
+  'metric-by-position': ({ device, metric, detail, command, total }) => [
+    `una lista de ${list([device], total)} se lee por posición`,
+    `${metric} de ${device} recibe la entrada que ocupe ese lugar, aunque las entradas tienen identificador u hora`,
+    `para leerlas según esos datos, pase sus reglas a los nuevos nombres, como ${detail}, y ejecute: ${command}`,
+  ],
+  'sensors-merged': ({ device, metric, detail, command, total }) => [
+    `se guardan valores de otros sensores en ${list([device], total)}`,
+    `${metric} de ${device} procede del sensor ${detail}, y las reglas sobre el nombre habitual no lo vigilan`,
+    `para dar a ese sensor su propio dispositivo, ejecute: ${command}`,
+  ],
+  'metric-moved': ({ device, metric, detail, total }) => [
+    `una métrica vigilada de ${list([device], total)} cambió de nombre, por lo que puede perderse una alarma`,
+    `${device} envía ahora ${detail} en lugar de ${metric}, porque cambió una etiqueta`,
+    'no ponga en las etiquetas datos que cambian, y aplique la regla a la métrica que el emisor tenga entonces',
+  ],
+  'metric-shared': ({ device, detail, total }) => [
+    `varios sensores envían una métrica vigilada de ${list([device], total)}, por lo que puede perderse una alarma`,
+    `en ${device}: ${detail}`,
+    'dé a cada sensor su propia ruta, tema o identificador de dispositivo',
+  ],
   'too-far-apart': (facts, context) => [
     agrees(context),
     `sus sensores están demasiado separados: ${stationCount(facts)} en ${facts.withinKm} km`,

@@ -1,10 +1,11 @@
 import { createECDH, createPrivateKey, randomBytes } from 'node:crypto';
 import { z } from 'zod';
 import {
-  adoptionSchema,
+  syncedAdoptionSchema,
   type Adoption,
   type GatewayKeysRequest,
   type GatewaySyncReply,
+  type SyncedAdoption,
 } from '../../../contracts/protocol/gateway.ts';
 import { createApiKey } from '../../../core/identity/api-key.ts';
 import { StateFile } from '../data-directory.ts';
@@ -21,7 +22,7 @@ const keySchema = z.object({
 });
 type DeviceKey = z.output<typeof keySchema>;
 
-const deviceSchema = adoptionSchema.extend({ address: z.string().optional(), key: keySchema });
+const deviceSchema = syncedAdoptionSchema.extend({ address: z.string().optional(), key: keySchema });
 export type AdoptedDevice = z.output<typeof deviceSchema>;
 
 const fileSchema = z.object({
@@ -135,7 +136,7 @@ export class Adoptions {
   }
 
   /** @returns the newly adopted devices */
-  replace(adopted: readonly Adoption[], addressOf: (sensor: string) => string | undefined): AdoptedDevice[] {
+  replace(adopted: readonly SyncedAdoption[], addressOf: (sensor: string) => string | undefined): AdoptedDevice[] {
     const [bySensor, byDevice] = [this.#bySensor, this.#byDevice];
     const devices = adopted.map((adoption) => ({
       ...adoption,
@@ -176,6 +177,7 @@ export class Adoptions {
         ),
       ),
       fields: Object.fromEntries(devices.flatMap(({ sensor, fields }) => (fields === null ? [] : [[sensor, fields]]))),
+      storedMetrics: Object.fromEntries(devices.flatMap(({ sensor, metrics }) => (metrics ? [[sensor, metrics]] : []))),
     };
   }
 

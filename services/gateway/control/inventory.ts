@@ -7,6 +7,7 @@ import {
   type HeardSensor,
   type HeardTopic,
 } from '../../../contracts/protocol/gateway.ts';
+import type { Misreading } from '../../../core/health/misreadings.ts';
 import type { InputMessage } from '../inputs/input.ts';
 import {
   MAX_DISCOVERED_DEVICES,
@@ -21,11 +22,13 @@ import { remapReading } from '../sources/remap-reading.ts';
 import { clip, clipMessage, clipName } from './clip.ts';
 import { ALL_METRICS, DropLog } from './drop-log.ts';
 import { FieldLog } from './field-log.ts';
+import { MisreadingLog } from './misreading-log.ts';
 import { canRenameMetrics, renameMetric } from './rename-metric.ts';
 
 /** Shares of a sync request. The rest is for the status. */
 const SENSORS_BYTES = GATEWAY_LIMITS.syncBytes * 0.55;
-const TOPICS_BYTES = GATEWAY_LIMITS.syncBytes * 0.4;
+const TOPICS_BYTES = GATEWAY_LIMITS.syncBytes * 0.38;
+const MISREADINGS_BYTES = GATEWAY_LIMITS.syncBytes * 0.02;
 /** Mosquitto's default queue and the socket buffers hold about 6,000 announcements. It drops the rest without an error. */
 const SAFE_ANNOUNCEMENTS = 5000;
 const BURST_GAP_S = 10;
@@ -53,17 +56,20 @@ export class Inventory {
   readonly #values = new Map<string, Map<string, DecodedReading>>();
   readonly #drops = new DropLog();
   readonly #fields = new FieldLog();
+  readonly #misreadings: MisreadingLog;
   #burst = { announcements: 0, lastS: 0 };
   /** Least recently heard first. */
   readonly #topics = new Map<string, HeardTopic>();
 
   constructor(decoder: MessageDecoder) {
     this.#decoder = decoder;
+    this.#misreadings = new MisreadingLog(decoder);
   }
 
   record(message: InputMessage, atS: number, result: DecodeResult): void {
     const { readings, dropped } = result;
     this.#drops.record(message.topic, atS, result);
+    this.#misreadings.record(result, atS);
     this.#fields.record(result.fields ?? []);
     const latest = new Map<string, DecodedReading>();
     for (const reading of readings) latest.set(`${reading.device} ${reading.metric}`, reading);
@@ -139,6 +145,15 @@ export class Inventory {
       .concat(rejected.map((each) => ({ ...each, reason: clipMessage(each.reason) })))
       .filter(({ metric }) => isWatched(metric))
       .slice(0, GATEWAY_LIMITS.droppedValues);
+  }
+
+  /** Those that fit into a sync request. */
+  misreadings(adopted: readonly Adoption[], isWatched: (metric: string) => boolean, nowS: number): Misreading[] {
+    const all = this.#misreadings.list(adopted, isWatched, nowS);
+    // The first of each kind must fit, because health names it.
+    const firsts = new Set(new Map(all.toReversed().map((each) => [each.kind, each])).values());
+    const ordered = [...firsts, ...all.filter((each) => !firsts.has(each))];
+    return takeWithin(ordered, GATEWAY_LIMITS.misreadings, MISREADINGS_BYTES);
   }
 
   /** The most recently heard sensors and topics that fit into a sync request. */

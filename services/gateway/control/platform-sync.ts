@@ -26,6 +26,7 @@ export interface PlatformSyncOptions {
   readonly status: () => GatewayStatus;
   readonly inventory: () => GatewayInventory;
   readonly droppedValues: () => DroppedValues;
+  readonly misreadings: () => GatewaySyncRequest['misreadings'];
   readonly addressOf: (sensor: string) => string | undefined;
   readonly onAdoptions: (added: readonly AdoptedDevice[]) => void;
   /** Called with the metrics on which a rule was saved or enabled. */
@@ -76,6 +77,7 @@ export class PlatformSync {
       revision: this.#revision,
       status: status(),
       dropped_values: this.#options.droppedValues(),
+      misreadings: this.#options.misreadings(),
       ...(this.#sendsInventory && { inventory: inventory() }),
     };
     // If the inventory is what fails, such as at a proxy's size limit, the next request still gets through.

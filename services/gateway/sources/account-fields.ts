@@ -3,7 +3,6 @@ import { chooseUnit } from './choose-unit.ts';
 import type { DiscoveredDevice, DropReason, FieldOutcome } from './decoder.ts';
 import type { DeviceState } from './device-table.ts';
 import { traitsOf, type DropCode } from './drop-codes.ts';
-import { toMetricName } from './names.ts';
 import { normalizeValues, normalizeWaveform, type NamedValue, type NormalizeContext } from './normalize.ts';
 import { parseScalar, parseStateWord } from './scalar.ts';
 import { followTimeField } from './sensor-clock.ts';
@@ -17,6 +16,7 @@ import {
   type SourceResult,
   type SourceValue,
 } from './source.ts';
+import { withStoredUnit } from './stored-units.ts';
 import { UnreadValue } from './unread-value.ts';
 
 const MAX_VALUES_PER_DEVICE = 1000;
@@ -110,11 +110,11 @@ export class FieldAccount {
         continue;
       }
       if (known === undefined) newKeys.add(given.key);
-      const name = known?.name ?? toMetricName(given.metric);
+      const name = known?.name ?? table.proposeName(device, given);
       const unit = chooseUnit(given, known);
       if (unit.warning !== undefined)
         dropped.push({ code: 'unit_overridden', message: unit.warning, device: device.id, metric: name });
-      named.push({ given, name, unit });
+      named.push(withStoredUnit({ given, name, unit }, known, context));
     }
     return named;
   }

@@ -6,6 +6,7 @@
 import { unescape } from 'node:querystring';
 import type { UnitSource } from '../../../contracts/protocol/gateway.ts';
 import type { DropCode } from './drop-codes.ts';
+import type { DeviceMisreading } from './misreading.ts';
 
 /** Larger messages are dropped unparsed. */
 export const MAX_MESSAGE_BYTES = 256 * 1024;
@@ -43,6 +44,10 @@ export const SOURCE_NAMES = [
   'line-protocol',
 ] as const;
 export type SourceName = (typeof SOURCE_NAMES)[number];
+
+/** Plain senders announce nothing, so their metrics' names and units come from their fields. */
+export const isPlainSource = (source: SourceName | undefined): boolean =>
+  source === 'flat-json' || source === 'line-protocol';
 
 /** Has either `topic` or `path`. */
 export interface SourceMessage {
@@ -107,6 +112,8 @@ export interface DecoderSettings {
   readonly mappings?: readonly JsonMapping[] | undefined;
   /** Ids of adopted devices, which are never evicted. Other devices yield readings too, to show live values. */
   readonly adopted?: readonly string[] | undefined;
+  /** By adopted device: the unit of each metric that the platform has stored. A platform of release 0.6.0 gives none. */
+  readonly storedMetrics?: Readonly<Record<string, Readonly<Record<string, string | null>>>> | undefined;
   /** Home Assistant's discovery prefix; `homeassistant` by default. */
   readonly discoveryPrefix?: string | undefined;
 }
@@ -212,6 +219,8 @@ export interface MessageDecoder {
   configure(settings: DecoderSettings): void;
   device(id: string): DiscoveredDevice | undefined;
   devices(): DiscoveredDevice[];
+  /** What its messages since the start have shown to be wrong with an adopted device's ids, names and units. */
+  misreadingsOf(id: string): DeviceMisreading[];
   /** MQTT topic filters that cover all built-in sources, mappings and announced state topics. They may overlap. */
   subscriptions(): string[];
   /** The topics and filters that adopted devices and mappings depend on. */

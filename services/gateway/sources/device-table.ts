@@ -3,12 +3,16 @@ import { z } from 'zod';
 import { parseDeviceId } from '../../../core/identity/ids.ts';
 import { MAX_METRICS_PER_DEVICE, parseMetricName } from '../../../core/telemetry/reading.ts';
 import {
+  isPlainSource,
   MAX_DISCOVERED_DEVICES,
   SOURCE_NAMES,
+  type DecoderSettings,
   type DiscoveredDevice,
   type SourceMessage,
   type SourceName,
 } from './decoder.ts';
+import type { DeviceMisreading } from './misreading.ts';
+import type { SeriesActivity } from './moved-series.ts';
 import { fingerprint, toDeviceId, toMetricName } from './names.ts';
 import type { TemperatureTrend } from './plausibility.ts';
 import { dateKeptValue, findClockOffset, type TimeFieldState } from './sensor-clock.ts';
@@ -18,6 +22,7 @@ import { ValueHistory } from './value-history.ts';
 const MAX_LABEL_LENGTH = 100;
 const MAX_KEY_LENGTH = 80;
 const MAX_TOPICS = 4;
+const MAX_MISREADINGS = 2 * MAX_METRICS_PER_DEVICE;
 
 const storedMetricSchema = z.object({
   key: z.string(),
@@ -29,6 +34,10 @@ const storedMetricSchema = z.object({
   label: z.string().optional(),
   /** The last announced unit. */
   sourceUnit: z.string().optional(),
+  /** Fingerprint of `SourceValue.family`. */
+  family: z.string().optional(),
+  /** The unit that release 0.6.0 or an earlier one has given it. */
+  formerUnit: z.string().nullable().optional(),
 });
 
 const storedDeviceSchema = z.object({
@@ -49,6 +58,8 @@ const storedDeviceSchema = z.object({
   clockOffsetS: z.number().optional(),
   /** The first MQTT topics on which it sent values. */
   topics: z.array(z.string()).optional(),
+  /** Whether release 0.6.0 or an earlier one has named a plain sender's metrics. Unknown after the loss of the snapshot. */
+  hasFormerNames: z.boolean().optional(),
   metrics: z.array(storedMetricSchema).max(MAX_METRICS_PER_DEVICE),
 });
 type StoredDevice = z.infer<typeof storedDeviceSchema>;
@@ -58,6 +69,7 @@ export interface MetricState extends z.infer<typeof storedMetricSchema> {
   readonly recent: (readonly [from: number, to: number])[];
   readonly history: ValueHistory;
   readonly trend: TemperatureTrend;
+  readonly activity: SeriesActivity;
   /** The first `SourceValue.sender` since the start. */
   sender?: string | undefined;
 }
@@ -74,22 +86,93 @@ export interface DeviceState extends Omit<StoredDevice, 'metrics'> {
 export class DeviceTable {
   /** Increases with every change that a snapshot must retain. */
   revision = 0;
-  adopted: ReadonlySet<string> = new Set();
   /** The latest `promptAt` of any device. What the broker kept was sent after that. */
   promptAt = 0;
   /** Least recently seen first. */
   readonly #devices = new Map<string, DeviceState>();
   readonly #onRemoved: (id: string) => void;
+  /** By device, and then by what each is about. */
+  readonly #misreadings = new WeakMap<DeviceState, Map<string, DeviceMisreading>>();
+  /** Undefined until the first settings. */
+  #adopted: ReadonlySet<string> | undefined;
+  #stored: ReadonlyMap<string, ReadonlyMap<string, string | null>> = new Map();
 
-  constructor(stored: readonly unknown[], onRemoved: (id: string) => void) {
+  /** @param isFormer whether release 0.6.0 or an earlier one wrote `stored` */
+  constructor(stored: readonly unknown[], isFormer: boolean, onRemoved: (id: string) => void) {
     this.#onRemoved = onRemoved;
     for (const entry of stored) {
       const device = storedDeviceSchema.safeParse(entry).data;
       if (device === undefined) continue;
       const metrics = new Map(device.metrics.map((metric) => [metric.key, toMetricState(metric)]));
+      if (isFormer && isPlainSource(device.source)) {
+        device.hasFormerNames = true;
+        for (const metric of metrics.values()) metric.formerUnit = metric.unit;
+      }
       this.#devices.set(device.id, { ...device, metrics, unmapped: [] });
       this.promptAt = Math.max(this.promptAt, device.promptAt ?? 0);
     }
+  }
+
+  get adopted(): ReadonlySet<string> {
+    return this.#adopted ?? new Set();
+  }
+
+  setAdopted(adopted: ReadonlySet<string>, storedMetrics: DecoderSettings['storedMetrics'] = {}): void {
+    const before = this.#adopted ?? adopted;
+    this.#adopted = adopted;
+    this.#stored = new Map(Object.entries(storedMetrics).map(([id, units]) => [id, new Map(Object.entries(units))]));
+    for (const device of this.all()) {
+      if (!isPlainSource(device.source)) continue;
+      const storedCount = this.#stored.get(device.id)?.size;
+      if (!adopted.has(device.id)) {
+        // Nothing depends on its former id and names.
+        if (device.hasFormerNames === true) this.remove(device.id);
+      } else if (storedCount === 0) device.hasFormerNames ??= false;
+      else if (storedCount !== undefined && !before.has(device.id)) {
+        // It continues a device, whose stored names replace those that it got while it was not adopted.
+        device.metrics.clear();
+        device.hasFormerNames = undefined;
+        device.previous = undefined;
+      }
+    }
+    this.revision += 1;
+  }
+
+  formerMetricsOf(id: string): ((name: string) => boolean) | undefined {
+    if (!this.adopted.has(id)) return undefined;
+    const device = this.#devices.get(id);
+    const stored = this.#stored.get(id);
+    const own = device?.hasFormerNames === true ? device.metrics : undefined;
+    if (device?.hasFormerNames === false || (own === undefined && !stored?.size)) return undefined;
+    return (name) => own?.has(metricKeyOf({ key: name })) === true || stored?.has(toMetricName(name)) === true;
+  }
+
+  /** Undefined if the metric may still take any unit. Until the platform says otherwise, a former metric has its last unit. */
+  storedUnitOf(device: DeviceState, name: string, known: MetricState | undefined): string | null | undefined {
+    const stored = this.#stored.get(device.id);
+    if (stored !== undefined) return stored.get(name);
+    return known?.formerUnit;
+  }
+
+  noteMisreading(device: DeviceState, misreading: DeviceMisreading): void {
+    const { kind, metric, detail } = misreading;
+    const known = this.#misreadings.get(device) ?? new Map<string, DeviceMisreading>();
+    const key = kind === 'sensor' ? `${kind} ${detail}` : `${kind} ${metric}`;
+    if (known.size < MAX_MISREADINGS || known.has(key)) this.#misreadings.set(device, known.set(key, misreading));
+    // It was heard before the adoptions were known, and is no new sensor.
+    if (kind === 'sensor' && this.find(detail)?.source === 'line-protocol') this.remove(detail);
+  }
+
+  /** Leaves out what a corrected unit or a new adoption has settled. */
+  misreadingsOf(device: DeviceState): DeviceMisreading[] {
+    const noted = [...(this.#misreadings.get(device)?.values() ?? [])].filter(({ kind, metric, detail }) => {
+      if (kind === 'unit') return this.#stored.get(device.id)?.get(metric) !== detail;
+      return kind !== 'sensor' || !this.adopted.has(detail);
+    });
+    for (const { name, activity } of device.metrics.values())
+      if (activity.movedTo?.isConfirmed === true)
+        noted.push({ kind: 'moved', metric: name, detail: activity.movedTo.name });
+    return noted;
   }
 
   find(id: string): DeviceState | undefined {
@@ -128,6 +211,7 @@ export class DeviceTable {
     }
     if (report.needs !== undefined || report.waveform !== undefined || (report.values?.length ?? 0) > 0)
       device.needs = report.needs;
+    for (const misreading of report.misreadings ?? []) this.noteMisreading(device, misreading);
     const { values } = report;
     const { topics = [] } = device;
     if (values !== undefined && topic !== undefined && topics.length < MAX_TOPICS && !topics.includes(topic)) {
@@ -155,21 +239,23 @@ export class DeviceTable {
   /** Finds a value's metric, or fixes a name for it. Returns undefined if the device has no room for another. */
   metricOf(
     device: DeviceState,
-    value: Pick<SourceValue, 'key' | 'metric' | 'fallbackMetric' | 'label'>,
+    value: Pick<SourceValue, 'key' | 'metric' | 'fallbackMetric' | 'label' | 'family'>,
     type: Pick<MetricState, 'unit' | 'kind' | 'rateHz'>,
   ): MetricState | undefined {
     const key = metricKeyOf(value);
     let metric = device.metrics.get(key);
-    const { label } = value;
+    const { label, family } = value;
+    const stored = this.#stored.get(device.id);
     if (label !== undefined) {
-      const labelled = withLabelInName(value, label.text);
+      const labelled = { ...withLabelInName(value, label.text), family };
+      const isStored = metric?.label === undefined && stored?.has(toMetricName(labelled.metric)) === true;
       // A metric that an earlier release stored has no label, and continues with the first one.
       const isPlain = metric === undefined ? label.mayHavePlainName : (metric.label ?? label.text) === label.text;
-      if (!isPlain || device.metrics.has(labelled.key)) return this.metricOf(device, labelled, type);
+      if (!isPlain || isStored || device.metrics.has(labelled.key)) return this.metricOf(device, labelled, type);
     }
     if (metric === undefined) {
       if (device.metrics.size >= MAX_METRICS_PER_DEVICE) return undefined;
-      device.metrics.set(key, (metric = toMetricState({ key, name: freeName(device, value), ...type })));
+      device.metrics.set(key, (metric = toMetricState({ key, name: freeName(device, value, stored), ...type })));
       this.revision += 1;
     } else if (metric.unit !== type.unit || metric.kind !== type.kind || metric.rateHz !== type.rateHz) {
       Object.assign(metric, type);
@@ -179,22 +265,35 @@ export class DeviceTable {
       metric.label = label.text;
       this.revision += 1;
     }
+    if (family !== undefined) metric.family ??= fingerprint(family);
     return metric;
+  }
+
+  /** The name that `metricOf` would give to a value without a metric. */
+  proposeName(device: DeviceState, value: Pick<SourceValue, 'key' | 'metric' | 'label'>): string {
+    const labelled = value.label && toMetricName(withLabelInName(value, value.label.text).metric);
+    const isTaken = device.metrics.has(metricKeyOf(value));
+    if (labelled === undefined) return toMetricName(value.metric);
+    return isTaken || this.#stored.get(device.id)?.has(labelled) === true ? labelled : toMetricName(value.metric);
   }
 
   snapshot(): StoredDevice[] {
     return this.all().map(
       ({ metrics, unmapped: _unmapped, previous: _previous, timeField: _timeField, ...device }) => ({
         ...device,
-        metrics: [...metrics.values()].map(({ key, name, unit, kind, rateHz, label, sourceUnit }) => ({
-          key,
-          name,
-          unit,
-          kind,
-          rateHz,
-          label,
-          sourceUnit,
-        })),
+        metrics: [...metrics.values()].map(
+          ({ key, name, unit, kind, rateHz, label, sourceUnit, family, formerUnit }) => ({
+            key,
+            name,
+            unit,
+            kind,
+            rateHz,
+            label,
+            sourceUnit,
+            family,
+            formerUnit,
+          }),
+        ),
       }),
     );
   }
@@ -223,7 +322,18 @@ export class DeviceTable {
     const predecessor = relatives.findLast((other) => this.adopted.has(other.id)) ?? relatives.at(-1);
     this.revision += 1;
     const origin = originOf(id, report.hardwareId);
-    return { id, origin, source, family, successorOf: predecessor?.id, lastSeen: 0, metrics: new Map(), unmapped: [] };
+    const hasFormerNames = this.#stored.get(id)?.size === 0 ? false : undefined;
+    return {
+      id,
+      origin,
+      source,
+      family,
+      hasFormerNames,
+      successorOf: predecessor?.id,
+      lastSeen: 0,
+      metrics: new Map(),
+      unmapped: [],
+    };
   }
 
   #evictOne(): boolean {
@@ -240,7 +350,7 @@ export const metricKeyOf = ({ key }: Pick<SourceValue, 'key'>): string =>
   key.length > MAX_KEY_LENGTH ? fingerprint(key) : key;
 
 function toMetricState(stored: z.infer<typeof storedMetricSchema>): MetricState {
-  return { ...stored, recent: [], history: new ValueHistory(), trend: {} };
+  return { ...stored, recent: [], history: new ValueHistory(), trend: {}, activity: {} };
 }
 
 function originOf(id: string, hardwareId: string): string | undefined {
@@ -250,9 +360,12 @@ function originOf(id: string, hardwareId: string): string | undefined {
 function freeName(
   device: DeviceState,
   { metric, fallbackMetric = metric }: Pick<SourceValue, 'metric' | 'fallbackMetric'>,
+  stored: ReadonlyMap<string, unknown> | undefined,
 ): string {
   const taken = new Set([...device.metrics.values()].map(({ name }) => name));
-  let name = toMetricName(metric);
+  const [proposed, fallback] = [toMetricName(metric), toMetricName(fallbackMetric)];
+  const isStoredAsFallback = stored?.has(fallback) === true && !stored.has(proposed) && !taken.has(fallback);
+  let name = isStoredAsFallback ? fallback : proposed;
   for (let attempt = 1; taken.has(name); attempt += 1)
     name = toMetricName(attempt === 1 ? fallbackMetric : `${fallbackMetric}_${attempt}`);
   return name;

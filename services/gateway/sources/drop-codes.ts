@@ -24,6 +24,8 @@ const DROP_CODES = {
   unannounced: { kind: 'ignored' },
   /** Another field of the message has the same measurement. */
   duplicate: { kind: 'ignored', isMappable: true },
+  /** An attribute of a Home Assistant entity, which is read only if it is mapped. */
+  attribute: { kind: 'ignored', isMappable: true },
   /** A text in a field that has never been a metric, such as a firmware version. */
   free_text: { kind: 'ignored', isMappable: true, isNotUnderstood: true },
 
@@ -48,6 +50,8 @@ const DROP_CODES = {
   bad_timing: { kind: 'lost' },
 
   shared_identity: { kind: 'warning' },
+  /** A new series differs from an earlier one only by its tags. */
+  moved: { kind: 'warning' },
   no_time: { kind: 'warning' },
   /** A mapping's unit differs from the one that the message states. */
   unit_overridden: { kind: 'warning' },

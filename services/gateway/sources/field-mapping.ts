@@ -36,7 +36,7 @@ export function mapFields({ payload, fields = {}, time, preset = [], sender, uni
 }
 
 export function toMappedValue(
-  given: Pick<SourceValue, 'field' | 'value' | 'unit' | 'time' | 'sender'>,
+  given: Pick<SourceValue, 'field' | 'value' | 'unit' | 'time' | 'sender' | 'family'>,
   [metric, unit = null]: FieldMap[string],
 ): SourceValue {
   const mappedUnit = unit === '%' && /humidity/i.test(metric) ? '%RH' : unit;

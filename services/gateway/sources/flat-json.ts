@@ -1,14 +1,15 @@
 /** A JSON object of readings, from `POST /sensors/<device>` or the topic `sensors/<device>`. */
 import { deviceOfPath } from './decoder.ts';
 import { configuredFields } from './field-mapping.ts';
-import { isObject, namedLeavesOf, parseTime } from './json-fields.ts';
+import { formatFieldPath, isObject, leavesOf, parseTime } from './json-fields.ts';
+import { isInList, readLists, TIME_FIELD, type Leaf } from './json-lists.ts';
+import { findSender } from './json-sender.ts';
 import { readPlainFields, suggestMetric, type PlainField } from './plain-fields.ts';
 import type { SkippedField, Source } from './source.ts';
 
 const SOURCE = 'flat-json';
 export const FLAT_JSON_TOPICS = ['sensors/+'];
 const TOPIC = /^sensors\/([^/]+)$/;
-const TIME_FIELD = /^(?:time|timestamp|ts)$/i;
 const IDENTITY_FIELD = /^(?:id|device|device_id)$/i;
 const NOT_AN_OBJECT =
   'The payload is not a JSON object, such as {"temperature": 0.5}. Each name needs double quotes and a value, and a number starts with a digit and has no decimal comma.';
@@ -26,11 +27,22 @@ export const decodeFlatJson: Source = (message, context) => {
   const timeField = timeName === undefined ? undefined : { field: timeName, value: json[timeName], seconds: time };
   const given: PlainField[] = [];
   const metadata: SkippedField[] = [];
-  for (const { field, value } of namedLeavesOf(json)) {
-    if (TIME_FIELD.test(field) || IDENTITY_FIELD.test(field)) metadata.push({ field, value, code: 'metadata' });
+  const listed: Leaf[] = [];
+  for (const leaf of leavesOf(json)) {
+    const { path, value } = leaf;
+    const field = formatFieldPath(path);
+    if (isInList(leaf)) listed.push(leaf);
+    else if (TIME_FIELD.test(field) || IDENTITY_FIELD.test(field)) metadata.push({ field, value, code: 'metadata' });
     else given.push({ field, value, ...suggestMetric(field) });
   }
-  const { values, skipped } = readPlainFields(given, { fields: configuredFields(hardwareId, context), time });
-  const report = { hardwareId, timeField, values, skipped: [...metadata, ...skipped] };
-  return { source: SOURCE, reports: [report], dropped: [] };
+  const mapping = configuredFields(hardwareId, context);
+  const hasFormerMetric = context.formerMetricsOf(hardwareId);
+  const { fields, warnings, misreadings } = readLists(listed, { json, at: message.at, mapping, hasFormerMetric });
+  const { values, skipped } = readPlainFields([...fields, ...given], {
+    fields: mapping,
+    time,
+    sender: findSender(json),
+  });
+  const report = { hardwareId, timeField, values, skipped: [...metadata, ...skipped], misreadings };
+  return { source: SOURCE, reports: [report], dropped: warnings };
 };

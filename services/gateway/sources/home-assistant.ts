@@ -9,6 +9,7 @@ import {
   skippedEntitySchema,
   type Entity,
 } from './home-assistant-config.ts';
+import { CHIP_TEMPERATURE, usualNameOfClass } from './home-assistant-names.ts';
 import { fieldAt, formatFieldPath, isObject, namedLeavesOf, parseTime } from './json-fields.ts';
 import { fingerprint, toMetricName } from './names.ts';
 import { parseScalar, parseStateWord } from './scalar.ts';
@@ -38,16 +39,8 @@ const MAX_WILDCARD_TOPICS = 500;
 const NAMED_CLASSES: ReadonlySet<string> = new Set(['temperature', 'humidity', 'smoke', 'door']);
 const ALARM_CLASSES: ReadonlySet<string> = new Set(['smoke', 'moisture', 'gas', 'carbon_monoxide']);
 const CONTACT_CLASSES: ReadonlySet<string> = new Set(['door', 'garage_door', 'opening', 'window']);
-/** What Zigbee2MQTT and Shelly call these classes. A `moisture` that is no binary sensor is soil moisture. */
-const USUAL_NAMES: ReadonlyMap<string, string> = new Map([
-  ['binary moisture', 'water_leak'],
-  ['binary gas', 'gas'],
-  ['binary carbon_monoxide', 'carbon_monoxide'],
-  ['numeric carbon_dioxide', 'co2'],
-]);
 /** The name of a payload that is one value. */
 const BARE_FIELD = 'value';
-const CHIP_TEMPERATURE = /(?:^|[_-])(?:device|chip|cpu|mcu|relay)[_-]?temp/i;
 
 const announcementSchema = z.object({
   topic: z.string(),
@@ -359,7 +352,7 @@ function explainSharedState(subscribers: readonly Subscriber[], topic: string): 
 }
 
 function usualNameOf({ payloads, deviceClass = '' }: Entity): string | undefined {
-  return USUAL_NAMES.get(`${payloads === undefined ? 'numeric' : 'binary'} ${deviceClass}`);
+  return usualNameOfClass(deviceClass, payloads !== undefined);
 }
 
 function isPrimary({ isDiagnostic, objectId }: Entity): boolean {

@@ -22,6 +22,8 @@ import { DEFAULT_DISCOVERY_PREFIX, HomeAssistantSource } from './home-assistant.
 import { decodeInfluxWrite } from './influx-write.ts';
 import { fieldAt, listOf, parseJson } from './json-fields.ts';
 import { decodeMappedJson } from './mapped-json.ts';
+import type { DeviceMisreading } from './misreading.ts';
+import { followSeries } from './moved-series.ts';
 import { fingerprint } from './names.ts';
 import { decodeRaspberryShake, offeredShakeId } from './raspberry-shake.ts';
 import { decodeRtl433, RTL_433_TOPICS } from './rtl-433.ts';
@@ -31,7 +33,9 @@ import { TASMOTA_TOPICS, TasmotaSource } from './tasmota.ts';
 import { decodeThingsStack, THINGS_STACK_TOPICS } from './things-stack.ts';
 import { hasWildcard, isTopicFilter, matchTopic } from './topic-filter.ts';
 
-const SNAPSHOT_VERSION = 1;
+const SNAPSHOT_VERSION = 2;
+/** Releases up to 0.6.0 wrote this version, and named some series of plain senders differently. */
+const FORMER_SNAPSHOT_VERSION = 1;
 const MAX_ADDRESS_LENGTH = 1024;
 const MAX_DROP_REASONS = 64;
 const MAX_REASON_LENGTH = 300;
@@ -56,11 +60,16 @@ class SourceRouter implements MessageDecoder {
   constructor(settings: DecoderSettings, snapshot: unknown) {
     this.#homeAssistant = new HomeAssistantSource(listOf(fieldAt(snapshot, 'homeAssistant')));
     this.#tasmota = new TasmotaSource(listOf(fieldAt(snapshot, 'tasmota')));
-    this.#table = new DeviceTable(listOf(fieldAt(snapshot, 'devices')), (id) => this.#removeAnnouncements(id));
+    const isFormer = fieldAt(snapshot, 'version') === FORMER_SNAPSHOT_VERSION;
+    this.#table = new DeviceTable(listOf(fieldAt(snapshot, 'devices')), isFormer, (id) =>
+      this.#removeAnnouncements(id),
+    );
     this.#context = {
       settings,
       idOf: (hardwareId) => this.#table.idOf(hardwareId),
       isKnown: (hardwareId) => this.#table.find(this.#table.idOf(hardwareId)) !== undefined,
+      isAdopted: (hardwareId) => this.#table.adopted.has(this.#table.idOf(hardwareId)),
+      formerMetricsOf: (hardwareId) => this.#table.formerMetricsOf(this.#table.idOf(hardwareId)),
     };
     this.configure(settings);
   }
@@ -72,7 +81,8 @@ class SourceRouter implements MessageDecoder {
   configure(settings: DecoderSettings): void {
     this.#context = { ...this.#context, settings };
     const shakes = Object.entries(settings.shakes ?? {});
-    this.#table.adopted = new Set([...(settings.adopted ?? []), ...shakes.map(([, { device }]) => device)]);
+    const adopted = new Set([...(settings.adopted ?? []), ...shakes.map(([, { device }]) => device)]);
+    this.#table.setAdopted(adopted, settings.storedMetrics);
     for (const [address] of shakes) {
       const offered = this.#table.idOf(offeredShakeId(address));
       if (!this.#table.adopted.has(offered)) this.#table.remove(offered);
@@ -111,6 +121,24 @@ class SourceRouter implements MessageDecoder {
 
   devices(): DiscoveredDevice[] {
     return this.#table.all().map((device) => this.#describe(device));
+  }
+
+  misreadingsOf(id: string): DeviceMisreading[] {
+    const device = this.#table.find(id);
+    if (device === undefined) return [];
+    const misreadings = this.#table.misreadingsOf(device);
+    const hasBatteryState = [...device.metrics.values()].some(
+      ({ name, kind }) => name === 'battery' && kind === 'boolean',
+    );
+    // Rules take `battery` for a level, so its state "off" would count as an empty battery.
+    if (hasBatteryState && this.#describe(device).suggestedNames['battery'] === 'battery_low')
+      misreadings.push({
+        kind: 'name',
+        metric: 'battery',
+        detail: 'battery_low',
+        fields: { battery: ['battery_low', null] },
+      });
+    return misreadings;
   }
 
   subscriptions(): string[] {
@@ -223,7 +251,13 @@ class SourceRouter implements MessageDecoder {
       const context = { message: hashed, table, device, sensorTime, readings, dropped, retainedStates, futureAlarms };
       // Equal values in quick succession are a radio's repeats, but in a batch they are measurements.
       if (isBatch) device.previous = undefined;
+      const earlierReadings = readings.length;
+      const earlierMetrics = device.metrics.size;
       account.add(report, context);
+      if (isBatch)
+        dropped.push(
+          ...followSeries(device, { readings: readings.slice(earlierReadings), at: message.at, earlierMetrics }),
+        );
     }
     const reasons = limitReasons(dropped).map((reason) => ({
       ...reason,

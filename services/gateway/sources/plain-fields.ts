@@ -1,5 +1,6 @@
 /** Reads the fields of flat JSON and line protocol, whose senders announce nothing: each field is a metric. */
 import type { FieldMap } from './decoder.ts';
+import type { DropCode } from './drop-codes.ts';
 import { ALARM_METRIC, applyMapping, toMappedValue, type ReadFields } from './field-mapping.ts';
 import { presetOf } from './rtl-433.ts';
 import type { SkippedField, SourceField, SourceValue } from './source.ts';
@@ -19,7 +20,12 @@ const GUESSED_UNITS: ReadonlyMap<string, string> = new Map([
   ['moisture', '%'],
 ]);
 
-export interface PlainField extends Pick<SourceValue, 'field' | 'metric' | 'unit' | 'guessedUnit' | 'value'> {
+export interface PlainField extends Pick<
+  SourceValue,
+  'field' | 'metric' | 'unit' | 'guessedUnit' | 'value' | 'time' | 'family'
+> {
+  /** Why it is not read, unless it is mapped. */
+  readonly ignoredAs?: DropCode | undefined;
   /** Added to the metric's name if another series has that name. */
   readonly series?: string;
 }
@@ -27,7 +33,9 @@ export interface PlainField extends Pick<SourceValue, 'field' | 'metric' | 'unit
 export interface PlainFieldOptions {
   /** The mapping that was set at adoption. */
   readonly fields: FieldMap | undefined;
+  /** For the fields that have none of their own. */
   readonly time?: number | undefined;
+  readonly sender?: string | undefined;
   /** The `unit` tag of a line. */
   readonly unitTag?: string | undefined;
 }
@@ -59,17 +67,18 @@ export function readStatedUnits(fields: readonly SourceField[]) {
 
 /** Makes each field a value, under its mapped or suggested name, unless it states the unit of another. */
 export function readPlainFields(given: readonly PlainField[], options: PlainFieldOptions): ReadFields {
-  const { fields = {}, time, unitTag } = options;
+  const { fields = {}, sender, unitTag } = options;
   const mappedNames = new Set(Object.values(fields).map(([metric]) => metric));
   const { units, statements } = findStatedUnits(given, unitTag);
   const mapped: SourceValue[] = [];
   const preset: SourceValue[] = [];
   const skipped: SkippedField[] = [];
   for (const each of given) {
-    const { field, metric, guessedUnit, series, value } = each;
+    const { field, metric, guessedUnit, series, family, ignoredAs, value, time = options.time } = each;
     const unit = each.unit ?? units.get(each);
     const target = Object.hasOwn(fields, field) ? fields[field] : undefined;
-    if (target !== undefined) mapped.push(toMappedValue({ field, value, unit, time }, target));
+    if (target !== undefined) mapped.push(toMappedValue({ field, value, unit, time, sender, family }, target));
+    else if (ignoredAs !== undefined) skipped.push({ field, value, code: ignoredAs });
     else if (statements.has(each)) skipped.push({ field, value, code: 'metadata' });
     else {
       const label = series === undefined ? undefined : { text: series, mayHavePlainName: !mappedNames.has(metric) };
@@ -82,6 +91,8 @@ export function readPlainFields(given: readonly PlainField[], options: PlainFiel
         unit,
         guessedUnit,
         label,
+        family,
+        sender,
         value,
         time,
         isAlarm,

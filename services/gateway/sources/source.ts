@@ -2,6 +2,7 @@
 import type { DecoderSettings, DiscoveredDevice, DropReason, SourceName } from './decoder.ts';
 import type { DropCode } from './drop-codes.ts';
 import { parseTime } from './json-fields.ts';
+import type { DeviceMisreading } from './misreading.ts';
 import type { SensorTime } from './sensor-clock.ts';
 
 export interface TextMessage {
@@ -42,7 +43,9 @@ export interface SourceValue extends SourceField {
   readonly fallbackMetric?: string | undefined;
   /** Tells apart the values of one key, such as a location. All labels but one get their own metric. */
   readonly label?: { readonly text: string; readonly mayHavePlainName: boolean } | undefined;
-  /** The topic, if the device id does not rule out that several sensors send this value. */
+  /** The same for all series that differ only by their tags. */
+  readonly family?: string | undefined;
+  /** The topic or name, if the device id does not rule out that several sensors send this value. */
   readonly sender?: string | undefined;
   /** Only if the message, its announcement or its format states one. In the source's spelling. */
   readonly unit?: string | null | undefined;
@@ -84,6 +87,7 @@ export interface DeviceReport extends Partial<Pick<DiscoveredDevice, 'name' | 'm
   readonly family?: string | undefined;
   readonly values?: readonly SourceValue[] | undefined;
   readonly skipped?: readonly SkippedField[] | undefined;
+  readonly misreadings?: readonly DeviceMisreading[] | undefined;
   readonly waveform?: SourceWaveform | undefined;
   /** The field that dates the values, if a sender may have put anything into it. `seconds` is their `time`. */
   readonly timeField?: (SourceField & { readonly seconds: number | undefined }) | undefined;
@@ -106,6 +110,9 @@ export interface SourceContext {
   /** The device id that a source's identifier has or would get. */
   idOf(hardwareId: string): string;
   isKnown(hardwareId: string): boolean;
+  isAdopted(hardwareId: string): boolean;
+  /** Tells whether an adopted device has a metric. Undefined unless release 0.6.0 or an earlier one may have named its metrics. */
+  formerMetricsOf(hardwareId: string): ((name: string) => boolean) | undefined;
 }
 
 /** Returns undefined for a message of another format. */

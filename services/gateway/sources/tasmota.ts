@@ -274,7 +274,7 @@ function readSensors(
     const quantity = isSwitch || typeof path[1] !== 'string' ? path.slice(0, isSwitch ? 1 : undefined) : path.slice(1);
     const field = `${formatFieldPath(path)}${ending}`;
     const metric = nameOf(quantity);
-    const { unit, guessedUnit } = unitOf(String(quantity[0]).toLowerCase(), json);
+    const { unit, guessedUnit } = unitOfTasmotaQuantity(String(quantity[0]).toLowerCase(), json);
     const probeId = fieldAt(json, sensor, 'Temperature') === undefined ? undefined : textAt(json, sensor, 'Id');
     if (probeId !== undefined) {
       // Tasmota numbers the probes that answer, so their names swap when one fails.
@@ -306,7 +306,7 @@ function nameOf(path: FieldPath): string {
   return path.map((step) => (typeof step === 'number' ? step + 1 : step.toLowerCase())).join('_');
 }
 
-function unitOf(quantity: string, json: JsonObject): Pick<SourceValue, 'unit' | 'guessedUnit'> {
+export function unitOfTasmotaQuantity(quantity: string, json: JsonObject): Pick<SourceValue, 'unit' | 'guessedUnit'> {
   const statedOr = (field: string, guessedUnit?: string) => {
     const unit = textAt(json, field);
     return unit === undefined ? { guessedUnit } : { unit };

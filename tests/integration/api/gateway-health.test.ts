@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import type { GatewayStatus } from '../../../contracts/protocol/gateway.ts';
+import { gatewaySyncReplySchema, type GatewayStatus } from '../../../contracts/protocol/gateway.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { adoptSensor } from '../../../control/fleet/gateways/adopt-sensor.ts';
 import { revokeGateway, setGatewayTrust } from '../../../control/fleet/gateways/change-gateways.ts';
@@ -131,6 +131,39 @@ test('an offline gateway names every rule that it stops, also those whose sensor
   assert.deepEqual(await findings(), [
     'problem: gateway school is offline: nothing comes from its 10 sensors; rules that cannot fire: "CO2", "DOOR", "Earthquake", "FREEZER", "LEAK", "SMOKE", "WINDOW"',
   ]);
+});
+
+test("a misread sensor is a warning with a command, and only a merged sensor's name can be adopted unheard", async () => {
+  const about = { device: 'shake-1', metric: 'moisture' };
+  await gateway.sync({
+    misreadings: [
+      { ...about, kind: 'name', detail: 'water_leak', fields: { "it's/value": ['water_leak', null], t: ['t', 'Cel'] } },
+      { ...about, kind: 'unit', detail: '%' },
+      { ...about, kind: 'sensor', detail: 'Freezer' },
+    ],
+  });
+  const snapshot = await new HealthSnapshotReader(api.stores).read();
+  const report = await buildHealthReport(api.stores, { ...snapshot, states: snapshot.lastStates }, ADMIN);
+  assert.deepEqual(
+    toHealthResponse(report, 'en').findings.flatMap(({ fix }) => /run: (telltale .*)/.exec(fix)?.[1] ?? []),
+    [
+      String.raw`telltale gateways adopt school shake-1 --field 'it'\''s/value=water_leak' --field 't=t:Cel'`,
+      "telltale devices correct-unit shake-1 moisture '%'",
+      'telltale gateways adopt school Freezer',
+    ],
+  );
+  assert.doesNotMatch((await findings(['north'])).join('\n'), /moisture/);
+  assert.equal(refusalOf(await adoptSensor(api.stores, ADMIN, 'school', { sensor: 'Fridge' })).code, 'not-found');
+  valueOf(await adoptSensor(api.stores, ADMIN, 'school', { sensor: 'Freezer' }));
+});
+
+test('a gateway learns the stored metrics, and a rename names the rules on the old name', async () => {
+  const { adopted = [] } = gatewaySyncReplySchema.omit({ ingest_url: true }).parse((await gateway.sync()).body);
+  assert.deepEqual(adopted.find(({ device }) => device === 'shake-0')?.metrics, { alarm: 'm/s2' });
+  const rename = async (sensor: string) =>
+    valueOf(await adoptSensor(api.stores, ADMIN, 'school', { sensor, fields: { alarm: ['siren', null] } })).result;
+  assert.match((await rename('shake-0')).warnings?.join() ?? '', /^alarm is now siren.*: change or delete co2, door,/);
+  assert.deepEqual([await rename('shake-0'), await rename('shake-1')], [{ device: 'shake-0' }, { device: 'shake-1' }]);
 });
 
 test('a device of a revoked gateway that is only enabled again is a problem', async () => {

@@ -1,0 +1,42 @@
+import type { PoolClient } from 'pg';
+import type { FieldMapping, HeardSensor } from '../../../contracts/protocol/gateway.ts';
+import { namedMetricsOf } from '../../../core/detection/rules/rule-metrics.ts';
+import { loadRulesSelecting } from '../../alerting/limits/load-limits.ts';
+import { loadTargetsWithSeries } from '../../alerting/rules/watched-devices.ts';
+
+interface MappingChange {
+  readonly heard: HeardSensor | undefined;
+  readonly before: FieldMapping;
+  readonly after: FieldMapping;
+}
+
+/** Names the enabled rules that watch a metric of the device which a changed mapping no longer feeds. */
+export async function warnOfRenamedMetrics(
+  client: PoolClient,
+  device: string,
+  change: MappingChange,
+): Promise<string[]> {
+  const renames = findRenames(change);
+  const [target] = renames.length === 0 ? [] : await loadTargetsWithSeries(client, null, device);
+  if (target === undefined) return [];
+  const rules = (await loadRulesSelecting(client, target)).filter(({ enabled }) => enabled);
+  return renames.flatMap(({ from, to }) => {
+    const ids = rules.filter((rule) => namedMetricsOf(rule).includes(from)).map(({ id }) => id);
+    if (ids.length === 0 || !target.series.some(({ name }) => name === from)) return [];
+    const cause = to === undefined ? `${from} is no longer mapped` : `${from} is now ${to}`;
+    const effect = `${device} sends no more readings to the rules on ${from}, and their active alerts stay active`;
+    return [`${cause}, so ${effect}: change or delete ${ids.join(', ')}`];
+  });
+}
+
+function findRenames({ heard, before, after }: MappingChange): { from: string; to: string | undefined }[] {
+  const mappedName = (fields: FieldMapping, field: string) =>
+    Object.hasOwn(fields, field) ? fields[field]?.[0] : undefined;
+  const stillMapped = new Set(Object.values(after).map(([metric]) => metric));
+  return Object.keys({ ...before, ...after }).flatMap((field) => {
+    const from = mappedName(before, field) ?? heard?.values.find((value) => value.field === field)?.metric ?? field;
+    const to = mappedName(after, field);
+    // Without a mapping, a field continues under its own name.
+    return stillMapped.has(from) || (to === undefined && from === field) ? [] : [{ from, to }];
+  });
+}
