@@ -4,6 +4,7 @@ import { registerFleet } from '../../../testbed/load/register-fleet.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { round } from '../../../testbed/report/statistics.ts';
+import { openDatabase } from '../../../testbed/stack/clients.ts';
 import { startAlertPipeline, WARM_UP_S, type LatencyRun } from '../alerts/alert-timer.ts';
 import { openBenchStack } from '../bench-stack.ts';
 import type { BenchContext } from '../bench.ts';
@@ -17,6 +18,8 @@ const IDLE_S = 30;
 /** Alerts are timed in runs of this length until the erasure has finished. */
 const RUN_S = 15;
 const MAX_RUNS = 80;
+/** Analysing and counting millions of rows takes longer than a service may wait. */
+const STATEMENT_TIMEOUT_MS = 300_000;
 const CLASSES = {
   correctness: { readings_left: { atMost: 0 }, neighbour_readings_lost: { atMost: 0 }, alerts_missing: { atMost: 0 } },
   information: { added_delay_signatures: { atMost: referenceSignatures(100) } },
@@ -26,7 +29,8 @@ export async function runErasureBench(context: BenchContext): Promise<Report> {
   const { stop, progress, readings = DEFAULT_READINGS, embedded = false } = context;
   const calibration = Calibration.measure();
   await using stack = await openBenchStack(context, embedded ? { database: { kind: 'embedded' } } : {});
-  const { database, redis } = stack;
+  const { redis } = stack;
+  await using database = openDatabase(stack.urls.directDatabaseUrl, { statementTimeoutMs: STATEMENT_TIMEOUT_MS });
   const alerting = createBenchFleet(ALERTING_DEVICES + 2);
   const silent = alerting.splice(ALERTING_DEVICES);
   const [device = '', neighbour = ''] = silent.map(({ id }) => id);
