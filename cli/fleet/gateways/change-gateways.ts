@@ -107,11 +107,17 @@ function mappingWarnings(heard: HeardSensor, previous: FieldMapping, fields = pr
   const suggested = Object.entries(heard.suggested_names ?? {});
   const known = new Set([
     ...[...Object.keys(previous), ...suggested.map(([metric]) => metric)],
-    ...[...heard.values.map(({ metric }) => metric), ...(heard.fields ?? []).map(({ field }) => field)],
+    ...[
+      ...heard.values.flatMap(({ metric, field }) => [metric, field ?? metric]),
+      ...(heard.fields ?? []).map(({ field }) => field),
+    ],
   ]);
+  // The gateway lists the entries of a list either by position, or by id or time.
+  const withoutEntry = (field: string): string => field.replace(/\[[^\]]*\]/, '[]');
+  const listed = new Set([...known].map(withoutEntry));
   return [
     ...Object.keys(fields)
-      .filter((field) => !known.has(field))
+      .filter((field) => !listed.has(withoutEntry(field)))
       .map((field) => `the gateway does not list a field ${field} for this sensor: check its spelling`),
     ...suggested
       .filter(([metric]) => !Object.hasOwn(fields, metric))

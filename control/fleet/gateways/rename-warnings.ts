@@ -24,8 +24,10 @@ export async function warnOfRenamedMetrics(
     const ids = rules.filter((rule) => namedMetricsOf(rule).includes(from)).map(({ id }) => id);
     if (ids.length === 0 || !target.series.some(({ name }) => name === from)) return [];
     const cause = to === undefined ? `${from} is no longer mapped` : `${from} is now ${to}`;
-    const effect = `${device} sends no more readings to the rules on ${from}, and their active alerts stay active`;
-    return [`${cause}, so ${effect}: change or delete ${ids.join(', ')}`];
+    const effect = `these rules get no more readings of it from ${device}: ${ids.join(', ')}`;
+    return [
+      `${cause}, so ${effect}. Watch the new name, and end an alert that stays active with "telltale alerts cancel"`,
+    ];
   });
 }
 

@@ -6,6 +6,7 @@ import type { DeviceMisreading } from '../sources/misreading.ts';
 /** How long a metric counts as shared after its senders last took turns. */
 const SHARED_FOR_S = 3600;
 const MAX_SHARED_SENSORS = GATEWAY_LIMITS.adoptedSensors;
+const CORRECTION_ORDER: readonly Misreading['kind'][] = ['name', 'position', 'unit'];
 
 interface SecondSender {
   readonly reason: string;
@@ -41,11 +42,15 @@ export class MisreadingLog {
   }
 
   list(adopted: readonly Adoption[], isWatched: (metric: string) => boolean, nowS: number): Misreading[] {
-    return adopted.flatMap(({ sensor, device, fields }) =>
-      [...this.#decoder.misreadingsOf(sensor), ...this.#sharedMetricsOf(sensor, nowS)]
+    return adopted.flatMap(({ sensor, device, fields }) => {
+      const all = [...this.#decoder.misreadingsOf(sensor), ...this.#sharedMetricsOf(sensor, nowS)]
         .filter(({ kind, metric }) => (kind !== 'moved' && kind !== 'shared') || isWatched(metric))
-        .flatMap((each) => withMapping(each, device, fields ?? {})),
-    );
+        .flatMap((each) => withMapping(each, device, fields ?? {}));
+      // One correction at a time: a second mapping would replace the first, and a rename may settle a unit.
+      const corrections = all.filter(({ kind }) => CORRECTION_ORDER.includes(kind));
+      const next = CORRECTION_ORDER.flatMap((kind) => corrections.find((each) => each.kind === kind) ?? [])[0];
+      return all.filter((each) => each === next || !corrections.includes(each));
+    });
   }
 
   #sharedMetricsOf(sensor: string, nowS: number): DeviceMisreading[] {

@@ -162,7 +162,7 @@ test('a gateway learns the stored metrics, and a rename names the rules on the o
   assert.deepEqual(adopted.find(({ device }) => device === 'shake-0')?.metrics, { alarm: 'm/s2' });
   const rename = async (sensor: string) =>
     valueOf(await adoptSensor(api.stores, ADMIN, 'school', { sensor, fields: { alarm: ['siren', null] } })).result;
-  assert.match((await rename('shake-0')).warnings?.join() ?? '', /^alarm is now siren.*: change or delete co2, door,/);
+  assert.match((await rename('shake-0')).warnings?.join() ?? '', /^alarm is now siren.* from shake-0: co2, door,/);
   assert.deepEqual([await rename('shake-0'), await rename('shake-1')], [{ device: 'shake-0' }, { device: 'shake-1' }]);
 });
 

@@ -115,10 +115,13 @@ test('each misreading is reported with a correction, which gives the right readi
   let adoptions = recordedAdoptions();
   const { decoder, replay, misreadings } = openGateway(adoptions, SNAPSHOT);
   replay();
-  const count = misreadingsSchema.parse(misreadings()).length;
+  assert.deepEqual(
+    misreadings().flatMap(({ device, kind }) => (device === 'shed' ? kind : [])),
+    ['name'],
+  );
   // Health shows the first, and a person corrects one at a time.
-  for (let step = 0; step < count; step += 1) {
-    const [first] = misreadings(adoptions);
+  for (let step = 0; step < RECORDED.length; step += 1) {
+    const [first] = misreadingsSchema.parse(misreadings(adoptions));
     if (first === undefined) break;
     const { kind, device, metric, detail, fields } = first;
     if (kind === 'sensor') adoptions.push({ sensor: detail, device: detail, model: null, fields: null, key_id: null });

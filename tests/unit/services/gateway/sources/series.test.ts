@@ -21,7 +21,7 @@ function openGateway() {
   const inventory = new Inventory(decoder);
   const adoption = { sensor: 'a', device: 'a', model: null, fields: null, key_id: null };
   return {
-    send(path: string, body: unknown): string[] {
+    send: (path: string, body: unknown): string[] => {
       const result = send(path, body);
       inventory.record({ path, payload: Buffer.alloc(0) }, START_S, result);
       return result.dropped.map(({ code }) => code);
