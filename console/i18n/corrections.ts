@@ -50,6 +50,7 @@ const en = {
   readingsDeleted: (metric: string) => `The selected readings of ${metric} are deleted`,
   metricDeleted: (metric: string) => `${metric} is deleted`,
   restored: (metric: string) => `The readings of ${metric} are restored`,
+  leftOutOfChart: (who: string) => `The chart leaves out readings that ${who} deleted:`,
   title: 'Deleted and merged readings',
   allUpTo: (time: string) => `All readings up to ${time}`,
 };
@@ -103,6 +104,7 @@ const es: typeof en = {
   readingsDeleted: (metric) => `Se eliminaron las lecturas seleccionadas de ${metric}`,
   metricDeleted: (metric) => `Se eliminó ${metric}`,
   restored: (metric) => `Se restauraron las lecturas de ${metric}`,
+  leftOutOfChart: (who) => `El gráfico omite las lecturas que eliminó ${who}:`,
   title: 'Lecturas eliminadas y combinadas',
   allUpTo: (time) => `Todas las lecturas hasta ${time}`,
 };

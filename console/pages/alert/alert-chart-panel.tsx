@@ -10,6 +10,7 @@ import { loadReadings, spanOfAlert } from '../../components/chart/load-chart-dat
 import { TimeChart } from '../../components/chart/time-chart.tsx';
 import { Panel } from '../../components/layout.tsx';
 import { texts, userLocale } from '../../i18n/texts.ts';
+import { DeletedReadingsNote } from './deleted-readings-note.tsx';
 
 interface AlertChartPanelProps {
   readonly alert: AlertDetails;
@@ -70,7 +71,12 @@ export function AlertChartPanel(props: AlertChartPanelProps) {
       {children((metric) => plotted.find((series) => series.metric === metric)?.label ?? metric)}
       {hasChart && (
         <AsyncContent from={loaded} keepsPrevious>
-          {(found) => <AlertChart {...found} {...{ alert, lanesOf }} onZoom={setZoom} />}
+          {(found) => (
+            <>
+              <AlertChart {...found} {...{ alert, lanesOf }} onZoom={setZoom} />
+              <DeletedReadingsNote device={device.id} metrics={metrics} range={found.range} />
+            </>
+          )}
         </AsyncContent>
       )}
     </Panel>

@@ -5,8 +5,10 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
 import { says, untilLoaded, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
-import { assertForEverybody, fill, openConsoleBrowser, press } from '../../support/console-browser.ts';
+import { assertForEverybody, fill, openConsoleBrowser, press, shows } from '../../support/console-browser.ts';
 import { eventually } from '../../support/eventually.ts';
+import { addVoid } from '../../../control/fleet/voids/change-voids.ts';
+import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
 import { Registry } from '../../../testbed/registry/registry.ts';
 import { openApiOnScene, type RunningApi } from '../../support/running-api.ts';
@@ -141,4 +143,16 @@ test('a phone shows the time out of range without scrolling, and breaks no date'
     return faults;
   })()`);
   assert.deepEqual(faults, []);
+});
+
+test("an alert's page keeps its facts, and says why its chart lacks deleted readings", async () => {
+  const bounds = { from: '2025-10-26T10:00:00Z', to: '2025-10-26T10:30:00Z' };
+  valueOf(await addVoid(api.stores, ADMIN, 'fridge-1', { metric: 'temperature', ...bounds, reason: '<b>Test</b>' }));
+  const { rows } = await api.stores.database.query<{ id: string }>('SELECT id FROM alerts');
+  await browser.go(page, `/alerts/${rows[0]?.id}`);
+  await shows(
+    page,
+    /Value when raised 9 °C.*The chart leaves out readings that .* deleted: .* · <b>Test<\/b>/,
+    '.excursion',
+  );
 });
