@@ -9,6 +9,7 @@ import { followTimeField } from './sensor-clock.ts';
 import {
   explainMissingTime,
   quote,
+  textOf,
   truncate,
   type DeviceReport,
   type SkippedField,
@@ -113,7 +114,7 @@ export class FieldAccount {
       const name = known?.name ?? table.proposeName(device, given);
       const unit = chooseUnit(given, known);
       if (unit.warning !== undefined)
-        dropped.push({ code: 'unit_overridden', message: unit.warning, device: device.id, metric: name });
+        dropped.push({ code: 'unit_unused', message: unit.warning, device: device.id, metric: name });
       named.push(withStoredUnit({ given, name, unit }, known, context));
     }
     return named;
@@ -188,7 +189,7 @@ function offerForMapping(device: DeviceState, values: readonly SourceValue[], sk
   const offer = ({ field, value: given }: SourceField): void => {
     const value = parseScalar(given);
     if (value === 'no_value' || typeof given === 'object' || field.length > MAX_FIELD_LENGTH) return;
-    offered.set(field, { field, value: value === 'text' ? truncate(String(given), MAX_FIELD_LENGTH) : value });
+    offered.set(field, { field, value: value === 'text' ? truncate(textOf(given), MAX_FIELD_LENGTH) : value });
   };
   for (const each of values) if (each.isMappable === true) offer(each);
   for (const each of skipped) if (each.isMappable ?? traitsOf(each.code).isMappable) offer(each);

@@ -32,7 +32,7 @@ export function chooseUnit(given: SourceValue, known: MetricState | undefined): 
     if (guessedUnit === undefined) return {};
     return { spelling: guessedUnit, conversion: parseSourceUnit(guessedUnit), source: 'guess' };
   }
-  if (guessedUnit === undefined) return { spelling: stated, conversion: parseSourceUnit(stated), source: 'message' };
+  if (guessedUnit === undefined) return chooseStatedUnit(given, stated);
   const conversion = convertToQuantity(stated, guessedUnit);
   if (conversion !== undefined) return { spelling: stated, conversion, source: 'message' };
   const fault = `The unit ${quote(stated)} does not fit ${quote(field)}. Correct it in the sender, or map the field to a metric and unit.`;
@@ -46,6 +46,15 @@ export function convertToQuantity(stated: string, expected: string): SourceUnit 
   if (conversion?.unit === 'K' && target === 'Cel') return KELVIN_AS_CELSIUS;
   if (conversion?.unit === '%' && target === '%RH') return { ...conversion, unit: target };
   return conversion?.unit === target ? conversion : undefined;
+}
+
+function chooseStatedUnit({ field, isMappable }: SourceValue, stated: string): ChosenUnit {
+  const conversion = parseSourceUnit(stated);
+  const chosen = { spelling: stated, conversion, source: 'message' } as const;
+  // Announcements have many units that SenML lacks, such as `lqi`, and no mapping could correct them.
+  if (conversion !== undefined || isMappable !== true) return chosen;
+  const warning = `The unit ${quote(stated)} of ${quote(field)} is unknown, so its value is stored without one.`;
+  return { ...chosen, warning };
 }
 
 function chooseMappedUnit(field: string, mapped: string | null, stated: string | undefined): ChosenUnit {

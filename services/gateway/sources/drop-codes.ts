@@ -53,8 +53,8 @@ const DROP_CODES = {
   /** A new series differs from an earlier one only by its tags. */
   moved: { kind: 'warning' },
   no_time: { kind: 'warning' },
-  /** A mapping's unit differs from the one that the message states. */
-  unit_overridden: { kind: 'warning' },
+  /** The unit that the message states is unknown, or a mapping has another. */
+  unit_unused: { kind: 'warning' },
 } as const satisfies Record<string, DropTraits>;
 
 export type DropCode = keyof typeof DROP_CODES;

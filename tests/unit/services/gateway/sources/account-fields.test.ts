@@ -50,11 +50,15 @@ test('a stated unit that does not fit loses only its value', () => {
   assert.deepEqual(read('/sensors/a', { temperature: 20, temperature_unit: 'Reaumur' }), ['!unit']);
 });
 
+test('an unknown unit of an unknown quantity gets a warning', () => {
+  assert.deepEqual(openDecoder().read('/sensors/a', { level: 3, level_unit: 'cm.' }), ['level=3', '!unit_unused']);
+});
+
 test('a mapping wins over the message, with a warning if they differ', () => {
   const fields = { t: ['temperature', 'Cel'] } as const;
   const { read } = openDecoder({ fields: { a: fields }, mappings: [{ topic: 'tank', fields }] });
   for (const address of ['/sensors/a', 'tank']) {
-    assert.deepEqual(read(address, { t: 50, t_unit: '°F' }), ['temperature=50 Cel', '!unit_overridden']);
+    assert.deepEqual(read(address, { t: 50, t_unit: '°F' }), ['temperature=50 Cel', '!unit_unused']);
     assert.deepEqual(read(address, { t: 51, t_unit: '°C' }), ['temperature=51 Cel']);
   }
 });
