@@ -1,7 +1,6 @@
 import { GATEWAY_LIMITS, type Adoption, type FieldMapping } from '../../../contracts/protocol/gateway.ts';
 import type { Misreading } from '../../../core/health/misreadings.ts';
-import type { DecodeResult, MessageDecoder } from '../sources/decoder.ts';
-import type { DeviceMisreading } from '../sources/misreading.ts';
+import type { DecodeResult, DeviceMisreading, MessageDecoder } from '../sources/decoder.ts';
 
 /** How long a metric counts as shared after its senders last took turns. */
 const SHARED_FOR_S = 3600;

@@ -5,8 +5,8 @@
  */
 import { unescape } from 'node:querystring';
 import type { UnitSource } from '../../../contracts/protocol/gateway.ts';
+import type { Misreading } from '../../../core/health/misreadings.ts';
 import type { DropCode } from './drop-codes.ts';
-import type { DeviceMisreading } from './misreading.ts';
 
 /** Larger messages are dropped unparsed. */
 export const MAX_MESSAGE_BYTES = 256 * 1024;
@@ -154,6 +154,12 @@ export interface FieldOutcome {
   readonly code?: DropCode | undefined;
   readonly reason?: string | undefined;
   readonly unitSource?: UnitSource | undefined;
+}
+
+/** Its `fields` are only the entries that the correction adds to the sensor's mapping. */
+export interface DeviceMisreading extends Omit<Misreading, 'device'> {
+  /** The field whose mapping would settle a unit. */
+  readonly field?: string;
 }
 
 export interface DiscoveredMetric {

@@ -7,12 +7,11 @@ import {
   MAX_DISCOVERED_DEVICES,
   SOURCE_NAMES,
   type DecoderSettings,
+  type DeviceMisreading,
   type DiscoveredDevice,
   type SourceMessage,
   type SourceName,
 } from './decoder.ts';
-import type { DeviceMisreading } from './misreading.ts';
-import type { SeriesActivity } from './moved-series.ts';
 import { fingerprint, toDeviceId, toMetricName } from './names.ts';
 import type { TemperatureTrend } from './plausibility.ts';
 import { dateKeptValue, findClockOffset, type TimeFieldState } from './sensor-clock.ts';
@@ -63,6 +62,13 @@ const storedDeviceSchema = z.object({
   metrics: z.array(storedMetricSchema).max(MAX_METRICS_PER_DEVICE),
 });
 type StoredDevice = z.infer<typeof storedDeviceSchema>;
+
+interface SeriesActivity {
+  /** Arrival time of its latest message. */
+  heardAt?: number;
+  /** `isConfirmed`: the other series has been sent twice since this one. Some senders post each series on its own. */
+  movedTo?: { readonly name: string; isConfirmed: boolean } | undefined;
+}
 
 export interface MetricState extends z.infer<typeof storedMetricSchema> {
   /** Time spans of the latest waveforms, to recognize a second delivery. */

@@ -3,11 +3,12 @@
  * has such names keeps them, because rules and stored readings depend on them.
  */
 import { withMainsPower } from './collector-lines.ts';
+import type { DeviceMisreading } from './decoder.ts';
 import { configuredFields } from './field-mapping.ts';
 import { unitOfEntity } from './home-assistant-lines.ts';
 import type { Point } from './line-protocol.ts';
 import { describeField, nameFields, type FieldMeaning, type NamedPoint, type TagRole } from './line-series.ts';
-import { toMappingEntry, type DeviceMisreading } from './misreading.ts';
+import { toMappingEntry } from './mapping-entry.ts';
 import { toMetricName } from './names.ts';
 import { USUAL_METRIC, type PlainField } from './plain-fields.ts';
 import type { SourceContext } from './source.ts';

@@ -1,12 +1,11 @@
 /** Turns the points of an InfluxDB write request into each device's values. */
 import { nameCollectorPoint } from './collector-lines.ts';
-import { isWritePath, type DropReason } from './decoder.ts';
+import { isWritePath, type DeviceMisreading, type DropReason } from './decoder.ts';
 import { configuredFields } from './field-mapping.ts';
 import { chooseNames, type FormerPoint } from './former-lines.ts';
 import { nameEntityPoint } from './home-assistant-lines.ts';
 import { parseLines, precisionOf, withUnreadFields, type ParsedLine, type Point } from './line-protocol.ts';
 import { DEVICE_TAGS, nameAnyPoint, type NamedPoint } from './line-series.ts';
-import type { DeviceMisreading } from './misreading.ts';
 import { readPlainFields } from './plain-fields.ts';
 import {
   dropMessage,

@@ -1,5 +1,5 @@
 /** Reads the entries of a list in flat JSON by their id and time. Their position changes whenever one is missing. */
-import type { DropReason, FieldMap } from './decoder.ts';
+import type { DeviceMisreading, DropReason, FieldMap } from './decoder.ts';
 import {
   fieldAt,
   formatFieldPath,
@@ -9,7 +9,7 @@ import {
   type FieldPath,
   type JsonObject,
 } from './json-fields.ts';
-import { toMappingEntry, type DeviceMisreading } from './misreading.ts';
+import { toMappingEntry } from './mapping-entry.ts';
 import { toMetricName } from './names.ts';
 import { suggestMetric, type PlainField } from './plain-fields.ts';
 import { parseScalar } from './scalar.ts';

@@ -10,6 +10,7 @@ import {
   type DecodeResult,
   type DecoderSettings,
   type DecoderSnapshot,
+  type DeviceMisreading,
   type DiscoveredDevice,
   type DropReason,
   type MessageDecoder,
@@ -22,7 +23,6 @@ import { DEFAULT_DISCOVERY_PREFIX, HomeAssistantSource } from './home-assistant.
 import { decodeInfluxWrite } from './influx-write.ts';
 import { fieldAt, listOf, parseJson } from './json-fields.ts';
 import { decodeMappedJson } from './mapped-json.ts';
-import type { DeviceMisreading } from './misreading.ts';
 import { followSeries } from './moved-series.ts';
 import { fingerprint } from './names.ts';
 import { decodeRaspberryShake, offeredShakeId } from './raspberry-shake.ts';

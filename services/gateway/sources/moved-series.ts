@@ -5,13 +5,6 @@ import type { DeviceState, MetricState } from './device-table.ts';
 /** A series that returns after this long may replace another again. */
 const PAUSE_S = 3600;
 
-export interface SeriesActivity {
-  /** Arrival time of its latest message. */
-  heardAt?: number;
-  /** `isConfirmed`: the other series has been sent twice since this one. Some senders post each series on its own. */
-  movedTo?: { readonly name: string; isConfirmed: boolean } | undefined;
-}
-
 interface Batch {
   /** The device's readings. */
   readonly readings: readonly DecodedReading[];

@@ -1,8 +1,7 @@
 /** What the decoder of one format receives and returns. What all formats share follows in account-fields.ts. */
-import type { DecoderSettings, DiscoveredDevice, DropReason, SourceName } from './decoder.ts';
+import type { DecoderSettings, DeviceMisreading, DiscoveredDevice, DropReason, SourceName } from './decoder.ts';
 import type { DropCode } from './drop-codes.ts';
 import { parseTime } from './json-fields.ts';
-import type { DeviceMisreading } from './misreading.ts';
 import type { SensorTime } from './sensor-clock.ts';
 
 export interface TextMessage {

@@ -3,9 +3,9 @@
  * limits are set for the numbers that it has had.
  */
 import { parseSourceUnit, type SourceUnit } from '../../../core/telemetry/source-units.ts';
-import { isPlainSource } from './decoder.ts';
+import { isPlainSource, type DeviceMisreading } from './decoder.ts';
 import type { MetricState } from './device-table.ts';
-import { toMappingEntry, type DeviceMisreading } from './misreading.ts';
+import { toMappingEntry } from './mapping-entry.ts';
 import type { NamedValue, NormalizeContext } from './normalize.ts';
 import { parseScalar } from './scalar.ts';
 

@@ -1,16 +1,9 @@
-import type { Misreading } from '../../../core/health/misreadings.ts';
 import { parseSourceUnit } from '../../../core/telemetry/source-units.ts';
 import { isKnownUnit, suggestUnit } from '../../../core/telemetry/unit-conversion.ts';
 import { toMetricName } from './names.ts';
 import { truncate } from './source.ts';
 
 const MAX_FIELD_LENGTH = 128;
-
-/** Its `fields` are only the entries that the correction adds to the sensor's mapping. */
-export interface DeviceMisreading extends Omit<Misreading, 'device'> {
-  /** The field whose mapping would settle a unit. */
-  readonly field?: string;
-}
 
 /** An entry of a mapping that reads a field in the unit that its source spells. */
 export function toMappingEntry(
