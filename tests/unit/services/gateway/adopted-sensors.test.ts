@@ -25,8 +25,7 @@ const SNAPSHOT: unknown = JSON.parse(readRecording('sensors.json'));
 const RECORDED = MESSAGES.flatMap(({ read }) => read);
 /** Their messages state °F or K for a metric in °C. Only the data folder tells that 0.6.0 has ignored that. */
 const CONVERTED = new Set(['vat temperature', 'shed temperature_F', 'home temperature', 'kiln temperature_K']);
-/** 0.6.0 lost every message of these. */
-const NEWLY_READ = new Set(['east', 'micros']);
+const HEARD = z.object({ devices: z.array(z.object({ id: z.string() })) }).parse(SNAPSHOT).devices;
 
 function recordedAdoptions(): SyncedAdoption[] {
   return [...new Set(RECORDED.map(([sensor]) => sensor))].map((sensor) => {
@@ -78,8 +77,8 @@ function assertUnchanged({ decoder, replay }: ReturnType<typeof openGateway>, is
     for (const { device, metric, unit } of readings.filter((each) => read.some(([id]) => id === each.device)))
       assert.ok(series.has(`${device} ${metric} ${unit}`), `new ${metric} of ${payload}`);
   }
-  const ids = decoder.devices().flatMap(({ id }) => (NEWLY_READ.has(id) ? [] : id));
-  assert.deepEqual(new Set(ids), new Set(RECORDED.map(([device]) => device)));
+  const idsOf = (devices: typeof HEARD) => devices.map(({ id }) => id).sort();
+  assert.deepEqual(idsOf(decoder.devices()), idsOf(HEARD));
 }
 
 test('sensors that 0.6.0 adopted keep their ids, names and units, also with a platform of that release', () => {
