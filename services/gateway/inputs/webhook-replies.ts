@@ -43,7 +43,7 @@ const isKept = ({ readings, dropped }: DecodeResult): boolean =>
 
 export function replyToMessage(path: string, result: DecodeResult, isAdopted: (sensor: string) => boolean): Reply {
   const { source, dropped } = result;
-  if (source === 'line-protocol') return replyToLines(path, result);
+  if (source === 'line-protocol' && isWritePath(path)) return replyToLines(path, result);
   if (source === 'things-stack' || source === 'chirpstack') {
     // A network server disables a webhook that fails, which would cost the readings of all its other devices.
     return isKept(result) ? { status: 202 } : { status: 202, body: `Nothing was stored. ${explain(dropped)}` };

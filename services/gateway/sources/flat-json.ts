@@ -1,11 +1,13 @@
 /** A JSON object of readings, from `POST /sensors/<device>` or the topic `sensors/<device>`. */
 import { deviceOfPath } from './decoder.ts';
 import { configuredFields } from './field-mapping.ts';
+import { decodePoints } from './influx-write.ts';
 import { formatFieldPath, isObject, leavesOf, parseTime } from './json-fields.ts';
 import { isInList, readLists, TIME_FIELD, type Leaf } from './json-lists.ts';
 import { findSender } from './json-sender.ts';
 import { readPlainFields, suggestMetric, type PlainField } from './plain-fields.ts';
 import type { SkippedField, Source } from './source.ts';
+import { readTelegrafJson } from './telegraf-json.ts';
 
 const SOURCE = 'flat-json';
 export const FLAT_JSON_TOPICS = ['sensors/+'];
@@ -22,6 +24,8 @@ export const decodeFlatJson: Source = (message, context) => {
     const device = context.isKnown(hardwareId) ? context.idOf(hardwareId) : undefined;
     return { source: SOURCE, reports: [], dropped: [{ code: 'malformed', message: NOT_AN_OBJECT, device }] };
   }
+  const points = readTelegrafJson(json, hardwareId, context);
+  if (points !== undefined) return decodePoints(points, message.at, context);
   const timeName = Object.keys(json).find((field) => TIME_FIELD.test(field));
   const time = timeName === undefined ? undefined : parseTime(json[timeName]);
   const timeField = timeName === undefined ? undefined : { field: timeName, value: json[timeName], seconds: time };

@@ -14,6 +14,7 @@ import {
   type SkippedField,
   type Source,
   type SourceContext,
+  type SourceResult,
   type SourceValue,
 } from './source.ts';
 
@@ -47,12 +48,16 @@ export const decodeInfluxWrite: Source = ({ path, text, at }, context) => {
     const reason = `The precision ${quote(precision.unknown)} is unknown. Use ns, us, ms, s, m or h.`;
     return dropMessage(SOURCE, 'malformed', reason);
   }
+  return decodePoints(parseLines(text, precision), at, context);
+};
+
+export function decodePoints(parsedLines: Iterable<ParsedLine>, at: number, context: SourceContext): SourceResult {
   const points: DevicePoint[] = [];
   const errors: DropReason[] = [];
   let badLines = 0;
   let values = 0;
   let lines = 0;
-  for (const parsed of parseLines(text, precision)) {
+  for (const parsed of parsedLines) {
     values += parsed.point?.fields.size ?? 0;
     if ((lines += 1) > MAX_LINES || values > MAX_VALUES) return dropMessage(SOURCE, 'too_large', TOO_LARGE);
     const { point, error } = checkLine(parsed);
@@ -65,7 +70,7 @@ export const decodeInfluxWrite: Source = ({ path, text, at }, context) => {
   // Rules skip a reading that is older than the one before it.
   points.sort((one, other) => (one.time ?? at) - (other.time ?? at));
   return { source: SOURCE, reports: groupByDevice(points, context), dropped: errors };
-};
+}
 
 /** A bad line that names its device keeps its point, so that the loss of each field is reported under its metric. */
 function checkLine({ line, point: given, error }: ParsedLine): { point?: DevicePoint; error?: string | undefined } {

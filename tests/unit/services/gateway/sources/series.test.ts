@@ -91,6 +91,35 @@ test('Telegraf: a Modbus unit is a device, and a disk is a part of its host', ()
   assert.match(sharingName.join(), /^bus power=1,bus power_modbus_\w+=2$/);
 });
 
+const telegrafDisk = (device: string, percent: number) => ({
+  fields: { used_percent: percent },
+  name: 'disk',
+  tags: { device, host: 'pi', mode: 'rw' },
+  timestamp: START_S,
+});
+
+test('Telegraf: its JSON gives the series that its lines give, alone or in a batch', () => {
+  const disks = [telegrafDisk('sda1', 91), telegrafDisk('sdb1', 12)];
+  const expected = ['disk_used_percent_sda1=91', 'disk_used_percent_sdb1=12'];
+  assert.deepEqual(openDecoder().read('/sensors/pi', { metrics: disks }), expected);
+  const { read } = openDecoder();
+  assert.deepEqual(
+    disks.map((disk) => read('sensors/pi', disk)[0]),
+    expected,
+  );
+  const withoutHost = { fields: { used_percent: 40, swap: null }, name: 'mem', tags: {}, timestamp: START_S };
+  const { fields = [] } = openDecoder().send('sensors/nas', withoutHost);
+  assert.deepEqual(
+    fields.map(({ device, field, outcome }) => `${device} ${field} ${outcome}`),
+    ['nas mem/used_percent stored', 'nas mem/swap lost'],
+  );
+});
+
+test('Telegraf: a sender whose JSON was stored as flat JSON keeps its metric', () => {
+  const { read } = openDecoder({ adopted: ['pi'], storedMetrics: { pi: { 'fields.used_percent': null } } });
+  assert.equal(read('sensors/pi', telegrafDisk('sda1', 91))[0], 'fields.used_percent=91');
+});
+
 test('Telegraf: a UPS keeps its metrics in a power cut', () => {
   const { read } = openDecoder();
   const readUps = (status: string, charge: number) =>
