@@ -26,12 +26,13 @@ import { describeMetricWatch, loadRuleTargets } from '../devices/metric-watch.ts
 import { IS_ABOUT_PRESENT_DEVICE_SQL, listErasedDevices } from '../erasure/erased-devices.ts';
 import { DIAGNOSTIC } from '../overview/sensor-tiles.ts';
 import { listVoids } from '../voids/list-voids.ts';
-import { findServiceStartMs, summariseSeries, type ReportPeriod } from './daily-statistics.ts';
+import { findServiceStartMs, summariseSeries } from './daily-statistics.ts';
 import { loadLimitHistory } from './limit-history.ts';
 import { listExcursions } from './list-excursions.ts';
 import { listMutes } from './list-mutes.ts';
 import { loadPremises } from './premises.ts';
 import { limitAfter, loadRetentionLimits } from './retention-limits.ts';
+import type { ReportPeriod } from './report-period.ts';
 import { digestFigures, listReviews } from './reviews.ts';
 import { checkSelection, narrowToZone, pageSelectedDevices } from './select-series.ts';
 

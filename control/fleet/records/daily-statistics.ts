@@ -10,21 +10,13 @@ import { HOUR_MS, MINUTE_MS } from '../../../core/time/units.ts';
 import type { NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
 import { rollupsSql } from '../../../platform/postgres/readings/minutes.ts';
 import { loadTimeline } from './load-timeline.ts';
-import type { RetentionLimits } from './retention-limits.ts';
+import type { ReportPeriod } from './report-period.ts';
 import type { RecordDevice } from './select-series.ts';
 import { SeriesTotals, type Probe } from './series-totals.ts';
 import { VoidFigures } from './void-figures.ts';
 
 /** The time before a period that is read too, for the value that holds at its start and for the sensor's interval. */
 const LEAD_IN_MS = 48 * HOUR_MS;
-
-export interface ReportPeriod {
-  readonly days: readonly LocalDay[];
-  readonly fromMs: number;
-  /** End of the last day, or now if that is earlier. */
-  readonly toMs: number;
-  readonly retention: RetentionLimits;
-}
 
 /** Summarises one series by local day, and sets `mkt_24h` of its excursions, which includes voided readings. */
 export async function summariseSeries(

@@ -5,7 +5,7 @@ import type { MinuteRange } from '../../../core/records/held-readings.ts';
 import { MINUTE_MS, MINUTE_US } from '../../../core/time/units.ts';
 import { widenToRetained } from '../voids/check-void.ts';
 import { boundsOfPeriod, periodOfVoid } from '../voids/list-voids.ts';
-import type { ReportPeriod } from './daily-statistics.ts';
+import type { ReportPeriod } from './report-period.ts';
 import { SeriesTotals, type Probe, type WeightedRollups } from './series-totals.ts';
 
 interface Tally {
