@@ -126,7 +126,8 @@ const en = {
   note: 'Note (optional)',
   reviewed: 'Reviewed',
   notReviewed: 'Not yet',
-  reviewHint: 'The audit log will record that you reviewed these figures. This cannot be undone.',
+  reviewHint:
+    'The audit log will record that you reviewed these figures. This cannot be undone, and the devices can then no longer be erased.',
   only: (devices: string) => `Only ${devices}`,
   changedSinceReview: (devices: string) => `Figures have changed since this review: ${devices}`,
   chart: (metric: string) => `${metric}, lowest to highest. Dashed: limits. Shaded: data gaps.`,
@@ -136,6 +137,11 @@ const en = {
   withoutAlert: (time: string) =>
     `Out of range without an alert: ${time} (too brief, in maintenance, or no rule was active).`,
   upTo: (time: string) => `up to ${time}`,
+  continuedAs: {
+    merge: (metric: string) =>
+      `These readings were merged into ${metric}. Unless they have their own limits, they are compared with its limits.`,
+    'unit-correction': (metric: string) => `These are the readings of ${metric} from before its unit was corrected.`,
+  },
   deletedReadings: 'Deleted readings',
   deleted: (period: string, author: string, time: string) =>
     `Deleted readings, ${period}, which the figures leave out. Deleted by ${author} on ${time}.`,
@@ -273,7 +279,8 @@ const es: typeof en = {
   save: 'Guardar',
   none: 'Sin calibración registrada',
   calibrationEnded: 'Calibración finalizada',
-  reviewHint: 'El registro de auditoría guardará que usted revisó estas cifras. No se puede deshacer.',
+  reviewHint:
+    'El registro de auditoría guardará que usted revisó estas cifras. No se puede deshacer, y los dispositivos ya no se podrán borrar.',
   only: (devices) => `Solo ${devices}`,
   changedSinceReview: (devices) => `Las cifras cambiaron tras esta revisión: ${devices}`,
   chart: (metric) => `${metric}, de mínimo a máximo. Línea discontinua: límites. Sombreado: interrupciones.`,
@@ -282,6 +289,11 @@ const es: typeof en = {
   assumed: 'No consta ninguna regla en este tiempo, por lo que se usan los límites de la siguiente.',
   withoutAlert: (time) => `Fuera de rango sin alerta: ${time} (demasiado breve, en mantenimiento o sin regla activa).`,
   upTo: (time) => `hasta ${time}`,
+  continuedAs: {
+    merge: (metric) =>
+      `Estas lecturas se combinaron con ${metric}. Si no tienen límites propios, se comparan con los de esa métrica.`,
+    'unit-correction': (metric) => `Son las lecturas de ${metric} anteriores a la corrección de su unidad.`,
+  },
   deletedReadings: 'Lecturas eliminadas',
   deleted: (period, author, time) =>
     `Lecturas eliminadas, ${period}, que no cuentan en las cifras. Las eliminó ${author} el ${time}.`,

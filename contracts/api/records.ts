@@ -135,7 +135,7 @@ const reportDaySchema = z.object({
 });
 export type ReportDay = z.infer<typeof reportDaySchema>;
 
-/** What a void hides in the report's period. Where only hourly statistics remain, its bounds are widened to whole hours. */
+/** What a void hides in the report's period, and no earlier void does. Where only hourly statistics remain, its bounds are widened to whole hours. */
 const reportVoidSchema = voidSchema.omit({ device: true, metric: true, unit: true }).extend({
   readings: summary.readings,
   min: summary.min,
@@ -166,6 +166,8 @@ const reportMetricSchema = z.object({
   months: z.array(z.object({ month: z.string(), ...summary })),
   /** The days in service: from the device's creation or its first reading, whichever is earlier, until it was retired. */
   days: z.array(reportDaySchema),
+  /** The metric that it was merged into, or whose name it had until its unit was corrected. Its limits apply if this one has none. */
+  continued_as: z.object({ metric: z.string(), after: z.enum(['merge', 'unit-correction']) }).optional(),
   /** Readings this far apart always have a gap between them. */
   gap_minutes: z.number(),
   /** Deleted readings, oldest first. The figures leave them out, and the time for which they would count is a gap. */

@@ -152,8 +152,8 @@ class History {
     return timesMs.map((ms) => ({ ms, value: rawValueAt(ms * 1000) + offsetAt(ms) }));
   }
 
-  #kept(fromMs?: number, toMs?: number) {
-    const isKept = (ms: number): boolean => this.#voids.every((each) => ms < each.fromMs || ms >= each.toMs);
+  #kept(fromMs?: number, toMs?: number, voids = this.#voids) {
+    const isKept = (ms: number): boolean => voids.every((each) => ms < each.fromMs || ms >= each.toMs);
     return this.#readings(fromMs, toMs).filter(({ ms }) => isKept(ms));
   }
 
@@ -237,9 +237,9 @@ class History {
     );
     assert.deepEqual(
       metric.voids.map(({ id, readings, min, max }) => ({ id, readings, min, max })).sort((a, b) => a.id - b.id),
-      this.#voids.map(({ id, fromMs, toMs }) => ({
+      this.#voids.map(({ id, fromMs, toMs }, index) => ({
         id,
-        ...figuresOf(this.#readings(fromMs, toMs).map(({ value }) => value)),
+        ...figuresOf(this.#kept(fromMs, toMs, this.#voids.slice(0, index)).map(({ value }) => value)),
       })),
     );
     const isInGap = (ms: number) => metric.gaps.some(({ from, to }) => Date.parse(from) <= ms && ms < Date.parse(to));

@@ -42,6 +42,7 @@ export function MetricRecord({ metric, device, report, clock }: MetricRecordProp
   const deviceName = device.name ?? device.id;
   const title = `${deviceName}: ${format.label}`;
   const { limits, calibrations, later_calibration: later, out_of_range_without_alert_s: unalertedS } = metric;
+  const { continued_as: successor } = metric;
   const isMonthly = metric.days.length > MAX_DAILY_ROWS;
   const gapLimit = formatExactDuration(metric.gap_minutes * 60);
   const datesOf = (from: string, to: string | null) =>
@@ -84,6 +85,7 @@ export function MetricRecord({ metric, device, report, clock }: MetricRecordProp
     <>
       <ReportChart metric={metric} report={report} />
       <ul>
+        {successor && <li class="flagged">{t.continuedAs[successor.after](successor.metric)}</li>}
         <VoidRecords metric={metric} clock={clock} />
         {!metric.watched && <li class="flagged">{t.unwatched}</li>}
         {new Set(limits.map(({ min, max }) => `${min} ${max}`)).size > 1 && <li class="flagged">{t.limitsChanged}</li>}

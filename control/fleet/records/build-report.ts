@@ -8,7 +8,6 @@ import {
   type ReportMetric,
   type ReportQuery,
 } from '../../../contracts/api/records.ts';
-import { kineticScaleOf } from '../../../core/records/kinetic-temperature.ts';
 import { listLocalDays } from '../../../core/records/period.ts';
 import { successResult } from '../../../core/result.ts';
 import { DAY_MS } from '../../../core/time/units.ts';
@@ -22,17 +21,16 @@ import type { Stores } from '../../stores.ts';
 import { intersectZones } from '../../zone-scope.ts';
 import { listCalibrations } from '../calibrations/list-calibrations.ts';
 import { listMaintenancePeriods } from '../devices/maintenance-periods.ts';
-import { describeMetricWatch, loadRuleTargets } from '../devices/metric-watch.ts';
+import { loadRuleTargets } from '../devices/metric-watch.ts';
 import { IS_ABOUT_PRESENT_DEVICE_SQL, listErasedDevices } from '../erasure/erased-devices.ts';
-import { DIAGNOSTIC } from '../overview/sensor-tiles.ts';
 import { listVoids } from '../voids/list-voids.ts';
 import { findServiceStartMs, summariseSeries } from './daily-statistics.ts';
-import { loadLimitHistory } from './limit-history.ts';
 import { listExcursions } from './list-excursions.ts';
 import { listMutes } from './list-mutes.ts';
 import { loadPremises } from './premises.ts';
-import { limitAfter, loadRetentionLimits } from './retention-limits.ts';
 import type { ReportPeriod } from './report-period.ts';
+import { selectReportSeries } from './report-series.ts';
+import { limitAfter, loadRetentionLimits } from './retention-limits.ts';
 import { digestFigures, listReviews } from './reviews.ts';
 import { checkSelection, narrowToZone, pageSelectedDevices } from './select-series.ts';
 
@@ -61,27 +59,13 @@ export async function buildReport(
   const selected = await selectReportDevices(stores, actor, query, first.fromMs, erased.length > 0);
   if (!selected.ok) return selected;
   const ids = selected.value;
-  const { rows: numeric } = await database.query<NamedSeries>(
-    `SELECT device_id AS device, metric_id AS "metricId", name, unit FROM metrics
-     WHERE device_id = ANY($1) AND ($2::text[] IS NULL OR name = ANY($2)) AND is_number IS NOT false ORDER BY metric_id`,
-    [ids, query.metric ?? null],
-  );
   await waitUntilAlertsPersisted(stores);
   const retention = await loadRetentionLimits(stores, ids);
   const period = { days, fromMs: first.fromMs, toMs: Math.min(last.toMs, nowMs), retention };
   const range = { from: new Date(period.fromMs).toISOString(), to: new Date(period.toMs).toISOString() };
   const rules = new ActiveRuleCache(database);
-  const limitsOf = await loadLimitHistory(database, ids, period);
   const targets = await loadRuleTargets(database, ids);
-  const series: WatchedSeries[] = [];
-  for (const target of targets) {
-    const own: WatchedSeries[] = [];
-    for (const each of numeric.filter(({ device }) => device === target.device)) {
-      const { watched, band } = await describeMetricWatch(rules, target, each);
-      own.push({ ...each, watched, band, limits: limitsOf(target, each) });
-    }
-    series.push(...(query.watched === true ? selectWatched(own) : own));
-  }
+  const series = await selectReportSeries(database, rules, targets, query, period);
   if (series.length * days.length > MAX_SERIES_DAYS) {
     const size = `${series.length} metrics over ${days.length} days, more than ${MAX_SERIES_DAYS} daily rows`;
     return fieldErrorOutcome('device', `selects ${size}: choose fewer devices, metrics or days`);
@@ -99,16 +83,23 @@ export async function buildReport(
       const metrics: ReportMetric[] = [];
       for (const each of series.filter((one) => one.device === id)) {
         if (signal?.aborted === true) return fieldErrorOutcome('device', 'was not read: the request was cancelled');
-        const { watched, band, limits } = each;
+        const { watched, band, limits, continued_as: successor } = each;
         const offsets = allCalibrations.filter((one) => one.device === id && one.metric === each.name);
         const calibrations = selectInForce(offsets, period);
         const probe = { ...each, offsets, excursions: excursions.value };
         const voids = allVoids.filter((one) => one.device === id && one.metric === each.name);
         const statistics = await summariseSeries(database, probe, voids, period, query, { ...device, firstMs });
-        const wasDeletedEarlier = voids.some((one) => one.from === null) && statistics.voids.length === 0;
-        if (wasDeletedEarlier && statistics.readings === 0 && !watched && query.metric === undefined) continue;
+        if (each.isOptional && statistics.readings === 0 && statistics.voids.length === 0) continue;
         const later = calibrations.length > 0 ? undefined : await findLater(stores, offsets, each, period);
-        metrics.push({ ...statistics, watched, band, limits, calibrations, later_calibration: later });
+        metrics.push({
+          ...statistics,
+          watched,
+          band,
+          limits,
+          calibrations,
+          later_calibration: later,
+          continued_as: successor,
+        });
       }
       const maintenance = await listAllMaintenance(stores, actor, id, range);
       if (!maintenance.ok) return maintenance;
@@ -160,15 +151,6 @@ async function selectReportDevices(
   }
   const checked = await checkSelection(database, actor, { device });
   return checked.ok ? successResult(device) : checked;
-}
-
-interface WatchedSeries extends NamedSeries, Pick<ReportMetric, 'watched' | 'band' | 'limits'> {}
-
-/** @param series of one device */
-function selectWatched(series: readonly WatchedSeries[]): readonly WatchedSeries[] {
-  const measured = series.filter(({ name }) => !DIAGNOSTIC.test(name));
-  const watched = measured.filter((each) => each.watched || each.limits.length > 0);
-  return watched.length > 0 ? watched : measured.filter(({ unit }) => kineticScaleOf(unit) !== undefined);
 }
 
 function selectInForce(all: readonly Calibration[], period: ReportPeriod) {

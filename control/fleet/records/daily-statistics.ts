@@ -37,9 +37,10 @@ export async function summariseSeries(
     retainedFromMs,
     fromMs < limits.minutes ? Math.ceil(fromMs / HOUR_MS) * HOUR_MS : fromMs,
   );
-  // No readings are missing before a device was in service or after it was retired.
+  // No readings are missing before a device was in service or after it was retired, or after another metric took over.
   const { firstMs } = device;
-  const lastMs = Math.max(device.retired_at?.getTime() ?? Infinity, (timeline.ends.at(-1) ?? -Infinity) * MINUTE_MS);
+  const endMs = series.continued_as === undefined ? (device.retired_at?.getTime() ?? Infinity) : firstMs;
+  const lastMs = Math.max(endMs, (timeline.ends.at(-1) ?? -Infinity) * MINUTE_MS);
   const toMinute = (ms: number): number => Math.floor(ms / MINUTE_MS);
   const expected = [toMinute(Math.max(knownFromMs, firstMs)), toMinute(Math.min(toMs, lastMs))] as const;
   const fixedGap = query.gap_minutes ?? configuredGapMinutes(device.report_interval_s);

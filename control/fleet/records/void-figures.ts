@@ -31,7 +31,8 @@ export class VoidFigures {
         range: [covered.fromUs / MINUTE_US, covered.toUs / MINUTE_US],
       };
     });
-    this.#tallies.sort((a, b) => a.range[0] - b.range[0] || a.listed.id - b.listed.id);
+    // Where voids overlap, a reading counts for the one that was made first.
+    this.#tallies.sort((a, b) => a.listed.id - b.listed.id);
   }
 
   /** Counts the voided rollups, and returns the others. Call it in time order. */
@@ -40,7 +41,8 @@ export class VoidFigures {
     const voided = new Set<number>();
     for (const tally of this.#tallies) {
       const first = countBefore(starts, tally.range[0]);
-      const own = Array.from({ length: countBefore(starts, tally.range[1]) - first }, (_, at) => first + at);
+      const covered = Array.from({ length: countBefore(starts, tally.range[1]) - first }, (_, at) => first + at);
+      const own = covered.filter((at) => !voided.has(at));
       const counting = own.filter((at) => ((starts[at] ?? 0) + (weights[at] ?? 0)) * MINUTE_MS > this.#period.fromMs);
       for (const at of own) voided.add(at);
       if (counting.length === 0) continue;
@@ -59,7 +61,8 @@ export class VoidFigures {
   /** The voids that overlap the period or hide a value that would have counted in it, oldest first. */
   list(): ReportVoid[] {
     const { fromMs, toMs } = this.#period;
-    return this.#tallies.flatMap(({ listed, range: [from, to], totals }) => {
+    const oldestFirst = this.#tallies.toSorted((a, b) => a.range[0] - b.range[0] || 0);
+    return oldestFirst.flatMap(({ listed, range: [from, to], totals }) => {
       if (totals === undefined && (to * MINUTE_MS <= fromMs || from * MINUTE_MS >= toMs)) return [];
       const { readings = 0, min = null, max = null, out_of_range_s: outsideS = null } = totals?.summarise('') ?? {};
       return { ...listed, readings, min, max, out_of_range_s: outsideS };
