@@ -39,7 +39,17 @@ export const singleLineSchema = (maxLength: number) =>
     .trim()
     .min(1)
     .max(maxLength)
-    .regex(/^\P{Cc}*$/u, 'one line, without control characters');
+    .regex(/^\P{Cc}*$/u, 'must be one line, without control characters');
+
+/** These reverse the text that follows them, also beyond their own. */
+const DIRECTION_CONTROL = /[\u202A-\u202E\u2066-\u2069]/u;
+const VISIBLE_CHARACTER = /[^\s\p{Default_Ignorable_Code_Point}]/u;
+
+/** A line that reports or the audit log show to others, such as a reason. */
+export const recordedTextSchema = (maxLength: number) =>
+  singleLineSchema(maxLength)
+    .refine((text) => text === '' || VISIBLE_CHARACTER.test(text), 'must have a visible character')
+    .refine((text) => !DIRECTION_CONTROL.test(text), 'must not have characters that change the direction of text');
 
 /** Display name of the API token that acted; absent if a user did. */
 export const tokenNameField = { token_name: z.string().optional() };

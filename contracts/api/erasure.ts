@@ -1,9 +1,9 @@
 import { z } from 'zod';
-import { singleLineSchema, timestampSchema } from './common.ts';
+import { recordedTextSchema, timestampSchema } from './common.ts';
 
 export const MAX_ERASURE_REASON_LENGTH = 500;
 
-export const newErasureSchema = z.strictObject({ reason: singleLineSchema(MAX_ERASURE_REASON_LENGTH) });
+export const newErasureSchema = z.strictObject({ reason: recordedTextSchema(MAX_ERASURE_REASON_LENGTH) });
 export type NewErasure = z.infer<typeof newErasureSchema>;
 
 export const erasurePreviewSchema = z.object({
@@ -24,13 +24,15 @@ export const erasedDeviceSchema = z.object({
   id: z.string(),
   name: z.string().nullable(),
   site: z.string().nullable(),
-  /** Those of the caller's zones and sites that it was in. */
+  /** Those of the caller's zones that it was in, and of the sites where it has served. */
   zones: z.array(z.string()),
   /** When it was in service. */
   from: timestampSchema,
   to: timestampSchema,
   erased_at: timestampSchema,
   by: z.string(),
+  /** Current name of the author's account, followed by that of the token if one was used. */
+  by_name: z.string().nullable(),
   reason: z.string(),
   /** How many alerts were deleted with it. */
   alerts: z.int(),

@@ -6,7 +6,7 @@ CREATE TABLE erased_devices (
   device_id text NOT NULL,
   name text,
   site text,
-  -- The device's zones and site when it was erased, which decide who sees the record.
+  -- The device's zones when it was erased and all its sites, which decide who sees the record.
   zones text[] NOT NULL,
   in_service_from timestamptz NOT NULL,
   in_service_to timestamptz NOT NULL,

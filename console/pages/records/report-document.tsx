@@ -40,9 +40,11 @@ interface ErasedDeviceNoticeProps {
 function ErasedDeviceNotice({ erased, clock }: ErasedDeviceNoticeProps) {
   const { range, generatedBy } = recordTexts.value;
   const t = erasureTexts.value;
-  const name = [erased.name ?? erased.id, erased.site].filter(Boolean).join(', ');
+  const name = [erased.name === null ? erased.id : `${erased.name} (${erased.id})`, erased.site]
+    .filter(Boolean)
+    .join(', ');
   const period = range(clock.time(erased.from), clock.time(erased.to));
-  const erasure = generatedBy(clock.time(erased.erased_at), erased.by.replace(/^operator:/, ''));
+  const erasure = generatedBy(clock.time(erased.erased_at), erased.by_name ?? erased.by.replace(/^operator:/, ''));
   return (
     <p class="notice">
       <UnbrokenDates>{t.inReport(name, period, erasure, erased.alerts)}</UnbrokenDates> {t.reason}: {erased.reason}

@@ -9,6 +9,7 @@ import { deviceAuditSubject } from '../../security/audit/audit-entry.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { checkUpgradeFinished } from '../../upgrade-unfinished.ts';
 import { deviceNotFound, loadStoredDevices, rejectErasingDevice } from '../devices/stored-device.ts';
+import { loadSiteHistory } from '../records/audited-history.ts';
 import { deviceZonesSql } from '../zones/device-in-zone.ts';
 import {
   erasedDeviceColumns,
@@ -38,7 +39,7 @@ const SELECT_RECORDS = `
 /** Uploaded readings and their alerts can be older than the device. */
 const INSERT_ERASURE = `
   INSERT INTO erased_devices (device_id, name, site, zones, in_service_from, in_service_to, alerts, thumbprints, reason, erased_by)
-  SELECT d.id, d.name, d.site, ${deviceZonesSql()},
+  SELECT d.id, d.name, d.site, ARRAY(SELECT DISTINCT unnest(${deviceZonesSql()} || $6::text[]) ORDER BY 1),
     least(d.created_at, (SELECT min(raised_at) FROM alerts a WHERE ${isAlertOfDeviceSql('$1')}), (
       SELECT min(oldest.time) FROM metrics m CROSS JOIN LATERAL (
         SELECT time FROM readings_hour h WHERE h.device_id = $1 AND h.metric_id = m.metric_id ORDER BY time LIMIT 1) oldest
@@ -104,7 +105,9 @@ export async function eraseDevice(
     if (refusal !== undefined) return { ok: false, error: refusal };
     const { alerts } = preview.value;
     await retire(client, id, version);
-    const values = [id, alerts, reason, actor.name, actor.zones];
+    // Moving it to another site must not keep the erasure out of the first one's reports.
+    const sites = (await loadSiteHistory(client, [id], 0))(id).flatMap(({ value }) => value ?? []);
+    const values = [id, alerts, reason, actor.name, actor.zones, sites];
     const [erased] = (await client.query<ErasedDeviceRow>(INSERT_ERASURE, values)).rows.map(toErasedDevice);
     if (erased === undefined) throw new Error('the erasure was not stored');
     const before = { name: erased.name, site: erased.site, alerts };

@@ -1,5 +1,6 @@
 import type { Pool } from 'pg';
 import type { ErasedDevice } from '../../../contracts/api/erasure.ts';
+import { authorNameSql } from '../../identity/tokens/token-names.ts';
 import type { ZoneScope } from '../../zone-scope.ts';
 
 type Queryable = Pick<Pool, 'query'>;
@@ -35,6 +36,7 @@ export interface ErasedDeviceRow extends Omit<ErasedDevice, 'from' | 'to' | 'era
 /** @param zones placeholder of the caller's zones, such as `$1` */
 export const erasedDeviceColumns = (zones: string): string => `
   device_id AS id, name, site, in_service_from AS "from", in_service_to AS "to", erased_at, erased_by AS by, reason, alerts,
+  ${authorNameSql('erased_by')} AS by_name,
   ARRAY(SELECT zone FROM unnest(zones) zone WHERE ${zones}::text[] IS NULL OR zone = ANY(${zones})) AS zones`;
 
 export const toErasedDevice = (row: ErasedDeviceRow): ErasedDevice => ({

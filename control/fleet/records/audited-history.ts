@@ -42,7 +42,7 @@ const OLDEST_RETAINED = `
 const parseEntry = (entry: string) => JSON.parse(entry) as AuditEvent;
 
 async function loadEarlierValues<T>(
-  database: Pool,
+  database: Pick<Pool, 'query'>,
   devices: readonly string[],
   sinceMs: number,
   { field, schema }: { readonly field: string; readonly schema: z.ZodType<T> },
@@ -72,7 +72,7 @@ export const loadEarlierTags = (database: Pool, devices: readonly string[], sinc
  * Returns a function that lists a device's site ids since a time, oldest first; null for a time without a site. The last
  * one is today's, and lasts until Infinity.
  */
-export async function loadSiteHistory(database: Pool, devices: readonly string[], sinceMs: number) {
+export async function loadSiteHistory(database: Pick<Pool, 'query'>, devices: readonly string[], sinceMs: number) {
   const earlierOf = await loadEarlierValues(database, devices, sinceMs, {
     field: 'site_id',
     schema: z.string().nullable(),

@@ -7,6 +7,7 @@ import {
   type SeriesKey,
 } from '../../../platform/postgres/readings/series-query.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
+import { authorNameSql } from '../../identity/tokens/token-names.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { isoTimeSql } from '../devices/maintenance-periods.ts';
@@ -15,8 +16,7 @@ import { deviceNotFound } from '../devices/stored-device.ts';
 const VOIDS = `
   SELECT v.id::float8, v.device_id AS device, m.name AS metric, m.unit, ${isoTimeSql('v.from_at')} AS from,
     ${isoTimeSql('v.to_at')} AS to, v.reason, v.recorded_by AS by,
-    coalesce((SELECT name FROM accounts WHERE 'operator:' || handle = v.recorded_by),
-             (SELECT name FROM machine_tokens WHERE 'token:' || id = v.recorded_by)) AS name,
+    ${authorNameSql('v.recorded_by')} AS name,
     ${isoTimeSql('v.recorded_at')} AS recorded_at
   FROM reading_voids v JOIN metrics m USING (device_id, metric_id) WHERE v.device_id = ANY($1) ORDER BY v.id DESC`;
 

@@ -4,6 +4,12 @@ import type { Pool } from 'pg';
 export const tokenNameSql = (column: string): string =>
   `(SELECT token.name FROM machine_tokens token WHERE token.id = substring(${column} FROM '^(?:operator:)?token:(.+)$'))`;
 
+/** SQL expression for the person behind an author column, such as `Ana Ruiz` or `Ana Ruiz (token Scripts)`; null if there is none. */
+export const authorNameSql = (column: string): string =>
+  `coalesce((SELECT account.name FROM accounts account WHERE 'operator:' || account.handle = ${column}),
+    (SELECT account.name || ' (token ' || token.name || ')' FROM machine_tokens token
+     JOIN accounts account ON account.id = token.account_id WHERE 'token:' || token.id = ${column}))`;
+
 /** Maps each `token:<id>` among the actors to the token's name. Includes revoked tokens. */
 export async function loadTokenNames(
   database: Pool,

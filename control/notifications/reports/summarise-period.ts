@@ -7,11 +7,13 @@ import {
   type ReportVoid,
 } from '../../../contracts/api/records.ts';
 import { probesOfExcursion } from '../../../core/records/excursion-mkt.ts';
-import { periodStartMs } from '../../../core/records/period.ts';
+import { periodEndMs, periodStartMs } from '../../../core/records/period.ts';
 import type { ScheduledPeriod } from '../../../core/records/report-period.ts';
 import { successResult } from '../../../core/result.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
+import { listErasedDevices } from '../../fleet/erasure/erased-devices.ts';
 import { buildReport } from '../../fleet/records/build-report.ts';
+import { loadPremises } from '../../fleet/records/premises.ts';
 import { checkSelection } from '../../fleet/records/select-series.ts';
 import { deviceSiteIdSql } from '../../fleet/zones/device-in-zone.ts';
 import { findSite } from '../../fleet/zones/find-site.ts';
@@ -41,6 +43,7 @@ export async function selectDevices(
   actor: Actor,
   { devices, tags, sites }: Pick<StoredSchedule, 'devices' | 'tags' | 'sites'>,
   fromMs: number,
+  mayBeEmpty = false,
 ): Promise<Outcome<string[]>> {
   const checked = await checkSelection(database, actor, { device: devices });
   if (!checked.ok) return checked;
@@ -57,7 +60,8 @@ export async function selectDevices(
      ORDER BY id LIMIT ${MAX_REPORT_DEVICES + 1}`,
     [actor.zones, devices, tags, new Date(fromMs), sites],
   );
-  if (rows.length > 0 && rows.length <= MAX_REPORT_DEVICES) return successResult(rows.map(({ id }) => id));
+  if ((rows.length > 0 || mayBeEmpty) && rows.length <= MAX_REPORT_DEVICES)
+    return successResult(rows.map(({ id }) => id));
   const needed = `must select 1 to ${MAX_REPORT_DEVICES} devices that are in service`;
   return sites.length > 0
     ? fieldErrorOutcome('sites', `with the devices and tags ${needed}`)
@@ -75,11 +79,14 @@ export async function summarisePeriod(
   if (schedule.channel === null) return errorOutcome('not-found', 'the channel of this schedule was removed');
   const author = await findAuthor(stores, schedule);
   if (!author.ok) return author;
-  const ids = await selectDevices(stores, author.value, schedule, periodStartMs(from, timeZone));
+  const fromMs = periodStartMs(from, timeZone);
+  const toMs = periodEndMs(to, timeZone);
+  const erased = (await listErasedDevices(stores.database, author.value.zones, { fromMs, toMs })).filter(
+    ({ zones }) => !hasOnlySites(schedule) || zones.some((zone) => schedule.sites.includes(zone)),
+  );
+  const ids = await selectDevices(stores, author.value, schedule, fromMs, erased.length > 0);
   if (!ids.ok) return ids;
   const devices = [];
-  let premises: Premises | null = null;
-  let erased: readonly ErasedDevice[] = [];
   let hasExpiredData = false;
   for (const id of ids.value) {
     const report = await buildReport(
@@ -90,8 +97,6 @@ export async function summarisePeriod(
     );
     if (!report.ok) return report;
     devices.push(...report.value.devices.map(summariseDevice));
-    premises = report.value.premises;
-    erased = report.value.erased_devices;
     hasExpiredData ||= Object.values(report.value.retained_from).some((time) => time !== null);
   }
   devices.sort((a, b) => a.name.localeCompare(b.name, schedule.language, { numeric: true }));
@@ -99,12 +104,10 @@ export async function summarisePeriod(
     from,
     to,
     calendar: { period: schedule.period, time_zone: timeZone },
-    premises,
+    premises: await loadPremises(stores.database),
     sites: await loadSiteNames(stores.database, author.value, schedule),
     devices,
-    erased: erased.filter(
-      ({ zones }) => !hasOnlySites(schedule) || zones.some((zone) => schedule.sites.includes(zone)),
-    ),
+    erased,
     hasExpiredData,
   });
 }

@@ -37,7 +37,7 @@ const en = {
     'rule-deleted': 'the rule was deleted',
     // Deleting a rule disables it first.
     'rule-disabled': 'the rule is no longer in use',
-    'device-disabled': 'the device was disabled',
+    'device-disabled': 'the device was disabled or removed',
     maintenance: 'the device was put in maintenance',
     changed: 'the configuration changed',
   },
@@ -141,7 +141,7 @@ const es: typeof en = {
   unwatchedBecause: {
     'rule-deleted': 'se eliminó la regla',
     'rule-disabled': 'la regla ya no está en uso',
-    'device-disabled': 'se desactivó el dispositivo',
+    'device-disabled': 'se desactivó el dispositivo o se retiró',
     maintenance: 'se puso el dispositivo en mantenimiento',
     changed: 'cambió la configuración',
   },

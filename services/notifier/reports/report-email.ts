@@ -29,7 +29,10 @@ export function renderReportEmail(summary: ReportSummary, schedule: ReportSchedu
   const sections = [...erased.map((device) => describeErased(device, schedule)), ...blocks.flat()];
   const title = t.titles[schedule.period];
   const verdict = joinNonEmpty(
-    [t.verdict(devices.length, flagged), erased.length > 0 ? t.erasedCount(erased.length) : ''],
+    [
+      devices.length > 0 ? t.verdict(devices.length, flagged) : '',
+      erased.length > 0 ? t.erasedCount(erased.length) : '',
+    ],
     ' ',
   );
   const scope = joinNonEmpty([premises?.name, ...(sites.length === 1 ? sites : []), t.range(from, to)], ', ');
@@ -40,7 +43,11 @@ export function renderReportEmail(summary: ReportSummary, schedule: ReportSchedu
     `${t.range(from, to)} (${timeZone})`,
     summary.hasExpiredData ? t.expired : '',
   ].filter((line) => line !== '');
-  const query = { devices: devices.map(({ id }) => id).join(), from, to, time_zone: timeZone, show: 'report' };
+  const ids = devices.map(({ id }) => id).join();
+  const [zone] = schedule.sites;
+  // Without devices, the link would select all of them.
+  const selection = ids === '' && zone !== undefined ? { zone } : { devices: ids };
+  const query = { ...selection, from, to, time_zone: timeZone, show: 'report' };
   const url = `${publicUrl}/records?${new URLSearchParams(query).toString()}`;
   const text = [
     [title, ...intro].join('\n'),
@@ -85,14 +92,15 @@ function describeErased(device: ErasedDevice, { language, time_zone: timeZone }:
   const t = REPORT_TEXTS[language];
   // Swedish has the ISO order.
   const day = (at: string): string => new Date(at).toLocaleDateString('sv', { timeZone });
+  const name = device.name === null ? device.id : `${device.name} (${device.id})`;
   const facts = [
     [t.inService, t.range(day(device.from), day(device.to))],
-    [t.erasedBy, `${device.by.replace(/^operator:/, '')}, ${day(device.erased_at)}`],
+    [t.erasedBy, `${device.by_name ?? device.by.replace(/^operator:/, '')}, ${day(device.erased_at)}`],
     [t.erasureReason, device.reason],
     [t.erasedAlerts, String(device.alerts)],
   ];
   return {
-    heading: stripControlCharacters(t.erasedDevice(joinNonEmpty([device.name ?? device.id, device.site ?? ''], ', '))),
+    heading: stripControlCharacters(t.erasedDevice(joinNonEmpty([name, device.site ?? ''], ', '))),
     facts,
   };
 }

@@ -171,6 +171,19 @@ test('an erased device leaves its schedule, and the email lists it with its reas
   assert.match(partOf(mail!, 'text/html'), /&lt;b&gt;Test&lt;\/b&gt; unit/);
 });
 
+test('a site whose only device is erased gets an email that says so', async () => {
+  await using site = await openSchedule();
+  await insertSite(site.database, 'kitchen', 'Kitchen');
+  await site.edit({ sites: ['kitchen'] });
+  await site.stores.redis.set(redisKeys.registryVersion, 1e6);
+  await site.ask('POST', '/v1/devices/fridge-1/erasure', { reason: 'Test' });
+  await site.database.query(`UPDATE devices SET site = NULL WHERE id = 'fridge-1'`);
+  await site.catchUp();
+  await site.send();
+  const text = partOf(site.server.mails[0] ?? assert.fail('no email'), 'text/plain');
+  assert.match(text, /^Erased devices, whose data.*zone=kitchen.*Erased device: Cámara 1 \(fridge-1\)/ms);
+});
+
 test('the email lists a void with what it hides, and its reason as text', async () => {
   await using site = await openSchedule();
   const bounds = { from: '2025-10-26T10:00:00Z', to: '2025-10-26T10:30:00Z' };

@@ -249,4 +249,9 @@ test("reports that overlap an erased device's life list it within the caller's z
   assert.deepEqual([none, unchanged[0]?.digest], [[], digest]);
   await stores.database.query(`UPDATE devices SET site = NULL WHERE id = $1`, [ID]);
   assert.deepEqual((await report(north, { zone: 'north' })).erased_devices, [erased]);
+
+  valueOf(await updateDevice(stores, ADMIN, 'fridge', { site: 'north' }));
+  const moved = valueOf(await eraseDevice(stores, north, 'fridge', REASON)).result;
+  assert.deepEqual(moved.zones, ['north']);
+  assert.deepEqual((await report(south, { zone: 'south' })).erased_devices, [{ ...moved, zones: ['south'] }]);
 });
