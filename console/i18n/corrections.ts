@@ -20,7 +20,7 @@ const en = {
   merge: 'Merge into…',
   mergeTitle: (metric: string) => `Merge ${metric}`,
   mergeHint: (metric: string, target: string) =>
-    `The readings of ${metric} up to now will appear in the charts of ${target}. ${metric} disappears from this page until the device sends it again. No reading is deleted, and rules, alerts, reports and exports stay as they are.`,
+    `The readings of ${metric} up to now will appear in the charts of ${target}. ${metric} disappears from this page until the device sends it again. No reading is deleted. Rules, alerts and exports stay as they are, and reports list both metrics.`,
   mergeTarget: 'Merge into',
   mergeConfirm: 'Merge',
   hasLimits: (metric: string, target: string) => `The limits of ${metric} will not apply to ${target}.`,
@@ -36,20 +36,22 @@ const en = {
   to: 'To',
   reason: 'Reason',
   reasonHint: 'Reports show it, with your name.',
-  invalidPeriod: 'Enter a start, and a later end.',
+  invalidPeriod: 'Enter a start, and an end that is not earlier.',
   noReadings: 'There are no readings in this period.',
   willDisappear: (count: string, isOne: boolean, extremes: string) =>
     `${count} ${isOne ? 'reading' : 'readings'}${extremes} will disappear from charts, current values, Grafana, backtests and the figures of reports.`,
   period: (from: string, to: string) => `${from} to ${to}`,
   metricDisappears: 'The metric disappears from this page until the device sends it again.',
   willStay:
-    'Alerts, excursions and exports keep the readings, and reports list the deletion with its extremes. You can undo it.',
+    "Alerts, excursions and exports keep the readings, and the metric's reports list the deletion with its extremes. You can undo it.",
   alertsStay: (count: number) =>
     count === 1 ? "The device's alert in this period stays." : `The device's ${count} alerts in this period stay.`,
-  mergedStay: (metrics: string) => `The readings merged from ${metrics} are not deleted.`,
+  mergedStay: (metrics: string) =>
+    `The chart also shows the readings merged from ${metrics}. To delete those, choose their metric in Delete readings.`,
+  limitsStay: 'Its limits stay. If the device no longer sends it, remove them first, or it counts as a silent probe.',
   readingsDeleted: (metric: string) => `The selected readings of ${metric} are deleted`,
   metricDeleted: (metric: string) => `${metric} is deleted`,
-  restored: (metric: string) => `The readings of ${metric} are restored`,
+  restored: (metric: string) => `The deletion of readings of ${metric} is undone`,
   leftOutOfChart: (who: string) => `The chart leaves out readings that ${who} deleted:`,
   title: 'Deleted and merged readings',
   allUpTo: (time: string) => `All readings up to ${time}`,
@@ -74,7 +76,7 @@ const es: typeof en = {
   merge: 'Combinar con…',
   mergeTitle: (metric) => `Combinar ${metric}`,
   mergeHint: (metric, target) =>
-    `Las lecturas de ${metric} hasta ahora aparecerán en los gráficos de ${target}. ${metric} desaparece de esta página hasta que el dispositivo la envíe de nuevo. No se elimina ninguna lectura, y las reglas, las alertas, los informes y las exportaciones no cambian.`,
+    `Las lecturas de ${metric} hasta ahora aparecerán en los gráficos de ${target}. ${metric} desaparece de esta página hasta que el dispositivo la envíe de nuevo. No se elimina ninguna lectura. Las reglas, las alertas y las exportaciones no cambian, y los informes incluyen ambas métricas.`,
   mergeTarget: 'Combinar con',
   mergeConfirm: 'Combinar',
   hasLimits: (metric, target) => `Los límites de ${metric} no se aplicarán a ${target}.`,
@@ -90,20 +92,23 @@ const es: typeof en = {
   to: 'Hasta',
   reason: 'Motivo',
   reasonHint: 'Aparece en los informes, con su nombre.',
-  invalidPeriod: 'Indique un inicio y un final posterior.',
+  invalidPeriod: 'Indique un inicio y un final que no sea anterior.',
   noReadings: 'No hay lecturas en este periodo.',
   willDisappear: (count, isOne, extremes) =>
     `${count} ${isOne ? 'lectura' : 'lecturas'}${extremes} ${isOne ? 'desaparecerá' : 'desaparecerán'} de los gráficos, los valores actuales, Grafana, las pruebas con datos históricos y las cifras de los informes.`,
   period: (from, to) => `De ${from} a ${to}`,
   metricDisappears: 'La métrica desaparece de esta página hasta que el dispositivo la envíe de nuevo.',
   willStay:
-    'Las alertas, las desviaciones y las exportaciones conservan las lecturas, y los informes indican la eliminación con sus extremos. Se puede deshacer.',
+    'Las alertas, las desviaciones y las exportaciones conservan las lecturas, y los informes de la métrica indican la eliminación con sus extremos. Se puede deshacer.',
   alertsStay: (count) =>
     count === 1 ? 'Se conserva 1 alerta de este periodo.' : `Se conservan ${count} alertas de este periodo.`,
-  mergedStay: (metrics) => `Las lecturas combinadas de ${metrics} no se eliminan.`,
+  mergedStay: (metrics) =>
+    `El gráfico también muestra las lecturas combinadas de ${metrics}. Para eliminarlas, elija su métrica en Eliminar lecturas.`,
+  limitsStay:
+    'Sus límites se conservan. Si el dispositivo ya no la envía, quítelos antes, o contará como una sonda sin lecturas.',
   readingsDeleted: (metric) => `Se eliminaron las lecturas seleccionadas de ${metric}`,
   metricDeleted: (metric) => `Se eliminó ${metric}`,
-  restored: (metric) => `Se restauraron las lecturas de ${metric}`,
+  restored: (metric) => `Se deshizo la eliminación de lecturas de ${metric}`,
   leftOutOfChart: (who) => `El gráfico omite las lecturas que eliminó ${who}:`,
   title: 'Lecturas eliminadas y combinadas',
   allUpTo: (time) => `Todas las lecturas hasta ${time}`,

@@ -414,7 +414,7 @@ export const en = {
     retired: (day: string) => `Retired on ${day}`,
     retire: 'Retire…',
     retireTitle: (name: string) => `Retire ${name}?`,
-    retireHint: 'Its history is kept. Its ID and keys cannot be reused.',
+    retireHint: 'Its history is kept, and you can restore it. Only erasing it frees its ID.',
     retireConfirm: 'Retire device',
     isRetired: (name: string) => `${name} retired`,
     restore: 'Restore',

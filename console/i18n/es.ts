@@ -423,7 +423,7 @@ export const es: Texts = {
     retired: (day) => `Retirado el ${day}`,
     retire: 'Retirar…',
     retireTitle: (name) => `¿Retirar ${name}?`,
-    retireHint: 'Su historial se conserva. Su ID y sus claves no se pueden reutilizar.',
+    retireHint: 'Su historial se conserva y puede restaurarlo. Su ID solo queda libre si lo borra.',
     retireConfirm: 'Retirar dispositivo',
     isRetired: (name) => `${name} retirado`,
     restore: 'Restaurar',

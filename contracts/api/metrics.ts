@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { singleLineSchema, timestampSchema } from './common.ts';
+import { recordedTextSchema, timestampSchema } from './common.ts';
 
 /** How people see a metric: `/v1/devices/{id}/metrics/{metric}`. */
 
@@ -12,7 +12,7 @@ export const metricDisplayFields = {
 };
 
 export const metricChangeSchema = z.strictObject({
-  label: singleLineSchema(MAX_METRIC_LABEL_LENGTH).nullable().optional().describe('Null removes the label.'),
+  label: recordedTextSchema(MAX_METRIC_LABEL_LENGTH).nullable().optional().describe('Null removes the label.'),
   hidden: z.boolean().optional(),
   merged_into: z
     .string()

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { singleLineSchema, timestampSchema } from './common.ts';
+import { recordedTextSchema, timestampSchema } from './common.ts';
 
 /** Voids: readings that an admin has deleted. They stay in storage, so a void can be undone. */
 
@@ -22,7 +22,7 @@ export const voidSchema = z.object({
   reason: z.string(),
   /** The author's actor name, such as `operator:ana`. */
   by: z.string(),
-  /** Current name of the author's account or token. */
+  /** Current name of the author's account, followed by that of the token if one was used. */
   name: z.string().nullable(),
   recorded_at: timestampSchema,
 });
@@ -37,6 +37,8 @@ export const voidCheckSchema = z.object({
   max: z.number().nullable(),
   /** The device's alerts in that time, on any metric. They stay. */
   alerts: z.int(),
+  /** If it deletes the metric, the ids of the rules that go on watching it. */
+  watched_by: z.array(z.string()),
   warnings: z.array(z.string()),
 });
 export type VoidCheck = z.infer<typeof voidCheckSchema>;
@@ -54,7 +56,7 @@ const selectionFields = {
   from: boundSchema.optional(),
   to: boundSchema.optional(),
 };
-const reasonSchema = singleLineSchema(MAX_VOID_REASON_LENGTH);
+const reasonSchema = recordedTextSchema(MAX_VOID_REASON_LENGTH);
 
 export const newVoidSchema = z.strictObject({ ...selectionFields, reason: reasonSchema });
 export type NewVoid = z.infer<typeof newVoidSchema>;

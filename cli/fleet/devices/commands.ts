@@ -91,7 +91,8 @@ export function addDeviceCommands(program: Command): void {
     );
   addBulkCommand(devices, {
     usage: 'retire [device...]',
-    description: 'take devices out of service; their history is kept, and their ids and keys cannot be reused',
+    description:
+      'take devices out of service; their history and ids are kept, and "devices enable --retired" restores them',
     examples: ['devices retire dev-101 dev-102', 'devices retire --prefix openeew-'],
   })
     .option('--yes', 'do not ask before retiring by --tag or --prefix')

@@ -93,7 +93,7 @@ export function retireDevices(ids: readonly string[], options: DeviceStateOption
   return setDeviceState(ids, options, {
     state: 'retired',
     result: { retired: true },
-    note: ': its readings and alerts are kept, and its id and keys cannot be reused',
+    note: ': its readings and alerts are kept, and only erasing it frees its id',
     write: (stores, id) => control.retireDevice(stores, localOperator(), id),
   });
 }

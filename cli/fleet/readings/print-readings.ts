@@ -34,11 +34,7 @@ export async function printReadings(device: string, options: ReadingOptions): Pr
     throw new CommandFailure(`${listed.error.detail}: see "telltale devices list"`, { code: 'not-found' });
   }
   const readings = unwrapOutcome(listed);
-  printResult(
-    options,
-    { device, readings },
-    options.csv === true ? formatCsv(HEADERS, readings.map(cells)) : table(readings),
-  );
+  printResult(options, { device, readings }, options.csv === true ? csv(readings) : table(readings));
   const [oldest] = readings;
   if (readings.length < limit || oldest === undefined) return;
   // Other metrics may have readings at the oldest time too, so the next page includes that time.
@@ -46,6 +42,13 @@ export async function printReadings(device: string, options: ReadingOptions): Pr
   printNotice(
     `showing the newest ${limit}; for older readings, raise --limit or set --to ${nextTo}, which repeats the oldest time`,
   );
+}
+
+/** As in exports, the column `void` exists only if a reading is deleted. */
+function csv(readings: readonly StoredReading[]) {
+  if (!readings.some((reading) => reading.void)) return formatCsv(HEADERS, readings.map(cells));
+  const rows = readings.map((reading) => [...cells(reading), reading.void ?? null]);
+  return formatCsv([...HEADERS, 'void'], rows);
 }
 
 function cells({ time, metric, value, sum, unit, received_at: receivedAt, late }: StoredReading) {

@@ -55,11 +55,13 @@ function describeHidden({ readings, min, max, unit }: VoidCheck): string {
   const count = `${readings} ${readings === 1 ? 'reading' : 'readings'}`;
   if (min === null) return count;
   const values = min === max ? `${min}` : `${min} to ${max}`;
-  return `${count} (${[values, unit ?? ''].join(' ').trim()})`;
+  return unit === null ? `${count} (value ${values})` : `${count} (${values} ${unit})`;
 }
 
 function printWhatStays({ alerts, warnings }: VoidCheck): void {
-  printNotice(`alerts stay (${alerts} in that time), and so do the readings in exports; reports list the void`);
+  printNotice(
+    `the device's alerts stay (${alerts} in that time), and so do the readings in exports; reports of the metric list the void`,
+  );
   printWarnings(warnings);
 }
 

@@ -46,8 +46,13 @@ function originOf({ via, from }: AuditLogEntry): string {
 
 function describe({ before, after }: AuditLogEntry): string {
   if (before === null || after === null) return textOf(after ?? before ?? {});
-  return Object.keys(after)
-    .map((name) => `${name}: ${JSON.stringify(before[name] ?? null)} → ${JSON.stringify(after[name])}`)
+  return [...new Set([...Object.keys(after), ...Object.keys(before)])]
+    .flatMap((name) => {
+      const old = JSON.stringify(before[name] ?? null);
+      const now = JSON.stringify(after[name] ?? null);
+      if (old === now) return old === 'null' ? [] : `${name}: ${old}`;
+      return Object.hasOwn(after, name) ? `${name}: ${old} → ${now}` : `${name}: was ${old}`;
+    })
     .join(', ');
 }
 

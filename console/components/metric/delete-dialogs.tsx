@@ -28,7 +28,7 @@ export function DeleteReadingsDialog({ range, ...props }: MetricDialogProps & { 
   const [to, setTo] = useState(toLocalInput(initial.to));
   const start = parseLocalInput(from, initial.from);
   const end = parseLocalInput(to, initial.to);
-  const bounds = start < end ? { from: new Date(start).toISOString(), to: new Date(end).toISOString() } : undefined;
+  const bounds = start <= end ? { from: new Date(start).toISOString(), to: new Date(end).toISOString() } : undefined;
   const names = new Set([
     ...device.metrics.map(({ name }) => name),
     ...(device.merges ?? []).map((each) => each.metric),

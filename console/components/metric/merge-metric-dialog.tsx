@@ -2,6 +2,7 @@ import { useState } from 'preact/hooks';
 import type { Device } from '../../../contracts/api/devices.ts';
 import { rulesApi } from '../../../contracts/api/endpoints/rules.ts';
 import { devicePathParam } from '../../../core/identity/derive-device-id.ts';
+import { closestWord } from '../../../core/text/closest-word.ts';
 import { useApi } from '../../api/use-api.ts';
 import { correctionTexts } from '../../i18n/corrections.ts';
 import { Dialog } from '../dialog.tsx';
@@ -32,7 +33,7 @@ export function MergeMetricDialog({ onClose, ...props }: MetricDialogProps) {
   const { device, metric } = props;
   const [targets] = useState(() => mergeTargetsOf(device, metric));
   const earlier = device.merges?.find((merge) => merge.metric === metric)?.merged_into;
-  const [target, setTarget] = useState(earlier ?? targets[0] ?? '');
+  const [target, setTarget] = useState(earlier ?? closestWord(metric, targets) ?? targets[0] ?? '');
   const limits = useApi(rulesApi.listLimits, { params: { id: devicePathParam(device.id) } });
   const bandOf = (name: string) => limits.data.value?.items.find((each) => each.metric === name)?.band ?? null;
   const losesLimits = bandOf(metric) !== null && JSON.stringify(bandOf(metric)) !== JSON.stringify(bandOf(target));

@@ -4,6 +4,7 @@ import { voidsApi } from '../../../contracts/api/endpoints/voids.ts';
 import type { MetricChange } from '../../../contracts/api/metrics.ts';
 import type { ReadingVoid } from '../../../contracts/api/voids.ts';
 import { devicePathParam } from '../../../core/identity/derive-device-id.ts';
+import { ApiError } from '../../api/api-error.ts';
 import { callApi } from '../../api/api.ts';
 import { serverNowMs } from '../../api/clock.ts';
 import { hasRole } from '../../api/permissions.ts';
@@ -44,7 +45,12 @@ export function showWithUndo(text: string, undo: () => Promise<unknown>): void {
 }
 
 export async function undoVoid({ device, onChanged }: Omit<MetricProps, 'metric'>, id: number): Promise<void> {
-  await callApi(voidsApi.undo, { params: { id: devicePathParam(device.id), void: String(id) } });
+  try {
+    await callApi(voidsApi.undo, { params: { id: devicePathParam(device.id), void: String(id) } });
+  } catch (error) {
+    const isUndone = error instanceof ApiError && error.status === 404;
+    if (!isUndone) throw error;
+  }
   onChanged();
 }
 

@@ -45,7 +45,14 @@ export function VoidDialog({ title, submitLabel, bounds, children, onClose, ...p
   return (
     <Dialog {...{ title, submitLabel, onClose }} isSubmitDisabled={check === undefined || isEmpty} onSubmit={save}>
       {children}
-      <TextField label={t.reason} hint={t.reasonHint} name="reason" required maxLength={MAX_VOID_REASON_LENGTH} />
+      <TextField
+        label={t.reason}
+        hint={t.reasonHint}
+        name="reason"
+        required
+        pattern=".*\S.*"
+        maxLength={MAX_VOID_REASON_LENGTH}
+      />
       <div class="void-effects" role="status">
         {bounds === undefined && <p>{t.invalidPeriod}</p>}
         {error !== undefined && <p>{describeError(error)}</p>}
@@ -55,6 +62,7 @@ export function VoidDialog({ title, submitLabel, bounds, children, onClose, ...p
             {isMetric && t.metricDisappears}
           </p>
         )}
+        {check && check.watched_by.length > 0 && <p class="flagged">{t.limitsStay}</p>}
         {merged.length > 0 && <p>{t.mergedStay(merged.join(', '))}</p>}
         {check && !isEmpty && (
           <p>

@@ -99,7 +99,7 @@ export const lifeCycle = {
   clearSite: 'Remove the site',
   clearOwner: 'Remove the owner',
   disableHint: 'Their messages are rejected and their active alerts end, until you enable them again.',
-  retireHint: 'Their history is kept. Their IDs and keys cannot be reused.',
+  retireHint: 'Their history is kept, and you can restore them. Only erasing one frees its ID.',
   retireConfirm: 'Retire',
   changed: (count: number) => (count === 0 ? 'Nothing to change' : `${devices(count)} changed`),
 };

@@ -100,7 +100,7 @@ export const lifeCycle: typeof en = {
   clearSite: 'Quitar el sitio',
   clearOwner: 'Quitar el propietario',
   disableHint: 'Sus mensajes se rechazan y sus alertas activas terminan, hasta que los active de nuevo.',
-  retireHint: 'Se conserva su historial. Sus ID y claves no se pueden reutilizar.',
+  retireHint: 'Se conserva su historial y puede restaurarlos. Un ID solo queda libre al borrar su dispositivo.',
   retireConfirm: 'Retirar',
   changed: (count) =>
     count === 0 ? 'Nada que cambiar' : `${devices(count)} ${plural(count, 'modificado', 'modificados')}`,

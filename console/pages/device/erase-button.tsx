@@ -105,7 +105,7 @@ function Confirmation({ device, preview, onClose, onStarted }: StepProps & { rea
           <li>{t.copies}</li>
         </ul>
       </div>
-      <TextField label={t.reason} name="reason" required maxLength={MAX_ERASURE_REASON_LENGTH} />
+      <TextField label={t.reason} name="reason" required pattern=".*\S.*" maxLength={MAX_ERASURE_REASON_LENGTH} />
     </Dialog>
   );
 }

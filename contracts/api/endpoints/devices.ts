@@ -78,7 +78,7 @@ export const devicesApi = {
   }),
   retire: operator(
     'DELETE /v1/devices/:id',
-    'Retire a device; its history is retained, and its id and keys cannot be reused',
+    'Retire a device; its history is retained, and only an erasure frees its id',
     device,
   ),
   previewErasure: admin(

@@ -103,7 +103,7 @@ export async function disableDevice(
   }));
 }
 
-/** Retires a device. Its history is retained, and its id and keys cannot be reused. */
+/** Retires a device. Its history is retained, and only an erasure frees its id. */
 export async function retireDevice(
   stores: DatabaseStore,
   actor: Actor,

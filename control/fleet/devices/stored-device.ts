@@ -87,6 +87,6 @@ export function rejectRetiredDevice({ device: id, is_erasing: isErasing }: Store
   readonly error: OperationError;
 } {
   if (isErasing) return rejectErasingDevice(id);
-  const detail = `${id} is retired: give the new device another id, or re-enable the retired one`;
+  const detail = `${id} is retired: give the new device another id, re-enable the retired one, or erase it to free its id`;
   return failureResult({ code: 'device-retired', detail, about: id });
 }

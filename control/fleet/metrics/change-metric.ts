@@ -1,19 +1,16 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Pool } from 'pg';
 import type { ChangedMetric, MetricChange } from '../../../contracts/api/metrics.ts';
-import { RuleIndex } from '../../../core/detection/engine/rule-index.ts';
 import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
-import { loadActiveRules } from '../../alerting/rules/active-rules.ts';
 import { changeRegistry } from '../../change-registry.ts';
-import { errorOutcome, type Outcome } from '../../outcome.ts';
+import { errorOutcome, fieldErrorOutcome, type Outcome } from '../../outcome.ts';
 import { deviceAuditSubject } from '../../security/audit/audit-entry.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { findDeviceAndCheckVersion } from '../devices/change-device.ts';
-import { loadRuleTargets } from '../devices/metric-watch.ts';
 import { rejectRetiredDevice } from '../devices/stored-device.ts';
 import { listConfiguredSeries, mergeOf, type ConfiguredSeries } from './metric-settings.ts';
 import { planMerge } from './plan-merge.ts';
+import { listWatchingRules } from './watching-rules.ts';
 
 /** Labels, hides or merges a metric. Its name and its readings stay as they are. */
 export async function changeMetric(
@@ -32,6 +29,9 @@ export async function changeMetric(
     const current = all.find(({ name }) => name === metric);
     if (current === undefined) return errorOutcome('metric-unknown', `${device} has no metric ${metric}`);
     const { label = current.label, hidden: isHidden = current.isHidden, merged_into: target } = change;
+    const namesake = all.find((each) => each !== current && (each.label ?? each.name) === change.label);
+    if (namesake !== undefined)
+      return fieldErrorOutcome('label', `is how the metric ${namesake.name} is shown: choose another label`);
     const merge = typeof target === 'string' ? await planMerge(client, all, current, target) : undefined;
     if (merge?.ok === false) return merge;
     const unmerged = target === null && { mergedInto: null, mergedAtUs: null };
@@ -51,7 +51,8 @@ export async function changeMetric(
   const { merged_into: target } = change;
   const rules = typeof target === 'string' ? await listWatchingRules(stores.database, device, metric) : [];
   const warnings = rules.map(
-    (id) => `the rule ${id} watches ${metric}, and a merge does not change rules: check that a rule watches ${target}`,
+    (id) =>
+      `the rule ${id} watches ${metric}, and a merge does not change rules: check that a rule watches ${target}, and remove the limits of ${metric}, or it counts as a silent probe`,
   );
   return successResult({ device, metric, ...changed.value.result, watched_by: rules, warnings });
 }
@@ -64,10 +65,4 @@ function describeSettings(series: ConfiguredSeries, all: readonly ConfiguredSeri
     merged_into: merge?.merged_into ?? null,
     merged_at: merge?.merged_at ?? null,
   };
-}
-
-async function listWatchingRules(database: Pool, device: string, metric: string): Promise<string[]> {
-  const index = new RuleIndex(await loadActiveRules(database));
-  const targets = await loadRuleTargets(database, [device]);
-  return targets.flatMap((target) => index.rulesFor(metric, target).map(({ id }) => id));
 }

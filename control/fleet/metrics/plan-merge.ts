@@ -41,7 +41,17 @@ export async function planMerge(
   const types = [ofSource?.value, ofTarget?.value].flatMap((value) => ((value ?? null) === null ? [] : typeof value));
   if (source.isNumber !== target.isNumber || new Set(types).size > 1)
     return refuse(`must have the same type of value as ${source.name}: numbers, on/off states or texts`);
+  if (await areTwoSensors(client, [source, target], Math.min(ofSource?.timeUs ?? 0, ofTarget?.timeUs ?? 0)))
+    return refuse(
+      `cannot be ${target.name}, which has other values at the same times as ${source.name}: label or hide a second sensor instead`,
+    );
   // The device's clock may be ahead.
   const atMs = Math.floor(Math.max(Date.now(), (ofSource?.timeUs ?? 0) / 1000)) + 1;
   return successResult({ mergedInto: target.metricId, mergedAtUs: atMs * 1000 });
+}
+
+/** A chart has one value at a time, so it would lose the readings of one of them. */
+async function areTwoSensors(client: PoolClient, pair: readonly ConfiguredSeries[], lastSharedUs: number) {
+  const [one, other] = await readLatestReadings(client, pair, { toUs: lastSharedUs + 1 });
+  return one !== undefined && one.timeUs === other?.timeUs && one.value !== other.value;
 }

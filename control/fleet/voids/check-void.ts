@@ -10,6 +10,7 @@ import { checkRole, deviceVisibleSql, type Actor } from '../../actor.ts';
 import { errorOutcome, fieldErrorOutcome, type Outcome } from '../../outcome.ts';
 import { withOffsets } from '../calibrations/list-calibrations.ts';
 import { deviceNotFound } from '../devices/stored-device.ts';
+import { listWatchingRules } from '../metrics/watching-rules.ts';
 import { loadRetentionLimits, type RecordStores } from '../records/retention-limits.ts';
 import { boundsOfPeriod, withVoids } from './list-voids.ts';
 
@@ -52,7 +53,13 @@ export async function planVoid(
   const warnings: string[] = [];
   if (hidden.readings === 0) warnings.push('no readings are shown in this time: check the times and their offset');
   if (alerts.active > 0) warnings.push(`${device} has an active alert, and deleting readings does not end an alert`);
-  const check = { ...boundsOfPeriod(period), unit: series.value.unit, ...hidden, alerts: alerts.all, warnings };
+  const { name, unit } = series.value;
+  const rules = selection.from === undefined ? await listWatchingRules(database, device, name) : [];
+  for (const id of rules)
+    warnings.push(
+      `the rule ${id} goes on watching ${name}: if it is no longer sent, remove its limits, or it counts as a silent probe`,
+    );
+  const check = { ...boundsOfPeriod(period), unit, ...hidden, alerts: alerts.all, watched_by: rules, warnings };
   return successResult({ series: series.value, period, check });
 }
 

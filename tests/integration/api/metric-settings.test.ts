@@ -141,7 +141,7 @@ test('on/off values can be merged', async () => {
   assert.deepEqual((await loadCharts('north-1', 2 * MINUTE_MS))['door']?.boolean, { initial: 0 });
 });
 
-test('a merge is refused for another unit or type, a calibrated source and a chain', async () => {
+test('a merge is refused for another unit or type, a calibrated source, a second sensor and a chain', async () => {
   const calibration = { offset: 1, calibrated_on: '2025-01-10', certificate: 'C-1', due_on: '2099-01-10' };
   valueOf(await recordCalibration(api.stores, ADMIN, 'nowhere-1', { metric: 'damp', ...calibration }));
   const assertRefused = async (metric: string, target: string, reason: RegExp) => {
@@ -154,6 +154,7 @@ test('a merge is refused for another unit or type, a calibrated source and a cha
   await assertRefused('tilt', 'door', /same type/);
   await assertRefused('note', 'door', /same type/);
   await assertRefused('damp', 'humidity', /damp has a calibration/);
+  await assertRefused('humidty', 'damp', /has other values at the same times/);
   await change('nowhere-1', 'humidty', { merged_into: 'humidity' });
   await assertRefused('humidity', 'humidty', /which is merged into humidity/);
   await assertRefused('humidity', 'damp', /because humidty is merged into humidity/);
@@ -165,6 +166,7 @@ test('the command sets and clears a label, and names the option that it refuses'
     runTelltale(['metrics', 'set', 'north-1', 'tilt', ...args], { DATABASE_URL: api.stores.databaseUrl });
   assert.match((await set('--label', 'Lid', '--hide')).stderr, /has the label "Lid", is not merged, and is hidden/);
   assert.match((await set('--label', '', '--show')).stderr, /has no label, is not merged, and is not hidden/);
+  assert.match((await set('--label', 'damp')).stderr, /--label is how the metric damp is shown/);
   assert.match((await set('--merge-into', 'damp')).stderr, /--merge-into must have the same unit/);
 });
 

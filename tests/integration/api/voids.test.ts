@@ -5,12 +5,17 @@ import { reportSchema } from '../../../contracts/api/records.ts';
 import { addedVoidSchema, MAX_VOIDS_PER_SERIES } from '../../../contracts/api/voids.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { planRollback } from '../../../cli/system/migrations/plan-rollback.ts';
+import { correctMetricUnit } from '../../../control/fleet/devices/correct-unit.ts';
+import { changeMetric } from '../../../control/fleet/metrics/change-metric.ts';
 import { DAY_MS } from '../../../core/time/units.ts';
 import { publishRetentionSettings } from '../../../platform/redis/retention-report.ts';
+import { evenTimes, rowPack } from '../../../testbed/readings/waveforms.ts';
+import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { runTelltale } from '../../support/command-line.ts';
 import { CLOSED_DAY_US, packDays } from '../../support/packed-days.ts';
+import { createReadingsStore } from '../../support/persisting.ts';
 import { openApiOnScene, type RunningApi } from '../../support/running-api.ts';
-import { COLD_STORE } from '../../support/scenes/cold-store.ts';
+import { COLD_STORE, usOf } from '../../support/scenes/cold-store.ts';
 import { checkVoidHistories } from '../../support/void-histories.ts';
 
 const VOIDS = '/v1/devices/fridge-1/voids';
@@ -89,6 +94,8 @@ test('a void that could hide the wrong readings, or that an older process would 
   assert.match(await refusal({ to: undefined }), /^422.*give both bounds/);
   assert.match(await refusal({ to: '2025-10-26T09:00:00Z' }), /^422.*must not be earlier/);
   assert.match(await refusal({ from: '2099-01-01T00:00:00Z', to: '2099-01-02T00:00:00Z' }), /^422.*in the future/);
+  assert.match(await refusal({ reason: '\u200B' }), /^422.*visible character/);
+  assert.match(await refusal({ reason: 'a\u202Eb' }), /^422.*direction of text/);
   assert.match(await refusal({ metric: 'temp' }), /^404.*it has temperature/);
   const { body } = await ask('POST', `${VOIDS}/checks`, { ...EXCURSION, to: '2099-01-01T00:00:00Z' });
   assert.ok(Date.parse(String(body['to'])) <= Date.now() + 60_000);
@@ -111,10 +118,40 @@ test('the commands delete a metric, which is then unlisted, and bring it back', 
   const listed = async () => ((await ask('GET', '/v1/devices/fridge-1')).body['metrics'] as unknown[]).length;
   const deleted = await telltale('metrics', 'delete', 'fridge-1', 'temperature', '--reason', 'Mistyped');
   assert.match(deleted.stdout + deleted.stderr, /deleted 427 readings \(-1.5 to 11.25 Cel\) of fridge-1 temperature/);
+  assert.match(deleted.stderr, /the rule warm goes on watching temperature/);
   assert.equal(await listed(), 0);
+  assert.match((await telltale('readings', 'fridge-1', '--csv', '--limit', '1')).stdout, /,void\s.*,true\s*$/s);
   const id = /voids undo fridge-1 (\d+)/.exec(deleted.stderr)?.[1] ?? assert.fail(deleted.stderr);
   await telltale('voids', 'undo', 'fridge-1', id);
   assert.equal(await listed(), 1);
+});
+
+test('neither a merge nor a corrected unit takes readings or voids out of the report', async () => {
+  const { database } = api.stores;
+  const listed = async () => {
+    const { body } = await ask('GET', `/v1/readings/report?device=fridge-2&from=${DAY.from}&to=${DAY.to}&watched=true`);
+    return (reportSchema.parse(body).devices[0]?.metrics ?? []).map(
+      (each) => `${each.metric} ${each.max} ${each.out_of_range_s} ${each.voids.length} ${each.continued_as?.after}`,
+    );
+  };
+  const send = (name: string, from: string, value: number) => {
+    const timesUs = evenTimes(usOf(`2025-10-26T${from}:00Z`), 3, 600e6);
+    const pack = rowPack({ device: 'fridge-2', timesUs, metrics: { [name]: () => value } });
+    return createReadingsStore(database).store([{ ...pack, units: ['Cel'] }]);
+  };
+  await send('temprature', '08:00', 14);
+  await send('temperature', '08:30', 4);
+  assert.deepEqual(await listed(), ['temperature 4 0 0 undefined']);
+  valueOf(await changeMetric(api.stores, ADMIN, 'fridge-2', 'temprature', { merged_into: 'temperature' }));
+  assert.deepEqual(await listed(), ['temprature 14 1800 0 merge', 'temperature 4 0 0 undefined']);
+
+  const minute = { metric: 'temperature', from: '2025-10-26T08:30:00Z', to: '2025-10-26T08:30:00Z', reason: 'Test' };
+  await ask('POST', '/v1/devices/fridge-2/voids', minute);
+  valueOf(await correctMetricUnit(api.stores, ADMIN, 'fridge-2', 'temperature', 'K'));
+  assert.deepEqual((await listed()).slice(0, 2), [
+    'temprature 14 1800 0 merge',
+    'temperature.before-1 4 0 1 unit-correction',
+  ]);
 });
 
 const midnightMs = CLOSED_DAY_US / 1000 + DAY_MS;

@@ -126,7 +126,7 @@ test('a cold store gets tiles with values, bands and alerts, worst first', async
     /−5\.1\s°C\d+\s\w+ agoAllowed 2\s°C to 8\s°C 24 hSevere: Out of range$/,
   );
   assert.match(await textOf(page, '[data-device=north-1]'), /41\s°F.*35\.6\s°F to 44\.6\s°F 24 h/);
-  assert.match(await textOf(page, '[data-device=nowhere-1]'), /No readings yet/);
+  assert.match(await textOf(page, '[data-device=nowhere-1]'), /No readings to show/);
   assert.equal(await page.$('.map'), null);
   assert.doesNotMatch(await textOf(page, 'main'), /earthquake|station|warning time/i);
   await press(page, 'By tag');
