@@ -192,8 +192,8 @@ export const droppedValuesSchema = z
 export type DroppedValues = z.output<typeof droppedValuesSchema>;
 
 /**
- * Decoded field to metric and SenML unit (null for none, or `on=<text>,off=<text>` for a state). For a sensor with
- * `suggested_names`, also old to new metric name.
+ * Decoded field to metric and SenML unit (`on=<text>,off=<text>` for a state; null keeps a unit that the message states).
+ * For a sensor with `suggested_names`, also old to new metric name.
  */
 export const fieldMappingSchema = z.record(name, z.tuple([name, name.nullable()]));
 export type FieldMapping = z.output<typeof fieldMappingSchema>;

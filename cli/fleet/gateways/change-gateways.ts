@@ -109,7 +109,7 @@ function mappingWarnings(heard: HeardSensor, previous: FieldMapping, fields = pr
     ...[...Object.keys(previous), ...suggested.map(([metric]) => metric)],
     ...[
       ...heard.values.flatMap(({ metric, field }) => [metric, field ?? metric]),
-      ...(heard.fields ?? []).map(({ field }) => field),
+      ...[...(heard.fields ?? []), ...(heard.not_understood ?? [])].map(({ field }) => field),
     ],
   ]);
   // The gateway lists the entries of a list either by position, or by id or time.

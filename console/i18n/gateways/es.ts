@@ -92,7 +92,7 @@ export const es: typeof en = {
   mappingHint:
     'Asigne a cada campo que quiera una métrica y una unidad SenML, por ejemplo temperature y Cel. Para un estado con palabras poco comunes, escríbalas como unidad: on=Fuga,off=Seco.',
   plainHint:
-    'Los números y los valores de encendido/apagado se guardan sin asignación, y si el mensaje no indica la unidad, se supone por el nombre del campo. Para cambiarlo, dé al campo un nombre de métrica y una unidad, como temperature y degF.',
+    'Los números y los valores de encendido/apagado se guardan sin asignación, y si el mensaje no indica la unidad, se supone por el nombre del campo. Para cambiarlo, dé al campo un nombre de métrica y una unidad, como temperature y degF. Si solo escribe un nombre, se mantiene la unidad que indique el mensaje.',
   metricOf: (field) => `Métrica de ${field}`,
   unitOf: (field) => `Unidad de ${field}`,
   metric: 'Métrica',

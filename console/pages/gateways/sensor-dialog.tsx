@@ -52,8 +52,10 @@ export function SensorDialog({ title, heard, initial, isNew, onSubmit, onClose }
     ),
     ...(heard?.fields ?? []).map(({ field, value }) => [field, formatValue(value)] as const),
   ]);
+  const unread = isPlainSender(heard) ? (heard?.not_understood ?? []) : [];
+  const empty = unread.filter(({ code }) => code === 'no_value').map(({ field }) => field);
   // A resumed device keeps its model and mapping.
-  const fields = resume ? [] : [...new Set([...mapped.keys(), ...suggested.keys(), ...samples.keys()])];
+  const fields = resume ? [] : [...new Set([...mapped.keys(), ...suggested.keys(), ...samples.keys(), ...empty])];
   const submit = async (form: FormData): Promise<void> => {
     const text = (field: string): string => getFormText(form, field).trim();
     const mapping = fields.flatMap((field, index): [string, [string, string | null]][] =>

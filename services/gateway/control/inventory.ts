@@ -122,8 +122,8 @@ export class Inventory {
     const device = this.#decoder.device(sensor);
     if (device === undefined || canRenameMetrics(device)) return;
     const remapped = this.latestValues(sensor).flatMap((reading) => {
-      const field = this.#fields.originOf(sensor, reading.metric)?.field;
-      return (field === undefined ? undefined : remapReading(reading, field, fields)) ?? [];
+      const origin = this.#fields.originOf(sensor, reading.metric);
+      return (origin && remapReading(reading, { ...origin, source: device.source }, fields)) ?? [];
     });
     this.#values.set(sensor, new Map(remapped.map((reading) => [reading.metric, reading])));
   }
@@ -212,7 +212,8 @@ export class Inventory {
   #describe(device: DiscoveredDevice): HeardSensor {
     const values = this.latestValues(device.id).slice(0, GATEWAY_LIMITS.values);
     const fields = device.unmapped.filter(({ field }) => field.length <= GATEWAY_LIMITS.nameChars);
-    const hasSent = values.length > 0 || fields.length > 0 || device.needs !== undefined;
+    const hasUnreadFields = this.#fields.notUnderstoodOf(device.id).length > 0;
+    const hasSent = values.length > 0 || fields.length > 0 || hasUnreadFields || device.needs !== undefined;
     return {
       sensor: device.id,
       // The format is Home Assistant's, but its users need not run Home Assistant.

@@ -27,9 +27,9 @@ export function chooseUnit(given: SourceValue, known: MetricState | undefined): 
   const { field, mappedUnit, guessedUnit } = given;
   // An announcement that loses its unit does not change what the sensor measures.
   const stated = given.unit || known?.sourceUnit;
-  if (mappedUnit !== undefined) return chooseMappedUnit(field, mappedUnit, stated);
+  if (typeof mappedUnit === 'string') return chooseMappedUnit(field, mappedUnit, stated);
   if (stated === undefined) {
-    if (guessedUnit === undefined) return {};
+    if (guessedUnit === undefined) return mappedUnit === null ? { source: 'mapping' } : {};
     return { spelling: guessedUnit, conversion: parseSourceUnit(guessedUnit), source: 'guess' };
   }
   if (guessedUnit === undefined) return chooseStatedUnit(given, stated);
@@ -57,8 +57,7 @@ function chooseStatedUnit({ field, isMappable }: SourceValue, stated: string): C
   return { ...chosen, warning };
 }
 
-function chooseMappedUnit(field: string, mapped: string | null, stated: string | undefined): ChosenUnit {
-  if (mapped === null) return { source: 'mapping' };
+function chooseMappedUnit(field: string, mapped: string, stated: string | undefined): ChosenUnit {
   const conversion = parseSourceUnit(mapped);
   const chosen = { spelling: mapped, conversion, source: 'mapping' } as const;
   if (conversion === undefined || stated === undefined || parseSourceUnit(stated) === undefined) return chosen;

@@ -37,7 +37,7 @@ const DROP_CODES = {
   not_understood: { kind: 'lost', isNotUnderstood: true },
   unmapped: { kind: 'lost', isMappable: true, isNotUnderstood: true },
   source_error: { kind: 'lost' },
-  no_value: { kind: 'lost' },
+  no_value: { kind: 'lost', isNotUnderstood: true },
   text: { kind: 'lost', isSenderFault: true, isNotUnderstood: true },
   unit: { kind: 'lost', isSenderFault: true, isNotUnderstood: true },
   conflict: { kind: 'lost', isSenderFault: true, isNotUnderstood: true },

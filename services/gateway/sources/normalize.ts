@@ -37,6 +37,8 @@ export interface NamedValue {
   /** The metric's name, or the proposed one before its first reading. */
   readonly name: string;
   readonly unit: ChosenUnit;
+  /** The unit in which the platform stores the metric. Ingest rejects any other. */
+  readonly requiredUnit?: string | undefined;
 }
 
 /** A value without a code was stored. */
@@ -137,7 +139,7 @@ function withKeptTime(named: NamedValue, { message, table, device, sensorTime }:
 }
 
 function toCandidate(index: number, named: NamedValue, context: NormalizeContext): Candidate | Verdict {
-  const { name, unit } = named;
+  const { name, unit, requiredUnit } = named;
   const given = withKeptTime(named, context);
   if (given.value instanceof UnreadValue) return dropUnread(given.value, name, context);
   const scalar = interpret(named);
@@ -146,6 +148,10 @@ function toCandidate(index: number, named: NamedValue, context: NormalizeContext
   const value = typeof scalar === 'number' && conversion ? parseScalar(conversion.convert(scalar)) : scalar;
   if (typeof value === 'string')
     return drop(context, value, `${name} ${value === 'no_value' ? 'has no value' : explainText(named)}.`, name);
+  if (requiredUnit !== undefined && conversion?.unit !== requiredUnit) {
+    const reason = `${name} is stored in ${requiredUnit}, but ${explainOtherUnit(value, conversion?.unit)}.`;
+    return drop(context, 'unit', reason, name);
+  }
   const time = roundTime(given.time ?? context.message.at);
   const untimely = checkTime(time, name, context);
   if (untimely === undefined) return { index, given, named, value, unit: conversion?.unit ?? null, time };
@@ -160,7 +166,7 @@ function dropUnread({ code, reason }: UnreadValue, metric: string, context: Norm
 }
 
 function interpret({ given, unit: { spelling: unit, conversion } }: NamedValue): ReturnType<typeof parseScalar> {
-  const { value, isNumberOnly } = given;
+  const { value, isNumberOnly, mappedUnit } = given;
   const scalar = parseScalar(value);
   if (isNumberOnly === true && typeof scalar === 'boolean') return 'text';
   if (namesStateTexts(unit)) {
@@ -170,7 +176,14 @@ function interpret({ given, unit: { spelling: unit, conversion } }: NamedValue):
     return scalar === 'no_value' ? scalar : 'text';
   }
   // A word from a sensor that has a unit is a status, and must not count as 0 or 1.
-  return scalar === 'text' && conversion === undefined ? (parseStateWord(value) ?? scalar) : scalar;
+  const mayBeState = conversion === undefined || (mappedUnit === null && isNumberOnly !== true);
+  return scalar === 'text' && mayBeState ? (parseStateWord(value) ?? scalar) : scalar;
+}
+
+function explainOtherUnit(value: number | boolean, unit: string | undefined): string {
+  if (typeof value === 'boolean') return 'this value is on or off. Send a number, or map the field to another metric';
+  const fault = unit === undefined ? 'has no unit' : `is in ${unit}`;
+  return `this value ${fault}. Map the field with its unit, or correct the stored unit`;
 }
 
 function explainText({ given: { value }, unit: { spelling: unit, conversion } }: NamedValue): string {

@@ -1,4 +1,6 @@
 /** Reads the fields of flat JSON and line protocol, whose senders announce nothing: each field is a metric. */
+import { guessMappedUnit, guessUnit } from '../../../core/telemetry/guessed-unit.ts';
+import { namesStateTexts } from '../../../core/telemetry/state-texts.ts';
 import type { FieldMap } from './decoder.ts';
 import type { DropCode } from './drop-codes.ts';
 import { ALARM_METRIC, applyMapping, toMappedValue, type ReadFields } from './field-mapping.ts';
@@ -13,12 +15,6 @@ const AMBIGUOUS_SUFFIX = /_(?:C|F|in)$/;
 /** Rules look for these names, so they are written in lower case and get no prefix. */
 export const USUAL_METRIC =
   /^(?:temperature|humidity|pressure|co2|battery|battery_voltage|door|smoke|water_leak|moisture|gas|carbon_monoxide)$/i;
-const GUESSED_UNITS: ReadonlyMap<string, string> = new Map([
-  ['temperature', 'Cel'],
-  ['temp', 'Cel'],
-  ['humidity', '%RH'],
-  ['moisture', '%'],
-]);
 
 export interface PlainField extends Pick<
   SourceValue,
@@ -44,7 +40,7 @@ export interface PlainFieldOptions {
 export function suggestMetric(field: string): Pick<SourceValue, 'metric' | 'unit' | 'guessedUnit'> {
   const inUsualCase = (name: string): string => (USUAL_METRIC.test(name) ? name.toLowerCase() : name);
   const name = inUsualCase(field);
-  const guessedUnit = GUESSED_UNITS.get(name.toLowerCase());
+  const guessedUnit = guessUnit(name);
   if (guessedUnit !== undefined) return { metric: name, guessedUnit };
   if (JOINED_DEGREES_SUFFIX.test(name)) return { metric: name, unit: name.slice(-1).toUpperCase() };
   if (DEGREES_SUFFIX.test(name) && TEMPERATURE.test(name))
@@ -65,6 +61,16 @@ export function readStatedUnits(fields: readonly SourceField[]) {
   };
 }
 
+export function toMappedPlainValue(own: PlainField, target: FieldMap[string], sender?: string): SourceValue {
+  const { field, value, unit, time, family } = own;
+  const mapped = toMappedValue({ field, value, unit, time, sender, family }, target);
+  const { metric, mappedUnit, isAlarm } = mapped;
+  if (mappedUnit !== null) return { ...mapped, isNumberOnly: !isAlarm && !namesStateTexts(mappedUnit) };
+  const guessedUnit = guessMappedUnit(own, metric);
+  const isNamedAsQuantity = guessedUnit !== undefined && guessUnit(metric) !== undefined;
+  return { ...mapped, guessedUnit, isNumberOnly: !isAlarm && isNamedAsQuantity };
+}
+
 /** Makes each field a value, under its mapped or suggested name, unless it states the unit of another. */
 export function readPlainFields(given: readonly PlainField[], options: PlainFieldOptions): ReadFields {
   const { fields = {}, sender, unitTag } = options;
@@ -77,7 +83,7 @@ export function readPlainFields(given: readonly PlainField[], options: PlainFiel
     const { field, metric, guessedUnit, series, family, ignoredAs, value, time = options.time } = each;
     const unit = each.unit ?? units.get(each);
     const target = Object.hasOwn(fields, field) ? fields[field] : undefined;
-    if (target !== undefined) mapped.push(toMappedValue({ field, value, unit, time, sender, family }, target));
+    if (target !== undefined) mapped.push(toMappedPlainValue({ ...each, unit, time }, target, sender));
     else if (ignoredAs !== undefined) skipped.push({ field, value, code: ignoredAs });
     else if (statements.has(each)) skipped.push({ field, value, code: 'metadata' });
     else {

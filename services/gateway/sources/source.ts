@@ -50,7 +50,7 @@ export interface SourceValue extends SourceField {
   readonly unit?: string | null | undefined;
   /** What the field's name suggests. A stated unit must be of the same quantity. */
   readonly guessedUnit?: string | undefined;
-  /** From a person's mapping: a unit, state texts, or null for none. */
+  /** From a person's mapping: a unit, state texts, or null if it gives only a name. */
   readonly mappedUnit?: string | null | undefined;
   /** An unknown word is no loss, unless the field has been a metric. */
   readonly mayBeFreeText?: boolean | undefined;

@@ -1,5 +1,5 @@
 /**
- * Keeps the unit in which an adopted plain sender's metric is stored, until a person corrects it. Ingest rejects any other, and
+ * Keeps the unit in which a plain sender's or a mapped metric is stored, until a person corrects it. Ingest rejects any other, and
  * limits are set for the numbers that it has had.
  */
 import { parseSourceUnit, type SourceUnit } from '../../../core/telemetry/source-units.ts';
@@ -12,14 +12,30 @@ import { parseScalar } from './scalar.ts';
 export function withStoredUnit(
   named: NamedValue,
   known: MetricState | undefined,
+  context: NormalizeContext,
+): NamedValue {
+  const { table, device } = context;
+  if (!isPlainSource(device.source) && named.given.mappedUnit === undefined) return named;
+  const adapted = adaptToStoredUnit(named, known, context);
+  // Only the platform's word counts: the unit that an earlier gateway has sent may have been corrected since.
+  const requiredUnit = table.storedUnitOf(device, named.name, undefined);
+  return typeof requiredUnit === 'string' ? { ...adapted, requiredUnit } : adapted;
+}
+
+function adaptToStoredUnit(
+  named: NamedValue,
+  known: MetricState | undefined,
   { table, device }: NormalizeContext,
 ): NamedValue {
   const { given, name, unit: chosen } = named;
-  if (chosen.spelling === undefined || chosen.source === 'mapping' || !isPlainSource(device.source)) return named;
+  if (chosen.spelling === undefined) return named;
   const stored = table.storedUnitOf(device, name, known);
   if (stored === undefined) return named;
+  if (chosen.source === 'mapping')
+    return stored === null ? { ...named, given: { ...given, isNumberOnly: false } } : named;
   // Where a name suggests a unit, releases up to 0.6.0 ignored the one in the message.
-  const wasGuessed = known?.formerUnit === stored && chosen.source === 'message' && given.guessedUnit !== undefined;
+  const hasOwnGuess = given.guessedUnit !== undefined && given.mappedUnit === undefined;
+  const wasGuessed = known?.formerUnit === stored && chosen.source === 'message' && hasOwnGuess;
   if (stored === chosen.conversion?.unit && !wasGuessed) return named;
   const stated = parseSourceUnit(chosen.spelling);
   const guess = parseSourceUnit(given.guessedUnit ?? '');

@@ -74,3 +74,17 @@ test('a kept value is not stored if the mapping makes it implausible, or gives i
   const { adopt } = hear('/sensors/s', '{"temperature":21,"probe":4,"rh":500}');
   assert.deepEqual(adopt({ probe: ['temperature', 'Cel'], rh: ['humidity', '%RH'] }).kept, ['temperature 4 Cel']);
 });
+
+test('the inbox shows the unit that a renamed value gets', () => {
+  const { sensor, adopt } = hear('/sensors/s', '{"temp_f":50,"h":40}');
+  const fields: FieldMapping = { temp_f: ['temperature', null], h: ['humidity', null] };
+  assert.deepEqual(
+    sentValuesOf(sensor, fields).map(({ metric, value, unit, isGuessed }) => [metric, value, unit, isGuessed]),
+    [
+      ['temperature', 50, 'degF', false],
+      ['humidity', 40, '%RH', true],
+    ],
+  );
+  const stored = ['humidity 40 %RH', 'temperature 10 Cel'];
+  assert.deepEqual(adopt(fields), { kept: stored, later: stored });
+});

@@ -2,6 +2,7 @@
 import { isPlainSender, type NewSensor } from '../../../../contracts/api/gateways.ts';
 import type { FieldMapping } from '../../../../contracts/protocol/gateway.ts';
 import { familiarUnitOf } from '../../../../core/telemetry/familiar-unit.ts';
+import { guessMappedUnit } from '../../../../core/telemetry/guessed-unit.ts';
 import { compatibleUnits, converterBetween } from '../../../../core/telemetry/unit-conversion.ts';
 
 type HeardValue = NewSensor['values'][number];
@@ -10,6 +11,8 @@ export interface SentValue extends Pick<HeardValue, 'metric' | 'value' | 'unit'>
   /** The sensor's own name for it. */
   readonly field: string;
   readonly isGuessed: boolean;
+  /** Under its new name, it would get a guessed unit if none is chosen. */
+  readonly needsUnit?: boolean;
   /** Present if the user can choose its unit: how the gateway reads it without a mapping. */
   readonly unmapped?: Pick<HeardValue, 'metric' | 'unit'> | undefined;
 }
@@ -26,7 +29,11 @@ export function sentValuesOf(sensor: NewSensor, fields: FieldMapping): readonly 
       !isStated && { unmapped: { metric: heard.metric, unit: sent.unit } };
     const [metric, unit = null] = mapping.get(field) ?? [];
     if (metric === undefined) return { ...sent, field, ...choice };
-    return { field, metric, unit, value: heard.raw ?? heard.value, isGuessed: false, ...choice };
+    if (unit === null && isStated) return { ...sent, field, metric };
+    const guess = guessOf(sensor, heard, metric);
+    const value = heard.raw ?? heard.value;
+    const isGuessed = unit === null && guess !== undefined;
+    return { field, metric, unit: unit ?? guess ?? null, value, isGuessed, needsUnit: guess !== undefined, ...choice };
   });
   const onlyMapped = (sensor.fields ?? []).flatMap(({ field, value }) => {
     const [metric, unit = null] = mapping.get(field) ?? [];
@@ -34,6 +41,13 @@ export function sentValuesOf(sensor: NewSensor, fields: FieldMapping): readonly 
     return { field, metric, value, unit, isGuessed: false };
   });
   return [...read, ...onlyMapped];
+}
+
+/** The unit that the gateway guesses for a value that is mapped without one. One of 0.6.0 names no field, and guesses none. */
+function guessOf(sensor: NewSensor, heard: HeardValue, metric: string): string | undefined {
+  if (!isPlainSender(sensor) || heard.field === undefined || typeof heard.value !== 'number') return undefined;
+  const ownGuess = heard.unit_source === 'guess' ? asSent(heard).unit : null;
+  return guessMappedUnit({ metric: heard.metric, guessedUnit: ownGuess ?? undefined }, metric);
 }
 
 /** Undefined if a mapping can only rename the value. */

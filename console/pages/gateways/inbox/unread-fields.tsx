@@ -19,7 +19,9 @@ export function unreadFieldsOf({ sensor, draft }: InboxRow): readonly UnreadFiel
   const unmapped = (isPlainSender(sensor) ? [] : (sensor.fields ?? [])).filter(
     ({ field }) => ![...explained, ...sensor.values].some((each) => each.field === field),
   );
-  return [...explained, ...unmapped].filter(({ field }) => !Object.hasOwn(draft.fields, field));
+  const isUnmapped = ({ field }: UnreadField): boolean => !Object.hasOwn(draft.fields, field);
+  // A mapping does not give a field a value.
+  return [...explained.filter((each) => each.code === 'no_value' || isUnmapped(each)), ...unmapped.filter(isUnmapped)];
 }
 
 const formatField = ({ field, value }: UnreadField): string =>

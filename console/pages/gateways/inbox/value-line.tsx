@@ -17,9 +17,9 @@ interface ValueLineProps {
 }
 
 /** The gateway's own unit comes first. `%` has two spellings, of which one is enough. */
-function unitOptionsOf({ unit, unmapped }: SentValue): readonly SelectOption[] {
+function unitOptionsOf({ unit, unmapped, needsUnit = false }: SentValue): readonly SelectOption[] {
   const labelOf = (each: string): string => (each === '' ? gatewayTexts.value.inbox.noUnit : unitSymbol(each) || each);
-  const units = [unmapped?.unit ?? '', ...COMMON_UNITS, unit ?? '', ''];
+  const units = [unmapped?.unit ?? '', ...COMMON_UNITS, unit ?? '', ''].filter((each) => each !== '' || !needsUnit);
   const unitsByLabel = new Map<string, string>();
   for (const each of units)
     if (!unitsByLabel.has(labelOf(each)) || each === unit) unitsByLabel.set(labelOf(each), each);

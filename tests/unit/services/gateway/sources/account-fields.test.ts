@@ -16,7 +16,7 @@ function openGateway(settings?: DecoderSettings) {
     const adopted = decoder.devices().map(({ id }) => ({ sensor: id, device: id, fields: null }));
     return inventory.droppedValues(adopted, () => true).map(({ metric, reason }) => `${metric}: ${reason}`);
   };
-  return { send, losses, heard: () => gatewayInventorySchema.parse(inventory.report()).sensors[0] };
+  return { send, inventory, losses, heard: () => gatewayInventorySchema.parse(inventory.report()).sensors[0] };
 }
 
 test('a unit that a plain sender states wins over the guess', () => {
@@ -175,4 +175,71 @@ test('fields and reasons beyond the limits are counted', () => {
   assert.equal(dropped.at(-1)?.message, '386 further reasons are not listed.');
   const repeats = Array.from({ length: 100 }, () => 'm,device=b v=1');
   assert.ok(send('/write', [...repeats, 'm,device=b v="err"'].join('\n')).dropped.some(({ code }) => code === 'text'));
+});
+
+test('a mapping without a unit keeps the stated one, and a rename gets a guess', () => {
+  const thermostat = 'climate.a,domain=climate,entity_id=a min_temp=45,max_temp=95,current_temperature=50';
+  for (const [body, field, metric, expected] of [
+    ['°F,domain=sensor,entity_id=a value=50', 'sensor/value', 'temperature', 'temperature=10 Cel'],
+    [{ temp_f: 50 }, 'temp_f', 'temperature', 'temperature=10 Cel'],
+    [{ temp_f: 50 }, 'temp_f', 'temp', 'temp=10 Cel'],
+    [{ t: 4 }, 't', 'temperature', 'temperature=4 Cel'],
+    [{ t: 'off' }, 't', 'temperature', '!text'],
+    [{ temp: 4 }, 'temp', 'fridge', 'fridge=4 Cel'],
+    [thermostat, 'climate/current_temperature', 'temp', 'temp=10 Cel'],
+    [{ temp: 4 }, 'temp', 'temp', 'temp=4'],
+    [{ moisture: 1 }, 'moisture', 'water_leak', 'water_leak=1'],
+    [{ w: 'wet' }, 'w', 'moisture', 'moisture=true'],
+  ] as const) {
+    const { read } = openDecoder({ fields: { a: { [field]: [metric, null] } } });
+    assert.equal(read(typeof body === 'string' ? '/write' : '/sensors/a', body)[0], expected, `${field}=${metric}`);
+  }
+});
+
+test('a renamed metric that is stored without a unit stays so', () => {
+  const fields = { t: ['temperature', null] } as const;
+  const stored = { temperature: null };
+  const { read } = openDecoder({
+    fields: { a: fields },
+    mappings: [{ topic: 'tank', fields }],
+    storedMetrics: { a: stored, tank: stored },
+  });
+  for (const address of ['/sensors/a', 'tank'])
+    assert.deepEqual(read(address, { t: 50, t_unit: '°F' }), ['temperature=50']);
+});
+
+test('the last values from before the adoption keep their units under new names', () => {
+  const { send, inventory } = openGateway();
+  send('/sensors/a', { temp_f: 50, h: 40 });
+  inventory.remapLatestValues('a', { temp_f: ['temperature', null], h: ['humidity', null] });
+  assert.deepEqual(
+    inventory.latestValues('a').map(({ metric, value, unit }) => `${metric}=${value} ${unit}`),
+    ['temperature=10 Cel', 'humidity=40 %RH'],
+  );
+});
+
+test('a field with a mapped unit takes only numbers, unless it is stored without a unit', () => {
+  const fields = { temperature: ['temperature', 'degF'], vcc: ['vcc', 'V'], ok: ['ok', '/'] } as const;
+  const { read } = openDecoder({ fields: { a: fields }, storedMetrics: { a: { ok: null } } });
+  for (const body of [{ temperature: false }, { temperature: 'off' }, { vcc: 'off' }])
+    assert.deepEqual(read('/sensors/a', body), ['!text']);
+  assert.deepEqual(read('/sensors/a', { ok: true }), ['ok=true']);
+});
+
+test('a value that ingest would reject for its unit is lost', () => {
+  const storedMetrics = { a: { vcc: 'V', level: 'm', moisture: '%' } };
+  const { read } = openDecoder({ fields: { a: { l: ['level', 'kg'] } }, storedMetrics });
+  for (const body of [{ vcc: 3.3 }, { vcc: 'off' }, { l: 4 }, { moisture: true }])
+    assert.deepEqual(read('/sensors/a', body), ['!unit']);
+  assert.deepEqual(read('/sensors/a', { vcc: 3300, vcc_unit: 'mV' }), ['vcc=3.3 V']);
+});
+
+test('a field without a value is listed as not understood', () => {
+  const { send, heard } = openGateway();
+  send('/sensors/a', '{"temperature":nan,"level":null}');
+  assert.deepEqual(
+    heard()?.not_understood?.map(({ field, code }) => `${field} ${code}`),
+    ['temperature no_value', 'level no_value'],
+  );
+  assert.notEqual(heard()?.last_seen, null);
 });
