@@ -1,5 +1,6 @@
 /** Parses Home Assistant's MQTT discovery messages, per entity and per device. */
 import { z } from 'zod';
+import { CONTROL_VALUES, guessControlUnit } from './home-assistant-controls.ts';
 import { fieldAt, isObject, listOf, textAt, type JsonObject } from './json-fields.ts';
 import { fingerprint } from './names.ts';
 import { parseScalar, parseStateWord } from './scalar.ts';
@@ -23,6 +24,8 @@ export const entitySchema = z.object({
   isDiagnostic: z.boolean(),
   /** Present for a binary sensor. */
   payloads: z.object({ on: z.string(), off: z.string() }).optional(),
+  /** Present for one value of a control, such as a thermostat. */
+  control: z.object({ metric: z.string(), guessedUnit: z.string().optional() }).optional(),
 });
 export type Entity = z.infer<typeof entitySchema>;
 
@@ -44,8 +47,8 @@ export interface DiscoveryConfig {
   readonly skipped: readonly SkippedEntity[];
 }
 
-export function isSensorComponent(component: unknown): boolean {
-  return component === 'sensor' || component === 'binary_sensor';
+export function isReadComponent(component: string): boolean {
+  return component === 'sensor' || component === 'binary_sensor' || CONTROL_VALUES.has(component);
 }
 
 /** @param address the topic's levels between the prefix and `config`: component, optional node, object id */
@@ -64,7 +67,7 @@ export function parseDiscoveryConfig(address: readonly string[], config: JsonObj
   const parsed =
     address[0] === 'device'
       ? parseComponents(config)
-      : [parseEntity(address[0], address.at(-1) ?? '', address.join('/'), config, undefined)];
+      : parseComponent(address[0] ?? '', address.at(-1) ?? '', address.join('/'), config, undefined);
   return {
     hardwareId,
     aliases,
@@ -80,15 +83,51 @@ export function parseDiscoveryConfig(address: readonly string[], config: JsonObj
 function parseComponents(config: JsonObject): readonly (Entity | SkippedEntity)[] {
   const components = option(config, 'components', 'cmps');
   return Object.entries(isObject(components) ? components : {}).flatMap(([objectId, entry]) => {
-    const component = option(entry, 'platform', 'p');
+    const component = textAt(option(entry, 'platform', 'p')) ?? '';
     // An entry that has nothing but its platform withdraws the entity.
-    if (!isObject(entry) || !isSensorComponent(component) || Object.keys(entry).length === 1) return [];
-    return [parseEntity(component, objectId, `${String(component)}/${objectId}`, entry, config)];
+    if (!isObject(entry) || !isReadComponent(component) || Object.keys(entry).length === 1) return [];
+    return parseComponent(component, objectId, `${component}/${objectId}`, entry, config);
+  });
+}
+
+/** A sensor is one entity. Each value of a control is read as a sensor of its own. */
+function parseComponent(
+  component: string,
+  objectId: string,
+  address: string,
+  config: JsonObject,
+  parent: JsonObject | undefined,
+): (Entity | SkippedEntity)[] {
+  const values = CONTROL_VALUES.get(component);
+  if (values === undefined) return [parseEntity(component, objectId, address, config, parent)];
+  const temperatureUnit = option(config, 'temperature_unit', 'temp_unit');
+  const limitAt = (name: string): number => Number(parseScalar(fieldAt(config, name)));
+  const guess = guessControlUnit(component, limitAt('min_temp'), limitAt('max_temp'));
+  return values.flatMap(({ metric, topic, template }) => {
+    if (textAt(option(config, ...topic)) === undefined) return [];
+    const isHumidity = metric.endsWith('humidity');
+    const sensor = {
+      '~': config['~'],
+      enabled_by_default: option(config, 'enabled_by_default', 'en'),
+      unique_id: option(config, 'unique_id', 'uniq_id'),
+      state_topic: option(config, ...topic),
+      value_template: option(config, ...template) ?? option(config, 'value_template', 'val_tpl'),
+      unit_of_measurement: isHumidity ? '%RH' : temperatureUnit,
+    };
+    const entity = parseEntity(
+      `${component}/${metric}`,
+      `${objectId}_${metric}`,
+      `${address}/${metric}`,
+      sensor,
+      parent,
+    );
+    const control = isHumidity ? { metric } : { metric, guessedUnit: guess };
+    return 'key' in entity ? { ...entity, control } : entity;
   });
 }
 
 function parseEntity(
-  component: unknown,
+  component: string,
   fullObjectId: string,
   address: string,
   config: JsonObject,
@@ -119,7 +158,7 @@ function parseEntity(
   const payloads = { on: text('payload_on', 'pl_on') ?? 'ON', off: text('payload_off', 'pl_off') ?? 'OFF' };
   return {
     // The unique id survives a move to another discovery topic.
-    key: fingerprint(uniqueId === undefined ? address : `${String(component)}:${uniqueId}`),
+    key: fingerprint(uniqueId === undefined ? address : `${component}:${uniqueId}`),
     objectId,
     stateTopic,
     template,

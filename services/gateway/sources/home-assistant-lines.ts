@@ -3,6 +3,7 @@
  * that ends in `_str`, as a text. Users may add tags, or turn attributes into tags.
  */
 import { parseSourceUnit } from '../../../core/telemetry/source-units.ts';
+import { guessControlUnit } from './home-assistant-controls.ts';
 import { CHIP_TEMPERATURE, usualNameOfClass } from './home-assistant-names.ts';
 import type { Point } from './line-protocol.ts';
 import { nameFields, type FieldMeaning, type NamedPoint } from './line-series.ts';
@@ -64,10 +65,6 @@ const GUESSED_UNITS: ReadonlyMap<string, string> = new Map([
   ['temperature', 'Cel'],
   ['humidity', '%RH'],
 ]);
-/** A range of targets that starts at water's freezing point in °F, and ends above these, is not in °C. */
-const FREEZING_F = 32;
-const HIGHEST_ROOM_C = 80;
-const HIGHEST_WATER_C = 100;
 
 /** Returns undefined for a point of another sender. */
 export function nameEntityPoint(point: Point): NamedPoint | undefined {
@@ -125,11 +122,7 @@ function describeAttribute(point: Point, domain: string, attribute: Attribute): 
 }
 
 function guessTemperatureUnit({ fields }: Point, domain: string): string {
-  const lowest = Number(fields.get('min_temp'));
-  const highest = Number(fields.get('max_temp'));
-  if (domain === 'water_heater') return lowest >= FREEZING_F && highest > HIGHEST_WATER_C ? 'degF' : 'Cel';
-  // A sauna's range in °C goes beyond a room's in °F.
-  return lowest >= FREEZING_F && highest > HIGHEST_ROOM_C && highest < HIGHEST_WATER_C ? 'degF' : 'Cel';
+  return guessControlUnit(domain, Number(fields.get('min_temp')), Number(fields.get('max_temp')));
 }
 
 /** With `measurement_attr: domain__device_class`, only the measurement has the class. */

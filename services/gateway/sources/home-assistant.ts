@@ -1,9 +1,10 @@
 /** Home Assistant MQTT discovery, which Zigbee2MQTT and ESPHome use: announcements, and the states they describe. */
 import { z } from 'zod';
 import type { DiscoveredDevice, DropReason } from './decoder.ts';
+import { configuredFields } from './field-mapping.ts';
 import {
   entitySchema,
-  isSensorComponent,
+  isReadComponent,
   MAX_TOPIC_LENGTH,
   parseDiscoveryConfig,
   skippedEntitySchema,
@@ -129,7 +130,7 @@ export class HomeAssistantSource {
     const address = topic.slice(prefix.length).split('/').slice(0, -1);
     if (address.length < 2 || address.length > 3) return undefined;
     const [component = ''] = address;
-    if (component !== 'device' && !isSensorComponent(component))
+    if (component !== 'device' && !isReadComponent(component))
       return dropMessage(SOURCE, 'not_a_reading', `The announcement is of a ${quote(component)}, not of a sensor.`);
     const json = message.json();
     if (message.text.trim() === '' || (fieldAt(json, 'migrate_discovery') ?? fieldAt(json, 'migr_discvry')) === true) {
@@ -171,7 +172,7 @@ export class HomeAssistantSource {
     return { source: SOURCE, reports: sizeOf(announcement) > 0 ? [{ hardwareId, name, model }] : [], dropped };
   }
 
-  decodeState(message: TextMessage): SourceResult | undefined {
+  decodeState(message: TextMessage, context: SourceContext): SourceResult | undefined {
     if (message.topic === '') return undefined;
     const subscribers = [...(this.#byTopic.get(message.topic) ?? [])];
     for (const [filter, each] of this.#byWildcard) if (matchTopic(filter, message.topic)) subscribers.push(...each);
@@ -181,7 +182,7 @@ export class HomeAssistantSource {
     const byDevice = new Map<string, SourceValue[]>();
     const dropped: DropReason[] = [];
     for (const subscriber of subscribers) {
-      const value = this.#valueOf(subscriber, message);
+      const value = this.#valueOf(subscriber, message, context);
       if (value === undefined) continue;
       const { hardwareId } = subscriber.announcement;
       byDevice.set(hardwareId, [...(byDevice.get(hardwareId) ?? []), value]);
@@ -225,7 +226,7 @@ export class HomeAssistantSource {
     return { hardwareId: identifier, collision };
   }
 
-  #valueOf(subscriber: Subscriber, message: TextMessage): SourceValue | undefined {
+  #valueOf(subscriber: Subscriber, message: TextMessage, context: SourceContext): SourceValue | undefined {
     const { announcement, entity, template } = subscriber;
     const { key, objectId, payloads, deviceClass = '' } = entity;
     let value = selectValue(template, message);
@@ -248,16 +249,30 @@ export class HomeAssistantSource {
     return {
       field: formatFieldPath(template.path ?? []) || BARE_FIELD,
       key,
-      metric: this.#proposeName(announcement.device, entity),
+      metric: this.#proposeControlName(subscriber, context) ?? this.#proposeName(announcement.device, entity),
       fallbackMetric: objectId,
       value,
       unit: isHumidity && entity.unit === '%' ? '%RH' : entity.unit,
+      guessedUnit: entity.control?.guessedUnit,
+      isNumberOnly: entity.control !== undefined,
       time,
       // Zigbee2MQTT does not retain by default, so its retained copy may date from an earlier setting.
       isRetainedState: payloads !== undefined && (!announcement.isZigbee2Mqtt || time !== undefined),
       isAlarm: payloads !== undefined && ALARM_CLASSES.has(deviceClass),
       mayTimeOut: announcement.isZigbee2Mqtt && !ALARM_CLASSES.has(deviceClass) && !CONTACT_CLASSES.has(deviceClass),
     };
+  }
+
+  /** A control's value leaves its usual name to a sensor of the device that has it, or is renamed to it. */
+  #proposeControlName({ announcement, entity }: Subscriber, context: SourceContext): string | undefined {
+    const metric = entity.control?.metric;
+    if (metric === undefined) return undefined;
+    const renames = Object.values(configuredFields(announcement.hardwareId, context) ?? {});
+    const sensorNames = (this.#byDevice.get(announcement.device) ?? [])
+      .flatMap(({ entities }) => entities.filter(({ control }) => control === undefined))
+      .map((sensor) => this.#proposeName(announcement.device, sensor));
+    const isTaken = sensorNames.includes(metric) || renames.some(([name]) => name === metric);
+    return isTaken ? entity.objectId : metric;
   }
 
   #proposeName(device: string, entity: Entity): string {

@@ -19,6 +19,7 @@ import {
 import { DeviceTable, type DeviceState } from './device-table.ts';
 import { traitsOf, type DropCode } from './drop-codes.ts';
 import { decodeFlatJson, FLAT_JSON_TOPICS } from './flat-json.ts';
+import { CONTROL_VALUES } from './home-assistant-controls.ts';
 import { DEFAULT_DISCOVERY_PREFIX, HomeAssistantSource } from './home-assistant.ts';
 import { decodeInfluxWrite } from './influx-write.ts';
 import { fieldAt, listOf, parseJson } from './json-fields.ts';
@@ -147,8 +148,10 @@ class SourceRouter implements MessageDecoder {
       ['+', '+/+'].map((id) => `${discoveryPrefix}/${component}/${id}/config`);
     // Announcements precede the states that they explain. But once they fill the broker's queue, it drops retained alarms.
     const isLarge = this.#homeAssistant.entityCount > LARGE_INSTALLATION_ENTITIES;
+    // Sensors precede controls, whose values must not take their names.
+    const numeric = ['sensor', ...CONTROL_VALUES.keys()];
     const fixed = [
-      ...['binary_sensor', 'device', ...(isLarge ? [] : ['sensor'])].flatMap(announcements),
+      ...['binary_sensor', 'device', ...(isLarge ? [] : numeric)].flatMap(announcements),
       'zigbee2mqtt/#',
       ...[TASMOTA_TOPICS, SHELLY_TOPICS, THINGS_STACK_TOPICS, CHIRPSTACK_TOPICS, RTL_433_TOPICS].flat(),
       ...FLAT_JSON_TOPICS,
@@ -158,7 +161,7 @@ class SourceRouter implements MessageDecoder {
       ...this.#homeAssistant.stateTopics(),
       ...this.#tasmota.stateTopics(),
     ].filter((topic) => hasWildcard(topic) || !fixed.some((filter) => matchTopic(filter, topic)));
-    return [...new Set([...fixed, ...learned, ...announcements('sensor')])].filter(isTopicFilter);
+    return [...new Set([...fixed, ...learned, ...numeric.flatMap(announcements)])].filter(isTopicFilter);
   }
 
   neededTopics(): string[] {
@@ -190,7 +193,7 @@ class SourceRouter implements MessageDecoder {
       decodeMappedJson(message, context);
     if (explicit !== undefined) return explicit;
     // An announcement wins over a built-in format, so that one sensor does not become two devices.
-    const announced = this.#homeAssistant.decodeState(message);
+    const announced = this.#homeAssistant.decodeState(message, context);
     if (announced !== undefined && announced.reports.length > 0) return announced;
     return (
       this.#tasmota.decode(message, context) ??

@@ -153,3 +153,40 @@ test('Zigbee2MQTT states are dated by last_seen, and missing discovery is explai
   const results = [-60, -8 * 86_400, 3600].flatMap((offsetS) => read('zigbee2mqtt/a', state(offsetS)));
   assert.deepEqual(results, ['!repeat', '!too_old', '!in_future']);
 });
+
+const THERMOSTAT = {
+  current_temperature_topic: 'trv',
+  current_temperature_template: '{{ value_json.local_temperature }}',
+  temperature_state_topic: 'trv',
+  temperature_state_template: '{{ value_json.setpoint }}',
+  temperature_unit: 'C',
+};
+
+test("a control's values have the names that they have in line protocol", () => {
+  const current = { curr_temp_t: 'trv', curr_temp_tpl: '{{ value_json.setpoint }}' };
+  const humidity = { current_humidity_topic: '~v', '~': 'tr', val_tpl: '{{ value_json.setpoint }}' };
+  for (const [component, config, expected] of [
+    ['climate', THERMOSTAT, ['temperature=2.5 Cel', 'target_temperature=50 Cel']],
+    ['climate', { ...current, min_temp: 45, max_temp: 95 }, ['temperature=10 Cel']],
+    ['climate', humidity, ['humidity=50 %RH']],
+    ['water_heater', { ...current, temp_unit: 'F' }, ['temperature=10 Cel']],
+    ['humidifier', { hum_stat_t: 'trv', hum_state_tpl: '{{ value_json.setpoint }}' }, ['target_humidity=50 %RH']],
+  ] as const) {
+    const { decoder, announce } = openDecoder();
+    announce('control', config, component);
+    const { read } = openDecoder({}, JSON.parse(JSON.stringify(decoder.snapshot())));
+    assert.deepEqual(read('trv', { local_temperature: 2.5, setpoint: 50 }), expected, component);
+  }
+});
+
+test("a control's value takes no name that a sensor has, or is renamed to", () => {
+  for (const [sensor, fields] of [
+    [THERMOMETER, {}],
+    [{}, { probe: ['temperature', null] }],
+  ] as const) {
+    const { announce, read } = openDecoder({ adopted: ['node'], fields: { node: fields } });
+    announce('climate', THERMOSTAT, 'climate');
+    announce('probe', sensor);
+    assert.deepEqual(read('trv', { local_temperature: 2.5 }), ['climate_temperature=2.5 Cel']);
+  }
+});

@@ -111,9 +111,10 @@ test('Tasmota: a switch action is read at once, on the topic that discovery defi
 test('announcements are requested before states, except the numeric ones of a large installation', () => {
   const { decoder, announce } = openDecoder();
   const order = () => [...new Set(decoder.subscriptions().map((filter) => /^homeassistant\/(\w+)/.exec(filter)?.[1]))];
-  assert.deepEqual(order(), ['binary_sensor', 'device', 'sensor', undefined]);
+  const numeric = ['sensor', 'climate', 'water_heater', 'humidifier'];
+  assert.deepEqual(order(), ['binary_sensor', 'device', ...numeric, undefined]);
   for (let index = 0; index <= 1000; index += 1) announce(`e${index}`, { dev: { ids: `d${index}` } });
-  assert.deepEqual(order(), ['binary_sensor', 'device', undefined, 'sensor']);
+  assert.deepEqual(order(), ['binary_sensor', 'device', undefined, ...numeric]);
 });
 
 test('the topics that adopted sensors and mappings need are known after a restart', () => {
