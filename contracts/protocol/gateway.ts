@@ -186,6 +186,7 @@ export const gatewayInventorySchema = z.object({
 });
 export type GatewayInventory = z.output<typeof gatewayInventorySchema>;
 
+/** The metric `*` means that the sensor is still sending, but none of its values can be stored. */
 export const droppedValuesSchema = z
   .array(z.object({ device: name, metric: name, reason: message, ongoing: z.boolean().optional() }))
   .max(GATEWAY_LIMITS.droppedValues);

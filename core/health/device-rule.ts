@@ -6,7 +6,7 @@ import type { RuleDevicesByEligibility } from './coverage.ts';
 import type { DeviceStates } from './device-states.ts';
 import { truncateDeviceList, type Finding, type FleetDevice } from './finding.ts';
 import { checkFormulaFaults, checkUnsentInputs } from './formula-rule.ts';
-import { checkDroppedValues, describeLockedOut, isRefusedByIngest } from './gateway-devices.ts';
+import { checkDroppedValues, describeLockedOut, findOfflineCauses, isRefusedByIngest } from './gateway-devices.ts';
 import { checkImpliedUnit, checkUsableReadings, isMutedSingly } from './rule-input.ts';
 import {
   checkHiddenProbes,
@@ -103,8 +103,10 @@ export function checkDeviceRuleHealth(rule: DeviceRule, input: DeviceRuleHealthI
 
 function checkReadings(rule: DeviceRule, devices: readonly FleetDevice[], states: DeviceStates): readonly Finding[] {
   const isSending = ({ id }: FleetDevice): boolean => states.connection(id) !== 'offline';
-  if (!devices.some(isSending))
-    return [{ code: 'devices-offline', level: 'problem', facts: truncateDeviceList(devices) }];
+  if (!devices.some(isSending)) {
+    const facts = { ...truncateDeviceList(devices), ...findOfflineCauses(devices, states) };
+    return [{ code: 'devices-offline', level: 'problem', facts }];
+  }
   const reasons = states.skipped.get(rule.id);
   if (reasons === undefined) return [];
   // A formula's own finding names the input whose unit does not fit.

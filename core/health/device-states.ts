@@ -23,6 +23,8 @@ export interface GatewayDeviceState {
   readonly sensor: string;
   /** Why ingest refuses what the gateway sends for the device, as an error code. */
   readonly refusal: string | undefined;
+  /** Why the gateway discards all that the sensor is still sending. */
+  readonly discardReason?: string | undefined;
   /** The metrics whose latest value the gateway dropped. */
   readonly dropped: readonly {
     readonly metric: string;

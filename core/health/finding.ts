@@ -36,6 +36,15 @@ export interface TruncatedDeviceList {
   readonly total: number;
 }
 
+export interface OfflineCauses {
+  /** Present if a gateway hears some of the offline devices, but discards their values. */
+  readonly discarded?: TruncatedDeviceList & {
+    /** That of the first. */
+    readonly reason: string;
+    readonly silent: TruncatedDeviceList;
+  };
+}
+
 export interface LockedOutDevices extends TruncatedDeviceList {
   /** The first of them that sends through a gateway. */
   readonly adoption?:
@@ -138,7 +147,7 @@ export interface DetectionFindingParams {
   'only-simulated': NoFacts;
   'unit-mismatch': TruncatedDeviceList & { readonly unit: string };
   'readings-skipped': TruncatedDeviceList & { readonly reason: ReadingSkipReason };
-  'devices-offline': TruncatedDeviceList;
+  'devices-offline': TruncatedDeviceList & OfflineCauses;
   'metric-missing': TruncatedDeviceList & { readonly metrics: readonly string[] };
   'metric-overdue': TruncatedDeviceList & { readonly metrics: readonly string[] };
   /** `found`: the devices' spellings of the rule's `tags`. */
@@ -174,7 +183,7 @@ export interface DetectionFindingParams {
   'clocks-unknown': NoFacts;
   /** Replaces a quorum rule's findings for zone-limited users, as its stations span all zones. */
   'quorum-impaired': NoFacts;
-  'zone-offline': {
+  'zone-offline': OfflineCauses & {
     readonly zone: NamedEntity | null;
     readonly hasZones: boolean;
     readonly devices: readonly NamedEntity[];

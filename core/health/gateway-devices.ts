@@ -1,6 +1,12 @@
 /** What refused and discarded readings mean for the rules of their devices. */
 import { UNKNOWN_METRICS, type ContentRejection, type DeviceStates } from './device-states.ts';
-import { truncateDeviceList, type Finding, type FleetDevice, type LockedOutDevices } from './finding.ts';
+import {
+  truncateDeviceList,
+  type Finding,
+  type FleetDevice,
+  type LockedOutDevices,
+  type OfflineCauses,
+} from './finding.ts';
 
 export const isRefusedByIngest = ({ id }: FleetDevice, states: DeviceStates): boolean =>
   states.adopted?.get(id)?.refusal !== undefined;
@@ -9,6 +15,15 @@ export function describeLockedOut(devices: readonly FleetDevice[], states: Devic
   const adoptions = devices.flatMap(({ id }) => states.adopted?.get(id) ?? []);
   if (adoptions.length === 0) return truncateDeviceList(devices);
   return { ...truncateDeviceList(devices), adoption: adoptions[0], hasOwnKeys: adoptions.length < devices.length };
+}
+
+export function findOfflineCauses(offline: readonly FleetDevice[], states: DeviceStates): OfflineCauses {
+  const reasonOf = ({ id }: FleetDevice): string | undefined => states.adopted?.get(id)?.discardReason;
+  const heard = offline.filter((device) => reasonOf(device) !== undefined);
+  const reason = heard[0] && reasonOf(heard[0]);
+  if (reason === undefined) return {};
+  const silent = truncateDeviceList(offline.filter((device) => reasonOf(device) === undefined));
+  return { discarded: { ...truncateDeviceList(heard), reason: reason.replace(/\.$/, ''), silent } };
 }
 
 /** The loss of any of `metrics` in packs that were rejected after `sinceMs`. An unreadable pack may have had them. */

@@ -3,6 +3,7 @@ import type { QuorumRule } from '../detection/rules/rule.ts';
 import { distanceM, type Position } from '../geo/position.ts';
 import type { DeviceStates } from './device-states.ts';
 import type { Finding, FleetDevice } from './finding.ts';
+import { findOfflineCauses } from './gateway-devices.ts';
 import { memoise } from './memoise.ts';
 import { centroidOf, type QuorumStation } from './quorum-rule.ts';
 
@@ -57,6 +58,7 @@ export function findZonesWithOfflineDevices({
         total,
         delayS: times !== undefined && times.nowS < Infinity ? Math.max(0, times.nowS - times.withAllS) : null,
         isUndetected: times?.nowS === Infinity,
+        ...findOfflineCauses(offline, states),
       };
       // Coverage is lost only where it existed with all stations online.
       const isCoverageLost = facts.isUndetected && times?.withAllS !== Infinity;

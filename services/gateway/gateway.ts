@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { z } from 'zod';
-import type { GatewayStatus } from '../../contracts/protocol/gateway.ts';
+import { GATEWAY_LIMITS, type GatewayStatus } from '../../contracts/protocol/gateway.ts';
 import { AdminServer } from '../../platform/http/admin-server.ts';
 import type { Logger } from '../../platform/log/logger.ts';
 import { createMetricsRegistry } from '../../platform/metrics/registry.ts';
@@ -156,7 +156,10 @@ class Gateway {
       log,
       status: () => this.#status(),
       droppedValues: () =>
-        inventory.droppedValues(adoptions.devices, (metric) => adoptions.isWatched(metric), forwarder.rejectedValues),
+        inventory
+          .droppedValues(adoptions.devices, (metric) => adoptions.isWatched(metric), forwarder.rejectedValues)
+          .concat(inventory.discardedSensors(adoptions.devices, clock.nowUs() / 1e6))
+          .slice(0, GATEWAY_LIMITS.droppedValues),
       misreadings: () =>
         inventory.misreadings(adoptions.devices, (metric) => adoptions.isWatched(metric), clock.nowUs() / 1e6),
       inventory: () => inventory.report(this.#feed?.sensors()),

@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import type { GatewayDeviceState } from '../../../core/health/device-states.ts';
+import { UNKNOWN_METRICS, type GatewayDeviceState } from '../../../core/health/device-states.ts';
 import type { GatewayFeeds } from '../../../core/health/feeds.ts';
 import { GATEWAY_OFFLINE_AFTER_MS, type GatewayHealth } from '../../../core/health/gateways.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
@@ -100,7 +100,8 @@ export function toGatewayDeviceStates(
     adoptions.map(({ device, sensor, key_revoked: isKeyRevoked }) => {
       const refusal = isKeyRevoked ? 'unauthorized' : refused.get(device);
       const dropped = report?.dropped_values?.filter((value) => value.device === device) ?? [];
-      return [device, { gateway, sensor, refusal, dropped }];
+      const discardReason = isFresh ? dropped.find(({ metric }) => metric === UNKNOWN_METRICS)?.reason : undefined;
+      return [device, { gateway, sensor, refusal, discardReason, dropped }];
     }),
   );
 }

@@ -3,7 +3,14 @@ import { DEFECT_WORDS } from '../../seismic-formats/unusable-entry.ts';
 import { CLOCK_SKEW_WARNING_MS } from '../../telemetry/clock-offset.ts';
 import { isPrivateAddressFailure } from '../address-failure.ts';
 import { isClockFailure } from '../clock-failure.ts';
-import type { FeedOutage, LockedOutDevices, RouteExclusion, TruncatedDeviceList, QuorumVoteCount } from '../finding.ts';
+import type {
+  FeedOutage,
+  LockedOutDevices,
+  OfflineCauses,
+  RouteExclusion,
+  TruncatedDeviceList,
+  QuorumVoteCount,
+} from '../finding.ts';
 import {
   formatMegabytes,
   formatResumeCommand,
@@ -54,6 +61,25 @@ const offlineFix = ({ isExercise }: FindingTextContext): string =>
   isExercise
     ? `if these are the simulated devices, the demo is stopped: start without --no-sim, or run "telltale demo remove"; otherwise ${CHECK_DEVICES}`
     : CHECK_DEVICES;
+const CHECK_DROPS =
+  'check the sensor on site, then correct it, its announcement or its mapping; "telltale devices show <device>" lists the drops';
+
+function offlineCause({ discarded }: OfflineCauses, otherwise: string): string {
+  if (discarded === undefined) return otherwise;
+  const {
+    total,
+    names: [first],
+    reason,
+    silent,
+  } = discarded;
+  const heard = `the gateway hears ${names(discarded)}, but discards the values (${total > 1 ? `${first}: ` : ''}${reason})`;
+  return silent.total === 0 ? heard : `${heard}; nothing comes from ${names(silent)}`;
+}
+
+function offlineCauseFix({ discarded }: OfflineCauses, context: FindingTextContext): string {
+  if (discarded === undefined) return offlineFix(context);
+  return discarded.silent.total === 0 ? CHECK_DROPS : `${CHECK_DROPS}; for the others, ${CHECK_DEVICES}`;
+}
 
 const LINKS = {
   ingest: ['readings are not accepted', 'start ingest, or correct TELLTALE_NOTIFIER_INGEST_URL'],
@@ -334,7 +360,7 @@ export const englishFindingTexts: FindingTranslations = {
       return [
         fires(context),
         `the latest value of ${names(facts)} was discarded, so an alarm may be missed (${why})`,
-        'check the sensor on site, then correct it, its announcement or its mapping; "telltale devices show <device>" lists the drops',
+        CHECK_DROPS,
       ];
     const what = lost.length > 0 ? `a message with ${list(lost)}` : 'a message';
     return [
@@ -416,8 +442,8 @@ export const englishFindingTexts: FindingTranslations = {
   ],
   'devices-offline': (facts, context) => [
     fires(context),
-    `all its devices are offline: ${names(facts)}`,
-    offlineFix(context),
+    offlineCause(facts, `all its devices are offline: ${names(facts)}`),
+    offlineCauseFix(facts, context),
   ],
   'metric-missing': (facts, context) => [
     fires(context),
@@ -653,13 +679,10 @@ export const englishFindingTexts: FindingTranslations = {
     'its sensor network has a fault',
     'ask a global admin, who sees the cause',
   ],
-  'zone-offline': ({ zone, hasZones, devices, offline, total, delayS, isUndetected }, context) => [
+  'zone-offline': ({ zone, hasZones, devices, offline, total, delayS, isUndetected, ...causes }, context) => [
     `${zone === null ? (hasZones ? 'outside all zones: ' : '') : `${zone.name}: `}${offline} of ${count(total, 'device')} offline`,
-    `nothing comes from ${list(
-      devices.map(({ name }) => name),
-      offline,
-    )}${isUndetected ? '; an earthquake there may be missed' : (delayS ?? 0) >= 1 ? `; an earthquake there is detected up to ${Math.round(delayS ?? 0)} s later` : ''}`,
-    offlineFix(context),
+    `${offlineCause(causes, `nothing comes from ${names({ names: devices.map(({ name }) => name), total: offline })}`)}${isUndetected ? '; an earthquake there may be missed' : (delayS ?? 0) >= 1 ? `; an earthquake there is detected up to ${Math.round(delayS ?? 0)} s later` : ''}`,
+    offlineCauseFix(causes, context),
   ],
   'battery-low': (facts) => [
     `${count(facts.total, 'device has', 'devices have')} a low battery`,

@@ -3,7 +3,14 @@ import { DEFECT_WORDS } from '../../seismic-formats/unusable-entry.ts';
 import { CLOCK_SKEW_WARNING_MS } from '../../telemetry/clock-offset.ts';
 import { isPrivateAddressFailure } from '../address-failure.ts';
 import { isClockFailure } from '../clock-failure.ts';
-import type { FeedOutage, LockedOutDevices, RouteExclusion, TruncatedDeviceList, QuorumVoteCount } from '../finding.ts';
+import type {
+  FeedOutage,
+  LockedOutDevices,
+  OfflineCauses,
+  RouteExclusion,
+  TruncatedDeviceList,
+  QuorumVoteCount,
+} from '../finding.ts';
 import {
   formatMegabytes,
   formatResumeCommand,
@@ -57,6 +64,25 @@ const offlineFix = ({ isExercise }: FindingTextContext): string =>
   isExercise
     ? `si son los dispositivos simulados, la demo está detenida: inicie sin --no-sim o ejecute "telltale demo remove"; si no, ${CHECK_DEVICES}`
     : CHECK_DEVICES;
+const CHECK_DROPS =
+  'revise el sensor en el lugar y corrija el sensor, su anuncio o su asignación de campos; "telltale devices show <dispositivo>" muestra los descartes';
+
+function offlineCause({ discarded }: OfflineCauses, otherwise: string): string {
+  if (discarded === undefined) return otherwise;
+  const {
+    total,
+    names: [first],
+    reason,
+    silent,
+  } = discarded;
+  const heard = `la pasarela recibe mensajes de ${names(discarded)}, pero descarta los valores (${total > 1 ? `${first}: ` : ''}${reason})`;
+  return silent.total === 0 ? heard : `${heard}; no llega nada de ${names(silent)}`;
+}
+
+function offlineCauseFix({ discarded }: OfflineCauses, context: FindingTextContext): string {
+  if (discarded === undefined) return offlineFix(context);
+  return discarded.silent.total === 0 ? CHECK_DROPS : `${CHECK_DROPS}; para los demás, ${CHECK_DEVICES}`;
+}
 
 const LINKS = {
   ingest: ['no se aceptan lecturas', 'inicie ingest o corrija TELLTALE_NOTIFIER_INGEST_URL'],
@@ -343,7 +369,7 @@ export const spanishFindingTexts: FindingTranslations = {
       return [
         fires(context),
         `se descartó el último valor de ${names(facts)}, así que puede perderse una alarma (${why})`,
-        'revise el sensor en el lugar y corrija el sensor, su anuncio o su asignación de campos; "telltale devices show <dispositivo>" muestra los descartes',
+        CHECK_DROPS,
       ];
     const what = lost.length > 0 ? `un mensaje con ${list(lost)}` : 'un mensaje';
     return [
@@ -425,8 +451,8 @@ export const spanishFindingTexts: FindingTranslations = {
   ],
   'devices-offline': (facts, context) => [
     fires(context),
-    `todos sus dispositivos están sin conexión: ${names(facts)}`,
-    offlineFix(context),
+    offlineCause(facts, `todos sus dispositivos están sin conexión: ${names(facts)}`),
+    offlineCauseFix(facts, context),
   ],
   'metric-missing': (facts, context) => [
     fires(context),
@@ -662,13 +688,10 @@ export const spanishFindingTexts: FindingTranslations = {
     'su red de sensores tiene un fallo',
     'consulte a un administrador global, que ve la causa',
   ],
-  'zone-offline': ({ zone, hasZones, devices, offline, total, delayS, isUndetected }, context) => [
+  'zone-offline': ({ zone, hasZones, devices, offline, total, delayS, isUndetected, ...causes }, context) => [
     `${zone === null ? (hasZones ? 'fuera de toda zona: ' : '') : `${zone.name}: `}${offline} de ${count(total, 'dispositivo')} sin conexión`,
-    `no llega nada de ${list(
-      devices.map(({ name }) => name),
-      offline,
-    )}${isUndetected ? '; un terremoto allí podría no detectarse' : (delayS ?? 0) >= 1 ? `; un terremoto allí se detecta hasta ${Math.round(delayS ?? 0)} s más tarde` : ''}`,
-    offlineFix(context),
+    `${offlineCause(causes, `no llega nada de ${names({ names: devices.map(({ name }) => name), total: offline })}`)}${isUndetected ? '; un terremoto allí podría no detectarse' : (delayS ?? 0) >= 1 ? `; un terremoto allí se detecta hasta ${Math.round(delayS ?? 0)} s más tarde` : ''}`,
+    offlineCauseFix(causes, context),
   ],
   'battery-low': (facts) => [
     `${count(facts.total, 'dispositivo tiene', 'dispositivos tienen')} la batería baja`,

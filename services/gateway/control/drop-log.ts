@@ -6,6 +6,16 @@ import { traitsOf } from '../sources/drop-codes.ts';
 export const ALL_METRICS = '*';
 const MAX_TOPICS = 4 * GATEWAY_LIMITS.adoptedSensors;
 const MAX_LOST_METRICS = 4 * GATEWAY_LIMITS.values;
+/** A sensor counts as still sending until it has missed this many messages, and at least for `MIN_SILENCE_S`. */
+const MISSED_MESSAGES = 3;
+const MIN_SILENCE_S = 60;
+
+interface LostMessage {
+  readonly reason: string;
+  readonly atS: number;
+  /** The time since the lost message before it, or 0. */
+  readonly gapS: number;
+}
 
 /** Why each sensor's values were dropped since the gateway started. A later message does not erase a reason. */
 export class DropLog {
@@ -15,6 +25,8 @@ export class DropLog {
   readonly #senders = new Map<string, readonly string[]>();
   /** By sensor and metric: why the latest value was dropped, and how many in a row. */
   readonly #latest = new Map<string, Map<string, { reason: string; count: number }>>();
+  /** By sensor: its latest message, if that had losses and no reading. */
+  readonly #lostMessages = new Map<string, LostMessage>();
 
   record(topic: string | undefined, atS: number, result: DecodeResult): void {
     const { source, devices, dropped } = result;
@@ -24,7 +36,8 @@ export class DropLog {
       this.#senders.set(topic, devices);
     }
     const senders = devices.length > 0 ? devices : (this.#senders.get(topic ?? '') ?? []);
-    this.#recordLatest(result, senders);
+    const lossesBySensor = this.#recordLatest(result, senders);
+    this.#recordLostMessages(lossesBySensor, result, atS);
     for (const { code, message, device, metric = '' } of dropped) {
       // What occurs in normal operation gets one entry per code, and is the first to make room.
       const key = traitsOf(code).kind === 'ignored' ? code : `${code} ${metric}`;
@@ -54,22 +67,48 @@ export class DropLog {
     return [...(this.#latest.get(sensor) ?? [])];
   }
 
+  /** Why nothing is stored of a sensor that is still sending. */
+  ongoingLossOf(sensor: string, nowS: number): string | undefined {
+    const lost = this.#lostMessages.get(sensor);
+    if (lost === undefined) return undefined;
+    return nowS - lost.atS <= Math.max(MIN_SILENCE_S, MISSED_MESSAGES * lost.gapS) ? lost.reason : undefined;
+  }
+
   retain(isKnown: (sensor: string) => boolean): void {
     for (const sensor of this.#drops.keys()) if (!isKnown(sensor)) this.#drops.delete(sensor);
     for (const sensor of this.#latest.keys()) if (!isKnown(sensor)) this.#latest.delete(sensor);
+    for (const sensor of this.#lostMessages.keys()) if (!isKnown(sensor)) this.#lostMessages.delete(sensor);
   }
 
-  #recordLatest({ dropped, readings, fields = [], losses = [] }: DecodeResult, senders: readonly string[]): void {
+  #recordLostMessages(reasons: ReadonlyMap<string, string>, { readings }: DecodeResult, atS: number): void {
+    for (const [sensor, reason] of reasons) {
+      const gapS = atS - (this.#lostMessages.get(sensor)?.atS ?? atS);
+      this.#lostMessages.set(sensor, { reason, atS, gapS });
+    }
+    if (this.#lostMessages.size > 0) for (const { device } of readings) this.#lostMessages.delete(device);
+  }
+
+  /** @returns a reason for each sensor that has lost a value */
+  #recordLatest(
+    { dropped, readings, fields = [], losses = [] }: DecodeResult,
+    senders: readonly string[],
+  ): Map<string, string> {
+    const reasons = new Map<string, string>();
+    const count = (sensor: string, metric: string, reason: string): void => {
+      this.#countLoss(sensor, metric, reason);
+      reasons.set(sensor, reason);
+    };
     if (this.#latest.size > 0) {
       for (const { device, metric } of readings) this.#latest.get(device)?.delete(metric);
       for (const { device } of fields) this.#latest.get(device)?.delete(ALL_METRICS);
     }
     for (const { device, metric, message } of losses)
-      if (device !== undefined && metric !== undefined) this.#countLoss(device, metric, message);
+      if (device !== undefined && metric !== undefined) count(device, metric, message);
     const unread = fields.length === 0 ? dropped.find(({ code }) => traitsOf(code).hidesFields) : undefined;
-    if (unread === undefined) return;
+    if (unread === undefined) return reasons;
     for (const sensor of unread.device === undefined ? senders : [unread.device])
-      this.#countLoss(sensor, ALL_METRICS, unread.message);
+      count(sensor, ALL_METRICS, unread.message);
+    return reasons;
   }
 
   #countLoss(sensor: string, metric: string, reason: string): void {

@@ -147,6 +147,14 @@ export class Inventory {
       .slice(0, GATEWAY_LIMITS.droppedValues);
   }
 
+  /** The adopted sensors that are sending, but of which nothing can be stored. The platform would take them for silent. */
+  discardedSensors(adopted: readonly Pick<Adoption, 'sensor' | 'device'>[], nowS: number): DroppedValues {
+    return adopted.flatMap(({ sensor, device }) => {
+      const reason = this.#drops.ongoingLossOf(sensor, nowS);
+      return reason === undefined ? [] : { device, metric: ALL_METRICS, reason: clipMessage(reason) };
+    });
+  }
+
   /** Those that fit into a sync request. */
   misreadings(adopted: readonly Adoption[], isWatched: (metric: string) => boolean, nowS: number): Misreading[] {
     const all = this.#misreadings.list(adopted, isWatched, nowS);

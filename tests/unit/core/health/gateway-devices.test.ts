@@ -6,6 +6,7 @@ import { ruleSchema } from '../../../../core/detection/rules/rule.ts';
 import { describeFinding } from '../../../../core/health/describe-finding.ts';
 import type { DeviceStates } from '../../../../core/health/device-states.ts';
 import type { FleetDevice } from '../../../../core/health/finding.ts';
+import { findZonesWithOfflineDevices } from '../../../../core/health/offline-zones.ts';
 import { RuleCoverageAnalyser } from '../../../../core/health/rule-coverage-analyser.ts';
 
 const RULE = ruleSchema.parse({
@@ -70,7 +71,8 @@ function check({
     metrics: new Map([['smoke', null]]),
   };
   const model = new RuleCoverageAnalyser({ rules: [RULE], unreadableRules: [], devices: [device], zones: new Map() });
-  return model.check(RULE, states, 1000);
+  const fleet = { devices: [device], zones: null, hasZones: false, nameOfZone: String, quorums: [], states };
+  return [...model.check(RULE, states, 1000), ...findZonesWithOfflineDevices(fleet)];
 }
 
 test("a gateway's device with refused keys is a problem, and the fix is to resume its sensor", () => {
@@ -122,4 +124,21 @@ test('a rejected pack impairs only the rules whose metrics it may have had', () 
     /with smoke from hall .*\(record 2: C is coulomb\); correct what/,
   );
   assert.match(explain({ soil_temp: 500, '*': 400 }), /a message from hall was rejected/);
+});
+
+test('an offline device that its gateway hears is not called silent', () => {
+  const dropped = [{ device: 'hall', metric: '*', reason: 'smoke has no value.' }];
+  const findings = check({ dropped, changes: { connection: () => 'offline' } });
+  assert.deepEqual(
+    findings.map(({ code }) => code),
+    ['devices-offline', 'zone-offline'],
+  );
+  for (const finding of findings) {
+    assert.equal(
+      describeFinding(finding).cause,
+      'the gateway hears hall, but discards the values (smoke has no value)',
+    );
+    for (const language of ['en', 'es'] as const)
+      assert.match(describeFinding(finding, language).fix, /telltale devices show/);
+  }
 });

@@ -243,3 +243,13 @@ test('a field without a value is listed as not understood', () => {
   );
   assert.notEqual(heard()?.last_seen, null);
 });
+
+test('a sensor of which nothing is stored is reported for as long as it sends', () => {
+  const { send, inventory } = openGateway();
+  const reasonsAfter = (seconds: number) =>
+    inventory.discardedSensors([{ sensor: 'a', device: 'a' }], START_S + seconds).map(({ reason }) => reason);
+  send('/sensors/a', '{"temperature":nan}');
+  assert.deepEqual([reasonsAfter(10), reasonsAfter(100)], [['temperature has no value.'], []]);
+  send('/sensors/a', '{"temperature":nan,"humidity":40}');
+  assert.deepEqual(reasonsAfter(10), []);
+});
