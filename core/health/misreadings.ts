@@ -48,10 +48,7 @@ function toFinding(
   const level = 'warning';
   const facts = { device, metric, detail, total };
   const withCommand = (words: readonly string[]) => ({ ...facts, command: formatCommand(words) });
-  const mapping = Object.entries(fields).flatMap(([field, [name, unit]]) => [
-    '--field',
-    unit === null ? `${field}=${name}` : `${field}=${name}:${unit}`,
-  ]);
+  const mapping = Object.entries(fields).flatMap(([field, target]) => ['--field', formatFieldEntry(field, target)]);
   const adopt = ['gateways', 'adopt', gateway, sensor, ...mapping];
   switch (kind) {
     case 'name':
@@ -78,4 +75,9 @@ function toFinding(
 /** The words come from the sensors' network, and a person pastes them into a shell. */
 function formatCommand(words: readonly string[]): string {
   return ['telltale', ...words.map(quoteForShell)].join(' ');
+}
+
+/** An entry of a mapping, as `--field` takes it. */
+export function formatFieldEntry(field: string, [metric, unit]: readonly [string, string | null]): string {
+  return unit === null ? `${field}=${metric}` : `${field}=${metric}:${unit}`;
 }

@@ -14,6 +14,7 @@ import { deviceAuditSubject, type AuditEvent } from '../../security/audit/audit-
 import type { Stores } from '../../stores.ts';
 import { writeDeviceRegistrations } from '../devices/register-devices.ts';
 import { findMergedSensor, findRefusedDevices, readGatewayReports, watchGatewayInventory } from './gateway-reports.ts';
+import { warnOfRemovedEntries } from './removed-entries.ts';
 import { warnOfRenamedMetrics } from './rename-warnings.ts';
 import { withStoredMetricNames } from './resumed-metric-names.ts';
 import {
@@ -119,7 +120,8 @@ export async function adoptSensor(
       audit.push({ action: 'device.replace', subject: event.subject, before, after });
     }
     const change = { heard, before: previous?.fields ?? {}, after: settings.fields ?? {} };
-    const warnings = previous === undefined ? [] : await warnOfRenamedMetrics(client, id, change);
+    const renames = previous === undefined ? [] : await warnOfRenamedMetrics(client, id, change);
+    const warnings = [...renames, ...warnOfRemovedEntries(change.before, change.after)];
     return successResult({ result: { device: id, ...(warnings.length > 0 && { warnings }) }, audit });
   });
 }

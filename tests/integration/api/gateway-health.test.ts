@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { gatewaySyncReplySchema, type GatewayStatus } from '../../../contracts/protocol/gateway.ts';
+import { gatewaySyncReplySchema, type FieldMapping, type GatewayStatus } from '../../../contracts/protocol/gateway.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { adoptSensor } from '../../../control/fleet/gateways/adopt-sensor.ts';
 import { revokeGateway, setGatewayTrust } from '../../../control/fleet/gateways/change-gateways.ts';
@@ -164,6 +164,16 @@ test('a gateway learns the stored metrics, and a rename names the rules on the o
     valueOf(await adoptSensor(api.stores, ADMIN, 'school', { sensor, fields: { alarm: ['siren', null] } })).result;
   assert.match((await rename('shake-0')).warnings?.join() ?? '', /^alarm is now siren.* from shake-0: co2, door,/);
   assert.deepEqual([await rename('shake-0'), await rename('shake-1')], [{ device: 'shake-0' }, { device: 'shake-1' }]);
+});
+
+test('a new mapping names the entries and units that it removes', async () => {
+  const map = async (fields: FieldMapping) =>
+    valueOf(await adoptSensor(api.stores, ADMIN, 'school', { sensor: 'shake-2', fields })).result.warnings;
+  assert.equal(await map({ t: ['temperature', 'degF'], v: ['vcc', 'V'], d: ['door', null] }), undefined);
+  const [entry, unit, ...others] = (await map({ v: ['supply', null], d: ['door', null] })) ?? [];
+  assert.match(entry ?? '', /^the mapping of t to temperature \(degF\) was removed: .* --field '?t=temperature:degF/);
+  assert.match(unit ?? '', /^the unit V of v was removed: .* --field '?v=supply:V/);
+  assert.deepEqual(others, []);
 });
 
 test('a device of a revoked gateway that is only enabled again is a problem', async () => {
