@@ -270,7 +270,7 @@ export const deviceRejectionsSchema = z.object({
   ),
   /** Total number of accepted messages; null if unknown. */
   accepted: z.int().nullable(),
-  /** Why the device's gateway dropped or doubts values, newest first. Omitted if it reports nothing. */
+  /** Why the device's gateway dropped or doubts values, newest first. `detail` is the latest of `count` reasons of one kind. Omitted if it reports nothing. */
   gateway_drops: z
     .array(z.object({ code: z.string(), detail: z.string(), count: z.int(), last_at: timestampSchema }))
     .optional(),

@@ -124,7 +124,7 @@ function formatRejections(refusals: readonly DeviceRejectionSummary[] | undefine
 
 function formatGatewayDrops(drops: DeviceRejections['gateway_drops'] = []): readonly string[] {
   const rows = drops.map(({ code, count, last_at: last, detail }) => [code, String(count), last, detail]);
-  return rows.length === 0 ? [] : ['', ...formatTable(['dropped by gateway', 'count', 'last', 'reason'], rows)];
+  return rows.length === 0 ? [] : ['', ...formatTable(['dropped by gateway', 'count', 'last', 'latest reason'], rows)];
 }
 
 function formatInterval(configuredS: number | null, learnedUs: number | undefined): string {

@@ -167,6 +167,7 @@ export const en = {
     showNew: 'Back to the new sensors',
   },
   drops: 'Dropped values and warnings from the gateway',
+  latestOfKind: (count: string, time: string) => `Latest of ${count} of this kind, ${time}`,
   signedBy: 'Signed by gateway',
   sharedVote: (id: string, devices: number) =>
     `${devices} stations share the untrusted gateway ${id} and have one vote.`,

@@ -172,6 +172,7 @@ export const es: typeof en = {
     showNew: 'Volver a los sensores nuevos',
   },
   drops: 'Valores descartados y avisos de la pasarela',
+  latestOfKind: (count, time) => `El último de ${count} de este tipo, ${time}`,
   signedBy: 'Firmado por la pasarela',
   sharedVote: (id, devices) =>
     `${devices} estaciones comparten la pasarela ${id}, que no es de confianza, y tienen un solo voto.`,

@@ -51,6 +51,8 @@ export function RejectionsPanel({ id }: { readonly id: string }) {
 
 function GatewayDropsPanel({ drops }: { readonly drops: NonNullable<DeviceRejections['gateway_drops']> }) {
   const localeSettings = userLocale.value;
+  const describeCount = (count: number, time: string): string =>
+    count === 1 ? time : gatewayTexts.value.latestOfKind(formatNumber(count, localeSettings.locale), time);
   return (
     <Panel id="gateway-drops" title={gatewayTexts.value.drops}>
       <ul>
@@ -58,12 +60,7 @@ function GatewayDropsPanel({ drops }: { readonly drops: NonNullable<DeviceReject
           <li key={index} class="row">
             <Icon name="cross" />
             <p lang="en">{detail}</p>
-            <span class="aside">
-              {texts.value.device.rejectionCountAndTime(
-                formatNumber(count, localeSettings.locale),
-                formatDateTime(Date.parse(at), localeSettings, now.value),
-              )}
-            </span>
+            <span class="aside">{describeCount(count, formatDateTime(Date.parse(at), localeSettings, now.value))}</span>
           </li>
         ))}
       </ul>
