@@ -1,4 +1,5 @@
 import type { Alert } from '../../contracts/api/alerts.ts';
+import { hasRole } from '../api/permissions.ts';
 import { texts } from '../i18n/texts.ts';
 import { acknowledgeAlert, type AlertListener } from './acknowledge-alert.ts';
 
@@ -12,7 +13,7 @@ export function AlertActions({
   const t = texts.value;
   return (
     <div class="actions">
-      {!alert.warned_only && (
+      {hasRole('operator') && !alert.warned_only && (
         <button class="btn main" onClick={() => void acknowledgeAlert(alert, undefined, onAlertChange)}>
           {t.alert.acknowledge}
         </button>

@@ -67,7 +67,8 @@ test('the acknowledge link asks first; messages that are not due are not missing
   await platform.addPerson('vera', { role: 'viewer' });
   const { code } = valueOf(await createSignInLink(platform.accounts, ADMIN, 'vera'));
   const viewer = await browser.open(`/alerts#welcome=${code}`);
-  await viewer.waitForSelector('header.top');
+  await viewer.waitForSelector('.actions a[href^="/alerts/"]');
+  assert.equal(await viewer.$('.actions .btn.main'), null, 'a viewer cannot acknowledge');
   await viewer.goto(origin + link);
   await says(viewer, 'Acknowledging an alert needs the operator role.');
   assert.equal(await viewer.$('dialog'), null);
