@@ -1,6 +1,6 @@
 /** The fields of Set limits, and the request that they make. This module must not use the DOM. */
 import type { DeviceLimits } from '../../../contracts/api/device-limits.ts';
-import type { LimitInput } from '../../../contracts/api/limits.ts';
+import type { Limit, LimitInput } from '../../../contracts/api/limits.ts';
 import { sideOfBand } from '../../../core/detection/rules/allowed-band.ts';
 import { TEMPERATURE_RANGES } from '../../../core/detection/rules/rule-templates.ts';
 import { converterBetween, isKnownUnit } from '../../../core/telemetry/unit-conversion.ts';
@@ -28,6 +28,7 @@ export interface LimitForm {
 export const PRESETS = ['fridge', 'freezer'] as const;
 const PRESET_DELAY_S = 600;
 const SHOWN_DIGITS = 10;
+const ROUND_DECIMALS = 2;
 
 /** A number without a unit counts by its name. A device's own temperature does not. */
 export const isTemperature = ({ metric, unit, value }: Probe): boolean =>
@@ -42,6 +43,16 @@ export function convertTo(to: string | null, from: string | null, value: number)
   return Number((converter?.convert(value) ?? value).toPrecision(SHOWN_DIGITS));
 }
 
+/** A limit whose numbers are not round in the usual unit, such as 10 °F in °C, is edited in its own. */
+function unitToEdit(
+  { unit, below, above }: Pick<Limit, 'unit' | 'below' | 'above'>,
+  usual: string | null,
+): string | null {
+  if (unit === null || usual === null) return usual;
+  const ends = [below, above].flatMap((end) => (end === null ? [] : [convertTo(usual, unit, end)]));
+  return ends.every((end) => end === Number(end.toFixed(ROUND_DECIMALS))) ? usual : unit;
+}
+
 export function initialForm(probe: Probe, present: DeviceLimits['items'][number] | undefined): LimitForm {
   const { limit, band = null } = present ?? {};
   const isWatched = limit?.exempt === false;
@@ -52,7 +63,8 @@ export function initialForm(probe: Probe, present: DeviceLimits['items'][number]
     return { choice: isNone ? 'none' : state, low: '', high: '', delay, unit: null };
   }
   const shown = displayUnitOf(probe.unit, Number(probe.value), probe.metric).unit;
-  const unit = shown !== null && isKnownUnit(shown) ? shown : null;
+  const usual = shown !== null && isKnownUnit(shown) ? shown : null;
+  const unit = isWatched ? unitToEdit(limit, usual) : usual;
   const [from, ends] = isWatched
     ? [limit.unit ?? probe.unit, [limit.below, limit.above]]
     : [probe.unit, [band?.min, band?.max]];

@@ -1,6 +1,6 @@
 /** Sentences on how an excursion has developed since its alert was raised. */
 import { ALERT_TEXTS } from './alert-texts.ts';
-import { formatTimestamp, formatValue, joinNonEmpty, READING_DIGITS, type LanguageAndTimeZone } from './format.ts';
+import { digitsOfReading, formatTimestamp, formatValue, joinNonEmpty, type LanguageAndTimeZone } from './format.ts';
 import type { DeviceAlertEvidence, NotificationDetails } from './notification-details.ts';
 import { excursionOf, type RecipientAlert } from './recipient-alert.ts';
 import { NOTIFICATION_TEXTS } from './texts.ts';
@@ -16,7 +16,7 @@ export function describeCourse(
 ): string {
   const texts = ALERT_TEXTS[context.language];
   const { peak, condition, unit = null } = excursionOf(alert) ?? {};
-  const format = (value: number): string => formatValue(value, unit, context.language, READING_DIGITS);
+  const format = (value: number): string => formatValue(value, unit, context.language, digitsOfReading(value));
   const time = (ms: number): string => formatTimestamp(ms, context, context.nowMs);
   const sentences = [
     latest && texts.latestAt(format(latest.value), time(latest.atMs)),
@@ -32,7 +32,7 @@ export function describeEarlierPeak({ earlierPeak }: NotificationDetails, contex
   if (earlierPeak === undefined) return undefined;
   const { language, nowMs } = context;
   const { atMs, reading } = earlierPeak;
-  const value = reading && formatValue(reading.value, reading.unit, language, READING_DIGITS);
+  const value = reading && formatValue(reading.value, reading.unit, language, digitsOfReading(reading.value));
   return ALERT_TEXTS[language].earlierPeak(
     NOTIFICATION_TEXTS[language].severities[earlierPeak.severity],
     formatTimestamp(atMs, context, nowMs),

@@ -10,6 +10,7 @@ import { hasRecovered, isFollowUpReason } from './describe-state.ts';
 import {
   ALL_DIGITS,
   COMPUTED_DIGITS,
+  digitsOfReading,
   formatDuration,
   formatTimestamp,
   formatValue,
@@ -53,7 +54,7 @@ function describeMeasurement(
     return `${phrase(device, shown ?? shownLimit)}${texts.comparisons[comparison](shownLimit)}`;
   };
   if (ruleKind === 'threshold' && reading !== null) {
-    return compare(reading.value, reading.unit, READING_DIGITS, texts.measured);
+    return compare(reading.value, reading.unit, digitsOfReading(reading.value, limit), texts.measured);
   }
   if (measure === undefined || !isRuleKind(ruleKind)) return undefined;
   switch (ruleKind) {
@@ -85,7 +86,7 @@ function describeEndingReading(alert: RecipientAlert, end: AlertEndDetails, lang
   if (!isFullAlert(alert) || alert.rule.kind !== 'threshold' || alert.strongest === null) return undefined;
   const { value, unit } = alert.strongest;
   return ALERT_TEXTS[language][hasRecovered(end) && end.isBeyondOtherLimit !== true ? 'recoveredTo' : 'latest'](
-    formatValue(value, unit, language, READING_DIGITS),
+    formatValue(value, unit, language, digitsOfReading(value)),
   );
 }
 
@@ -97,7 +98,7 @@ export function describePeak(alert: RecipientAlert, language: Language): string 
   const format = (value: number, digits: number): string =>
     formatValue(value, measure === 'rate' ? `${unitSymbol(unit ?? '')}/s` : unit, language, digits);
   const limit = format(threshold, READING_DIGITS);
-  const rounded = format(peak.value, measure === 'rate' ? COMPUTED_DIGITS : READING_DIGITS);
+  const rounded = format(peak.value, measure === 'rate' ? COMPUTED_DIGITS : digitsOfReading(peak.value, threshold));
   const side = condition === 'above' || condition === 'below' || condition === 'beyond' ? condition : 'unknown';
   const shown = rounded === limit ? format(peak.value, ALL_DIGITS) : rounded;
   return `${texts.extreme(shown, side === 'below')}${texts.comparisons[side](limit)}`;

@@ -72,3 +72,20 @@ export const READING_DIGITS = 7;
 export const ALL_DIGITS = 17;
 /** Significant digits for rates, scores and other computed values. */
 export const COMPUTED_DIGITS = 3;
+
+const CONVERTED_DECIMALS = 2;
+
+/**
+ * The significant digits of a reading. One that even `READING_DIGITS` cannot show exactly, such as 33.1 °F in °C, gets two decimals,
+ * and at least `COMPUTED_DIGITS`.
+ * @param limit rounding keeps the value on its side of this
+ */
+export function digitsOfReading(value: number, limit?: number): number {
+  const roundTo = (digits: number): number => Number(value.toPrecision(digits));
+  const shown = roundTo(READING_DIGITS);
+  if (shown === value || shown === roundTo(READING_DIGITS - 1)) return READING_DIGITS;
+  const integerDigits = String(Math.trunc(Math.abs(value))).length;
+  const digits = Math.min(READING_DIGITS, Math.max(COMPUTED_DIGITS, integerDigits + CONVERTED_DECIMALS));
+  const keepsSide = limit === undefined || Math.sign(roundTo(digits) - limit) === Math.sign(value - limit);
+  return keepsSide ? digits : READING_DIGITS;
+}

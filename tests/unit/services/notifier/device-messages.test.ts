@@ -38,6 +38,12 @@ test('an alert names the device, the exact value, the threshold and the instruct
   assert.doesNotMatch(content.text, /late|delayed/);
 });
 
+test('a converted value is rounded, but not to or beyond its limit', async () => {
+  await assertSays(track(reading(0.61111111111, 3)), { rule }, /measured 0\.611 V, below 3/, /midió 0,611 V/);
+  await assertSays(track(reading(-12.2222222222, 3)), { rule }, /measured -12\.22 V/, /midió -12,22 V/);
+  await assertSays(track(reading(2.99611111111, 2.997)), { rule }, /measured 2\.996111 V/, /midió 2,996111 V/);
+});
+
 test('an alert and its all-clear name the probe of a device that has several', async () => {
   const setting: Setting = {
     rule,
