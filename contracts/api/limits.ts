@@ -1,7 +1,8 @@
 import { z } from 'zod';
 import { severitySchema } from '../../core/alerts/alert.ts';
 import { limitLevelSchema } from '../../core/detection/rules/limit-fields.ts';
-import { metricNameSchema, unitSchema } from '../../core/detection/rules/rule-parts.ts';
+import { METRIC_NAME_PATTERN, UNIT_ADVICE } from '../../core/detection/rules/rule-parts.ts';
+import { isKnownUnit, suggestUnit } from '../../core/telemetry/unit-conversion.ts';
 import { pageQuerySchema, pageSchemaOf } from './common.ts';
 
 const MAX_DURATION_S = 30 * 86_400;
@@ -11,6 +12,19 @@ const target = {
   device: z.string().max(200).optional(),
 };
 const stateSchema = z.enum(['on', 'off']);
+// Unlike the messages about a rule's fields, these continue the field's name.
+const metricNameSchema = z
+  .string()
+  .regex(
+    METRIC_NAME_PATTERN,
+    'must be one name, without wildcards: a letter or digit, then up to 63 of those or _ . -',
+  );
+const unitSchema = z.string().refine(isKnownUnit, {
+  error: ({ input }) => {
+    const suggestion = suggestUnit(String(input));
+    return `is not a known unit: ${suggestion === undefined ? UNIT_ADVICE : `write ${suggestion}`}`;
+  },
+});
 
 const limitFieldsSchema = z.strictObject({
   metric: metricNameSchema.optional(),

@@ -7,6 +7,12 @@ import { fieldErrorOutcome, type Outcome } from '../../outcome.ts';
 import type { Queryable } from './load-limits.ts';
 
 const MAX_SUGGESTED_UNITS = 4;
+const TEMPERATURE_NAME = /temp/i;
+/** People write these for degrees. */
+const DEGREE_LETTERS: ReadonlyMap<string, string> = new Map([
+  ['C', 'coulomb'],
+  ['F', 'farad'],
+]);
 
 interface StoredSeries {
   readonly unit: string | null;
@@ -56,9 +62,12 @@ export async function chooseUnit(
     !isAlways((series) => series.unit !== null && converterBetween(series.unit, wanted) === undefined);
   const stored = (own.length > 0 ? own : all).flatMap((series) => series.unit ?? []);
   if (unit !== undefined) {
+    const meant = suggestUnit(unit);
+    const isTemperature = stored.includes('Cel') || TEMPERATURE_NAME.test(metric);
+    if (DEGREE_LETTERS.has(unit) && isTemperature && !stored.includes(unit))
+      return fieldErrorOutcome('unit', `${unit} is the ${DEGREE_LETTERS.get(unit)}: for degrees, write ${meant}`);
     if (fits(unit)) return successResult(unit);
     const [usual = ''] = stored;
-    const meant = suggestUnit(unit);
     const fitting = new Set([...sent.filter(fits), familiarUnitOf(usual, 1, metric), ...compatibleUnits(usual)]);
     const listed = [...fitting].slice(0, MAX_SUGGESTED_UNITS).join(', ');
     const advice = meant !== undefined && fits(meant) ? `write ${meant}` : `use one of ${listed}`;

@@ -2,8 +2,10 @@ import type { Pool } from 'pg';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { triggerCompatibilityErrors } from '../../../core/detection/rules/earthquake-fields.ts';
 import { isLimit, isRangeOfDevices } from '../../../core/detection/rules/exceptions.ts';
+import { namedMetricsOf } from '../../../core/detection/rules/rule-metrics.ts';
 import {
   checkRuleAgainstRegistry,
+  shortNamesOf,
   type KnownRuleReferences,
   type RuleErrorsAndWarnings,
 } from '../../../core/detection/rules/rule-warnings.ts';
@@ -26,9 +28,10 @@ export async function lintRules(
   const names = { ...known, rules: new Map([...known.rules, ...emitting]), sentUnits: await readSentUnits(redis) };
   const found = new Map<string, RuleErrorsAndWarnings>();
   for (const rule of rules) {
+    const metrics = namedMetricsOf(rule).flatMap((metric) => [metric, ...shortNamesOf(metric)]);
     const { errors: misfits, warnings: doubts } = checkRuleAgainstRegistry(
       rule,
-      await readMetricsInScope(database, rule, actorZones),
+      await readMetricsInScope(database, rule, actorZones, metrics),
       names,
     );
     const triggerErrors =

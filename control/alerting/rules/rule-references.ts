@@ -33,13 +33,13 @@ export async function loadRegistryNames(
   };
 }
 
-/** Loads the rule's metrics with the units in which the devices in its scope send them. */
+/** Loads metrics, by default the rule's, with the units in which the devices in its scope send them. */
 export async function readMetricsInScope(
   database: Pool,
   rule: Rule,
   actorZones: ZoneScope,
+  metrics: readonly string[] = namedMetricsOf(rule),
 ): Promise<readonly MetricInScope[]> {
-  const metrics = namedMetricsOf(rule);
   if (rule.kind === 'quorum' || metrics.length === 0) return [];
   const { devices, zones, tags } = rule.scope;
   const { rows } = await database.query<MetricInScope>(

@@ -5,7 +5,8 @@ import { isKnownUnit, suggestUnit } from '../../telemetry/unit-conversion.ts';
 import { muteWindowSchema, weeklyScheduleSchema } from './active-hours.ts';
 
 export const ruleIdSchema = z.string().regex(/^[a-z0-9][a-z0-9-]{0,63}$/, 'lower case letters, digits and hyphens');
-export const metricNameSchema = z.string().regex(/^[A-Za-z0-9][A-Za-z0-9_.-]{0,63}$/, 'not a metric name');
+export const METRIC_NAME_PATTERN = /^[A-Za-z0-9][A-Za-z0-9_.-]{0,63}$/;
+export const metricNameSchema = z.string().regex(METRIC_NAME_PATTERN, 'not a metric name');
 export const ZONE_ID_PATTERN = /^[a-z0-9][a-z0-9-]{0,63}$/;
 export const TAG_PATTERN = /^[A-Za-z0-9][A-Za-z0-9_.-]{0,63}$/;
 export const zoneIdSchema = z.string().regex(ZONE_ID_PATTERN, 'lower case letters, digits and hyphens');
@@ -93,10 +94,12 @@ export const conditionFields = {
   lateness_s: z.number().nonnegative().max(604_800, 'at most 604800, which is a week').default(0),
 };
 
+export const UNIT_ADVICE = 'use one such as Cel, hPa, ppm or km/h';
+
 export const unitSchema = z.string().refine(isKnownUnit, {
   error: ({ input }) => {
     const suggestion = suggestUnit(String(input));
-    return suggestion === undefined ? 'unknown unit; use one such as Cel, hPa, ppm or km/h' : `write ${suggestion}`;
+    return suggestion === undefined ? `unknown unit; ${UNIT_ADVICE}` : `write ${suggestion}`;
   },
 });
 

@@ -7,6 +7,8 @@ import { hasTrait } from './rule-kinds.ts';
 import { namedMetricsOf } from './rule-metrics.ts';
 import type { Rule } from './rule.ts';
 
+const MIN_SHORT_NAME_LENGTH = 3;
+
 /** A metric that devices in a rule's scope have sent. */
 export interface MetricInScope {
   readonly metric: string;
@@ -35,6 +37,7 @@ export interface RuleErrorsAndWarnings {
   readonly warnings: readonly string[];
 }
 
+/** @param inScope may also have the `shortNamesOf` the rule's metrics, which are then suggested */
 export function checkRuleAgainstRegistry(
   rule: Rule,
   inScope: readonly MetricInScope[],
@@ -50,12 +53,17 @@ export function checkRuleAgainstRegistry(
     ...hiddenProbeWarnings(rule),
   ];
   const errors: string[] = [];
+  const named = namedMetricsOf(rule);
+  const unread = inScope.filter(({ metric }) => !named.includes(metric));
   // Before any device has sent a reading, unknown metric names are not suspicious.
-  for (const metric of known.metrics.size === 0 ? [] : namedMetricsOf(rule)) {
+  for (const metric of known.metrics.size === 0 ? [] : named) {
     const found = inScope.filter((each) => each.metric === metric);
     // Geophones supply the acceleration without sending it.
     if (found.length === 0 && readsGeophones(rule) && known.metrics.has(VERTICAL_VELOCITY)) continue;
-    if (!known.metrics.has(metric)) warnings.push(...unknownNameWarnings('metric', [metric], known.metrics));
+    const shortName = found.length === 0 ? findShortName(metric, unread) : undefined;
+    if (shortName !== undefined)
+      warnings.push(`no device in its scope has sent ${metric} yet; did you mean ${shortName}?`);
+    else if (!known.metrics.has(metric)) warnings.push(...unknownNameWarnings('metric', [metric], known.metrics));
     else if (found.length === 0 && warnings.length === 0)
       warnings.push(`no device in its scope has sent ${metric} yet`);
     for (const { name, unit } of unitFieldsOf(rule, metric)) {
@@ -67,6 +75,16 @@ export function checkRuleAgainstRegistry(
   }
   warnings.push(...formulaWarnings(rule, inScope));
   return { errors, warnings };
+}
+
+/** The beginnings of a name, such as `temp`, under which a device may send the same quantity. Longest first. */
+export function shortNamesOf(metric: string): string[] {
+  const count = Math.max(0, metric.length - MIN_SHORT_NAME_LENGTH);
+  return Array.from({ length: count }, (_, index) => metric.slice(0, -index - 1));
+}
+
+function findShortName(metric: string, inScope: readonly MetricInScope[]): string | undefined {
+  return shortNamesOf(metric).find((name) => inScope.some((each) => each.metric === name));
 }
 
 /** An explicit `per_metric: false` says that this is intended. */

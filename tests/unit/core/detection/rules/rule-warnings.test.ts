@@ -93,6 +93,14 @@ test('a metric that no device has sent is doubted, once there are others', () =>
   assert.deepEqual(ofMetric('pressure', { ...KNOWN, metrics: new Set() }), []);
 });
 
+test('a shorter name that the devices in scope send is suggested', () => {
+  const warn = (known: KnownRuleReferences) =>
+    checkRuleAgainstRegistry(rule(), [{ ...inCelsius, metric: 'temp' }], known).warnings;
+  const expected = ['no device in its scope has sent temperature yet; did you mean temp?'];
+  assert.deepEqual(warn(KNOWN), expected);
+  assert.deepEqual(warn({ ...KNOWN, metrics: new Set(['temp']) }), expected);
+});
+
 test('that nobody has sent a metric is no news where the devices are not there', () => {
   const scope = { metrics: ['pressure'], devices: ['oven'] };
   assert.deepEqual(checkRuleAgainstRegistry(rule({ scope }), [], KNOWN).warnings, ['there is no device oven yet']);
