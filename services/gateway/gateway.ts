@@ -168,6 +168,7 @@ class Gateway {
       onRulesChanged: (changed) => binaryStates.restateAlarms(changed),
       onAdoptions: (added) => {
         decoder.configure(this.#decoderSettings());
+        inventory.forgetRemovedMetrics((sensor) => adoptions.deviceOf(sensor) === undefined);
         forwarder.refreshDevices();
         this.#feed?.update();
         for (const adopted of added) {

@@ -68,6 +68,11 @@ export class FieldLog {
     for (const sensor of this.#sensors.keys()) if (!isKnown(sensor)) this.#sensors.delete(sensor);
   }
 
+  retainMetrics(sensor: string, metrics: ReadonlySet<string>): void {
+    const { origins } = this.#fieldsOf(sensor);
+    for (const metric of origins.keys()) if (!metrics.has(metric)) origins.delete(metric);
+  }
+
   #fieldsOf(sensor: string): SensorFields {
     const known = this.#sensors.get(sensor);
     if (known !== undefined) return known;

@@ -77,6 +77,8 @@ export class Inventory {
       const values = this.#values.get(reading.device) ?? new Map<string, DecodedReading>();
       this.#values.set(reading.device, values.set(reading.metric, reading));
     }
+    const { trimmed } = result;
+    if (trimmed !== undefined) this.forgetRemovedMetrics((sensor) => trimmed.includes(sensor));
     const sensors = Math.max(this.#values.size, this.#drops.size, this.#fields.size);
     if (sensors > 2 * MAX_DISCOVERED_DEVICES + GATEWAY_LIMITS.adoptedSensors) this.#forgetEvicted();
     const off = dropped.find(({ code }) => code === 'discovery_off');
@@ -115,6 +117,16 @@ export class Inventory {
 
   latestValues(sensor: string): DecodedReading[] {
     return [...(this.#values.get(sensor)?.values() ?? [])];
+  }
+
+  /** Forgets the last values of metrics that the decoder has given up, so that an adoption does not store them. */
+  forgetRemovedMetrics(isAffected: (sensor: string) => boolean): void {
+    for (const [sensor, values] of this.#values) {
+      if (!isAffected(sensor)) continue;
+      const names = new Set(this.#decoder.device(sensor)?.metrics.map(({ name }) => name));
+      for (const metric of values.keys()) if (!names.has(metric)) values.delete(metric);
+      this.#fields.retainMetrics(sensor, names);
+    }
   }
 
   /** The last values have the names and guessed units that a new mapping may just have corrected. */

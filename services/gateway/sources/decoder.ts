@@ -208,6 +208,8 @@ export interface DecodeResult {
   readonly retainedStates?: readonly DecodedReading[];
   /** Alarm states that were dropped because the source's clock is ahead, with their arrival time. */
   readonly futureAlarms?: readonly DecodedReading[];
+  /** Ids of the devices that have given up metrics which they no longer send, to make room for this message. */
+  readonly trimmed?: readonly string[];
   /** Ids of the devices that the message came from or announced. */
   readonly devices: readonly string[];
 }

@@ -125,6 +125,7 @@ export class DeviceTable {
 
   setAdopted(adopted: ReadonlySet<string>, storedMetrics: DecoderSettings['storedMetrics'] = {}): void {
     const before = this.#adopted ?? adopted;
+    const storedBefore = this.#stored;
     this.#adopted = adopted;
     this.#stored = new Map(Object.entries(storedMetrics).map(([id, units]) => [id, new Map(Object.entries(units))]));
     for (const device of this.all()) {
@@ -133,12 +134,15 @@ export class DeviceTable {
       if (!adopted.has(device.id)) {
         // Nothing depends on its former id and names.
         if (device.hasFormerNames === true) this.remove(device.id);
-      } else if (storedCount === 0) device.hasFormerNames ??= false;
-      else if (storedCount !== undefined && !before.has(device.id)) {
+        // Its device may have been erased. If that returns instead, the platform gives its names again.
+        else if (storedBefore.has(device.id)) this.#startAfresh(device);
+      } else if (storedCount === 0) {
+        // Its device has been erased or replaced since the last settings.
+        if ((storedBefore.get(device.id)?.size ?? 0) > 0) this.#startAfresh(device);
+        device.hasFormerNames ??= false;
+      } else if (storedCount !== undefined && !before.has(device.id)) {
         // It continues a device, whose stored names replace those that it got while it was not adopted.
-        device.metrics.clear();
-        device.hasFormerNames = undefined;
-        device.previous = undefined;
+        this.#startAfresh(device);
       }
     }
     this.revision += 1;
@@ -233,6 +237,12 @@ export class DeviceTable {
     this.#onRemoved(id);
   }
 
+  removeMetrics(device: DeviceState, metrics: readonly MetricState[]): void {
+    for (const { key } of metrics) device.metrics.delete(key);
+    device.previous = undefined;
+    this.revision += 1;
+  }
+
   /** The metric that `metricOf` would find, without creating one. */
   findMetric(device: DeviceState, value: Pick<SourceValue, 'key' | 'metric' | 'label'>): MetricState | undefined {
     const metric = device.metrics.get(metricKeyOf(value));
@@ -309,6 +319,11 @@ export class DeviceTable {
     const offsetS = this.find(this.idOf(hardwareId))?.clockOffsetS;
     if (sensorTime === undefined || offsetS === undefined) return false;
     return dateKeptValue(sensorTime, offsetS, { after: this.promptAt, arrival }) !== undefined;
+  }
+
+  #startAfresh(device: DeviceState): void {
+    this.removeMetrics(device, [...device.metrics.values()]);
+    device.hasFormerNames = undefined;
   }
 
   #checkClock(device: DeviceState, { sensorTime }: DeviceReport, message: SourceMessage): void {

@@ -79,7 +79,11 @@ export function nameEntityPoint(point: Point): NamedPoint | undefined {
     if (attribute !== undefined) return describeAttribute(point, domain, attribute);
     return { metric: name, ignoredAs: name.endsWith('_str') ? 'metadata' : 'attribute' };
   };
-  return { hardwareId: entity, fields: nameFields(point, { stem: domain, roleOf: () => 'none', describe }) };
+  return {
+    hardwareId: entity,
+    name: textOfAttribute(point, 'friendly_name') || undefined,
+    fields: nameFields(point, { stem: domain, roleOf: () => 'none', describe }),
+  };
 }
 
 /** The measurement is the entity's unit, unless the integration is set to write that as an attribute. */

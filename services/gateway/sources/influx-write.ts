@@ -36,6 +36,7 @@ interface DevicePoint extends Point {
 }
 
 interface GrowingReport extends DeviceReport {
+  name?: string;
   readonly values: SourceValue[];
   readonly skipped: SkippedField[];
   readonly misreadings: DeviceMisreading[];
@@ -98,9 +99,10 @@ function groupByDevice(points: readonly DevicePoint[], context: SourceContext): 
   for (const point of points) {
     const { time, tags, deviceTag, named } = point;
     const namings: FormerPoint[] = deviceTag === undefined ? [named] : chooseNames(point, deviceTag, named, context);
-    for (const { hardwareId, fields: given, sender, misreading } of namings) {
-      const report = reports.get(hardwareId) ?? { hardwareId, values: [], skipped: [], misreadings: [] };
+    for (const { hardwareId, name, fields: given, sender, misreading } of namings) {
+      const report: GrowingReport = reports.get(hardwareId) ?? { hardwareId, values: [], skipped: [], misreadings: [] };
       reports.set(hardwareId, report);
+      if (name !== undefined) report.name = name;
       const fields = configuredFields(hardwareId, context);
       const { values, skipped } = readPlainFields(given, { fields, time, sender, unitTag: tags.get('unit') });
       for (const value of values) report.values.push(value);

@@ -10,9 +10,17 @@ const MAX_FIELD_LENGTH = 100;
 const MAX_SERIES_LENGTH = 64;
 /** Ampere and byte, but more often the label of a machine. */
 const LABEL = /^[AB]$/;
+/** The units of Telegraf's inputs, which state none. Each pattern matches `<measurement>/<field>`. */
+const GUESSED_UNITS = [
+  { pattern: /_percent$/, unit: '%' },
+  { pattern: /^cpu\/usage_[a-z_]+$/, unit: '%' },
+  { pattern: /^sensors\/temp\d*_input$/, unit: 'Cel' },
+] as const;
 
 export interface NamedPoint {
   readonly hardwareId: string;
+  /** What its sender calls the device. */
+  readonly name?: string | undefined;
   /** In the order of the point's fields. */
   readonly fields: readonly PlainField[];
   /** Set if the device id does not rule out that several senders have this series. */
@@ -81,9 +89,12 @@ export function nameFields({ tags, fields }: Point, naming: SeriesNaming): Plain
 
 export function describeField(name: string, measurement: string): FieldMeaning {
   if (name === 'value') return suggestMetric(measurement);
-  const { metric, unit, guessedUnit } = suggestMetric(name);
+  const { metric, unit, guessedUnit = guessTelegrafUnit(`${measurement}/${name}`) } = suggestMetric(name);
   return { metric: USUAL_METRIC.test(metric) ? metric : `${measurement}_${metric}`, unit, guessedUnit };
 }
+
+const guessTelegrafUnit = (path: string): string | undefined =>
+  GUESSED_UNITS.find(({ pattern }) => pattern.test(path))?.unit;
 
 const isUnitTag = (value: string): boolean => !LABEL.test(value) && parseSourceUnit(value) !== undefined;
 

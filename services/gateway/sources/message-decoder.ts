@@ -1,7 +1,9 @@
 /** Routes each message to the source that knows its format, and applies the common rules to what it returns. */
+import { AbandonedMetrics } from './abandoned-metrics.ts';
 import { FieldAccount } from './account-fields.ts';
 import { CHIRPSTACK_TOPICS, decodeChirpStack } from './chirpstack.ts';
 import {
+  isPlainSource,
   isWritePath,
   MAX_DISCOVERED_DEVICES,
   maxBytesOf,
@@ -53,6 +55,7 @@ export function createMessageDecoder(settings: DecoderSettings = {}, snapshot?: 
 
 class SourceRouter implements MessageDecoder {
   readonly #table: DeviceTable;
+  readonly #abandoned: AbandonedMetrics;
   readonly #homeAssistant: HomeAssistantSource;
   readonly #tasmota: TasmotaSource;
   #context: SourceContext;
@@ -65,6 +68,7 @@ class SourceRouter implements MessageDecoder {
     this.#table = new DeviceTable(listOf(fieldAt(snapshot, 'devices')), isFormer, (id) =>
       this.#removeAnnouncements(id),
     );
+    this.#abandoned = new AbandonedMetrics(this.#table);
     this.#context = {
       settings,
       idOf: (hardwareId) => this.#table.idOf(hardwareId),
@@ -236,6 +240,7 @@ class SourceRouter implements MessageDecoder {
     const retainedStates: DecodedReading[] = [];
     const futureAlarms: DecodedReading[] = [];
     const devices: string[] = [];
+    const trimmed: string[] = [];
     const isBatch = source === 'line-protocol';
     // The payload is hashed for each device, and a batch can have thousands.
     const hashed = isBatch ? { ...message, payload: fingerprint(message.payload) } : message;
@@ -250,13 +255,21 @@ class SourceRouter implements MessageDecoder {
         continue;
       }
       devices.push(device.id);
-      const { sensorTime } = report;
+      const { sensorTime, values = [] } = report;
       const context = { message: hashed, table, device, sensorTime, readings, dropped, retainedStates, futureAlarms };
       // Equal values in quick succession are a radio's repeats, but in a batch they are measurements.
       if (isBatch) device.previous = undefined;
+      // Nothing depends on the names of a sensor that is not adopted.
+      const mayTrim = isPlainSource(device.source) && !table.adopted.has(device.id);
+      const abandoned = mayTrim ? this.#abandoned.find(device, values) : [];
+      if (abandoned.length > 0) {
+        table.removeMetrics(device, abandoned);
+        trimmed.push(device.id);
+      }
       const earlierReadings = readings.length;
       const earlierMetrics = device.metrics.size;
       account.add(report, context);
+      if (mayTrim) this.#abandoned.record(device, values);
       if (isBatch)
         dropped.push(
           ...followSeries(device, { readings: readings.slice(earlierReadings), at: message.at, earlierMetrics }),
@@ -274,6 +287,7 @@ class SourceRouter implements MessageDecoder {
       fields: account.outcomes,
       losses: account.losses,
       devices,
+      ...(trimmed.length > 0 && { trimmed }),
       ...(retainedStates.length > 0 && { retainedStates }),
       ...(futureAlarms.length > 0 && { futureAlarms }),
     };

@@ -2,7 +2,13 @@
 import { MAX_METRICS_PER_DEVICE } from '../../../core/telemetry/reading.ts';
 import { namesStateTexts, parseStateTexts, STATE_TEXTS_SYNTAX } from '../../../core/telemetry/state-texts.ts';
 import type { ChosenUnit } from './choose-unit.ts';
-import type { DecodedReading, DropReason, FieldOutcome, SourceMessage } from './decoder.ts';
+import {
+  isPlainSource,
+  type DecodedReading,
+  type DropReason,
+  type FieldOutcome,
+  type SourceMessage,
+} from './decoder.ts';
 import { metricKeyOf, type DeviceState, type DeviceTable } from './device-table.ts';
 import type { DropCode } from './drop-codes.ts';
 import { fingerprint } from './names.ts';
@@ -277,8 +283,13 @@ function checkTime(time: number, metric: string, context: NormalizeContext): Ver
 }
 
 function dropExcessMetric(metric: string, context: NormalizeContext): Verdict {
+  const { device, table } = context;
   const reason = `${metric} is left out: a device has at most ${MAX_METRICS_PER_DEVICE} metrics.`;
-  return drop(context, 'limit', reason, metric);
+  if (!isPlainSource(device.source)) return drop(context, 'limit', reason, metric);
+  const advice = table.adopted.has(device.id)
+    ? 'Those that it no longer sends count too. Send this value as another device, or send fewer, erase the device and adopt it again.'
+    : 'Send only those that you need, before you adopt it.';
+  return drop(context, 'limit', `${reason} ${advice}`, metric);
 }
 
 function drop({ dropped, device }: NormalizeContext, code: DropCode, message: string, metric?: string): Verdict {

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { Inventory } from '../../../../../services/gateway/control/inventory.ts';
+import type { DecoderSettings } from '../../../../../services/gateway/sources/decoder.ts';
 import { openDecoder, START_S } from '../../../../support/sensor-messages.ts';
 
 /** `<device> <metric>=<value> <unit>` for each reading of a new gateway, then `!<code>` for each reason. */
@@ -85,7 +87,7 @@ test('Telegraf: a Modbus unit is a device, and a disk is a part of its host', ()
       'modbus,host=pi,name=Fridge,slave_id=2,type=holding_register temperature=4',
       'disk,device=sda1,fstype=ext4,host=pi,mode=rw,path=/ used_percent=20',
     ),
-    ['Freezer temperature=-18 Cel', 'Freezer power=230', 'Fridge temperature=4 Cel', 'pi disk_used_percent_sda1=20'],
+    ['Freezer temperature=-18 Cel', 'Freezer power=230', 'Fridge temperature=4 Cel', 'pi disk_used_percent_sda1=20 %'],
   );
   const sharingName = readLines(...[1, 2].map((unit) => `modbus,name=bus,slave_id=${unit} power=${unit}`));
   assert.match(sharingName.join(), /^bus power=1,bus power_modbus_\w+=2$/);
@@ -100,7 +102,7 @@ const telegrafDisk = (device: string, percent: number) => ({
 
 test('Telegraf: its JSON gives the series that its lines give, alone or in a batch', () => {
   const disks = [telegrafDisk('sda1', 91), telegrafDisk('sdb1', 12)];
-  const expected = ['disk_used_percent_sda1=91', 'disk_used_percent_sdb1=12'];
+  const expected = ['disk_used_percent_sda1=91 %', 'disk_used_percent_sdb1=12 %'];
   assert.deepEqual(openDecoder().read('/sensors/pi', { metrics: disks }), expected);
   const { read } = openDecoder();
   assert.deepEqual(
@@ -124,8 +126,8 @@ test('Telegraf: a UPS keeps its metrics in a power cut', () => {
   const { read } = openDecoder();
   const readUps = (status: string, charge: number) =>
     read('/write', `upsd,host=nas,${status}=true,ups_name=rack battery_charge_percent=${charge}i`);
-  assert.deepEqual(readUps('status_OL', 100), ['upsd_battery_charge_percent_rack=100']);
-  assert.deepEqual(readUps('status_OB', 30), ['upsd_battery_charge_percent_rack=30']);
+  assert.deepEqual(readUps('status_OL', 100), ['upsd_battery_charge_percent_rack=100 %']);
+  assert.deepEqual(readUps('status_OB', 30), ['upsd_battery_charge_percent_rack=30 %']);
 });
 
 test('Tasmota: lines give the metrics and probes that its MQTT messages give', () => {
@@ -191,4 +193,91 @@ test('JSON: entries with a time are dated readings of one metric, oldest first',
     ],
   );
   assert.deepEqual(read('/sensors/a', { readings: [{ ts: 5000, temperature: 9 }] }), ['temperature=9 Cel', '!no_time']);
+});
+
+const CPU_LINES = Array.from({ length: 7 }, (_, core) => {
+  const fields = Array.from({ length: 10 }, (_unused, index) => `time_${index}=1`);
+  return `cpu,cpu=cpu${core},host=big ${fields.join(',')}`;
+});
+const DISK_LINE = 'disk,device=sda1,host=big,path=/ free=5';
+
+/** A gateway to which the sensor `big` has sent more values than a device can have. */
+function openFullSensor(settings?: DecoderSettings) {
+  const { decoder, send } = openDecoder(settings);
+  const inventory = new Inventory(decoder);
+  const write = (line: string): string[] => {
+    const result = send('/write', line);
+    inventory.record({ path: '/write', payload: Buffer.alloc(0) }, START_S, result);
+    return result.dropped.map(({ message }) => message);
+  };
+  assert.equal(write([...CPU_LINES, DISK_LINE].join('\n')).length, 7);
+  return { decoder, inventory, write, listed: () => inventory.latestValues('big').map(({ metric }) => metric) };
+}
+
+test('before adoption, the metrics that a full sensor no longer sends give way, also after a restart', () => {
+  const { decoder, write, listed } = openFullSensor();
+  assert.deepEqual(openDecoder({}, decoder.snapshot()).read('/write', DISK_LINE), ['disk_free_sda1=5']);
+  assert.deepEqual(write(`${DISK_LINE}\ncpu,cpu=cpu0,host=big time_0=1`), []);
+  assert.deepEqual(listed(), ['cpu_time_0_cpu0', 'disk_free_sda1']);
+});
+
+test('a full sensor that sends each series on its own keeps the metrics that it still sends', () => {
+  const { write, listed } = openFullSensor();
+  const before = listed();
+  for (const line of [...CPU_LINES, DISK_LINE, ...CPU_LINES]) write(line);
+  assert.match(write(DISK_LINE).join(), /at most 64 metrics\. Send only/);
+  assert.deepEqual(listed(), before);
+});
+
+test('an adopted device keeps its 64 metrics, and its sensor starts afresh after an erasure', () => {
+  const { decoder, inventory, write, listed } = openFullSensor({ adopted: ['big'], storedMetrics: { big: {} } });
+  assert.match(write(DISK_LINE).join(), /erase the device/);
+  decoder.configure({});
+  inventory.forgetRemovedMetrics(() => true);
+  assert.deepEqual(listed(), []);
+  decoder.configure({ adopted: ['big'], storedMetrics: { big: {} } });
+  assert.deepEqual(write(DISK_LINE), []);
+});
+
+test('a sensor also starts afresh if the gateway has missed the time between its erasure and its new adoption', () => {
+  const { decoder, write } = openFullSensor({ adopted: ['big'], storedMetrics: { big: {} } });
+  decoder.configure({ adopted: ['big'], storedMetrics: { big: { cpu_time_0_cpu0: null } } });
+  assert.equal(write(DISK_LINE).length, 1);
+  decoder.configure({ adopted: ['big'], storedMetrics: { big: {} } });
+  assert.deepEqual(write(DISK_LINE), []);
+});
+
+test('Telegraf: percentages and the temperatures of chips have a unit, unless they are stored without one', () => {
+  const lines = [
+    'mem,host=pi used_percent=40',
+    'cpu,cpu=cpu0,host=pi usage_idle=90',
+    'docker_container_cpu,host=pi usage_percent=380',
+    'sensors,chip=k10,feature=t1,host=pi temp_input=29,temp_max=65261',
+  ];
+  assert.deepEqual(readLines(...lines), [
+    'pi mem_used_percent=40 %',
+    'pi cpu_usage_idle_cpu0=90 %',
+    'pi docker_container_cpu_usage_percent=380 %',
+    'pi sensors_temp_input_k10_t1=29 Cel',
+    'pi sensors_temp_max_k10_t1=65261',
+  ]);
+  const { read } = openDecoder({ adopted: ['pi'], storedMetrics: { pi: { mem_used_percent: null } } });
+  assert.deepEqual(read('/write', lines[0]), ['mem_used_percent=40']);
+});
+
+test('Home Assistant: the friendly name is offered, from a field or a tag', () => {
+  const { decoder, send } = openDecoder();
+  send('/write', '°F,domain=sensor,entity_id=a value=50,friendly_name_str="Hen house"');
+  send('/write', '°F,domain=sensor,entity_id=b,friendly_name=Attic value=50');
+  assert.deepEqual([decoder.device('a')?.name, decoder.device('b')?.name], ['Hen house', 'Attic']);
+});
+
+test("Home Assistant: the manual's mapping reads a state from MQTT Statestream", () => {
+  const manual = readFileSync('docs/sensor-formats.md', 'utf8');
+  const [, example = ''] = /Statestream[^]*?```json\n([^`]+)```/.exec(manual) ?? [];
+  const { decoder, read } = openDecoder({ mappings: JSON.parse(example) as DecoderSettings['mappings'] });
+  const topic = 'homeassistant/sensor/coop_temperature/state';
+  assert.ok(decoder.subscriptions().includes(topic));
+  assert.deepEqual(read(topic, '50.0'), ['temperature=10 Cel']);
+  assert.deepEqual(read(topic, 'unavailable'), ['!no_value']);
 });
