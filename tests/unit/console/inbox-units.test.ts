@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { initialDraft } from '../../../console/pages/gateways/inbox/drafts.ts';
+import { findMissedLimit } from '../../../console/pages/gateways/inbox/missed-limit.ts';
 import { sentValuesOf, withUnitChosen } from '../../../console/pages/gateways/inbox/sent-values.ts';
 import type { NewSensor } from '../../../contracts/api/gateways.ts';
 import type { FieldMapping } from '../../../contracts/protocol/gateway.ts';
@@ -87,4 +88,20 @@ test('the inbox shows the unit that a renamed value gets', () => {
   );
   const stored = ['humidity 40 %RH', 'temperature 10 Cel'];
   assert.deepEqual(adopt(fields), { kept: stored, later: stored });
+});
+
+test('a value without a limit points to one of its unit that the sensor would miss', () => {
+  const missedBy = (path: string, text: string, unit: string | null = 'degF', fields: FieldMapping = {}) => {
+    const values = sentValuesOf(hear(path, text).sensor, fields);
+    return values.map((sent) => findMissedLimit(sent, values, [{ metric: 'temperature', unit, exempt: false }]));
+  };
+  assert.deepEqual(missedBy('/sensors/s', '{"temp":4,"humidity":40,"n":1}'), ['temperature', undefined, undefined]);
+  assert.deepEqual(missedBy('/write', '°F,domain=sensor,entity_id=s value=50', null), ['temperature']);
+  assert.deepEqual(missedBy('/sensors/s', '{"temp":4,"temperature":5}'), [undefined, undefined]);
+  assert.deepEqual(missedBy('/sensors/s', '{"temp":4}', 'Cel', { temp: ['temperature', 'Cel'] }), [undefined]);
+});
+
+test('the inbox has the word that a state was read from', () => {
+  const [status] = sentValuesOf(hear('/sensors/s', '{"status":"ok"}').sensor, {});
+  assert.deepEqual([status?.word, status?.value], ['ok', false]);
 });

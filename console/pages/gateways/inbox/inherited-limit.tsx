@@ -48,9 +48,19 @@ interface InheritedLimitProps {
   /** Those that apply to the row, as the API resolves them; undefined if they are not known. */
   readonly limits: readonly Limit[] | undefined;
   readonly sent: SentValue;
+  /** The metric of a limit that another name would give it. */
+  readonly missed: string | undefined;
 }
 
-export function InheritedLimit({ limits, sent }: InheritedLimitProps) {
+export function InheritedLimit({ limits, sent, missed }: InheritedLimitProps) {
+  if (missed !== undefined)
+    return (
+      <span class="limit">
+        <span class="doubt">
+          <Icon name="moderate" /> {gatewayTexts.value.inbox.missedLimit(missed)}
+        </span>
+      </span>
+    );
   const limit = limits?.find(({ metric }) => metric === sent.metric);
   if (limit === undefined) return <span class="limit none">{limits && gatewayTexts.value.inbox.noLimit}</span>;
   const warning = warningOf(limit, sent);

@@ -1,4 +1,6 @@
+import { isPlainSender } from '../../../../contracts/api/gateways.ts';
 import type { Limit } from '../../../../contracts/api/limits.ts';
+import { MAX_METRICS_PER_DEVICE } from '../../../../core/telemetry/reading.ts';
 import { Select } from '../../../components/form.tsx';
 import { Icon } from '../../../components/icon.tsx';
 import type { Zones } from '../../../components/use-zones.ts';
@@ -6,6 +8,7 @@ import { gatewayTexts } from '../../../i18n/gateways/texts.ts';
 import { TimeAgo } from '../gateway-status.tsx';
 import { needsMapping, takesSite, type Draft, type InboxRow } from './drafts.ts';
 import { LimitSource } from './inherited-limit.tsx';
+import { findMissedLimit } from './missed-limit.ts';
 import { sentValuesOf, withUnitChosen } from './sent-values.ts';
 import { SiteSelect } from './site-select.tsx';
 import { UnreadFields } from './unread-fields.tsx';
@@ -121,6 +124,11 @@ function Values({ row: { sensor, draft }, limits, edit }: ValuesProps) {
   return (
     <>
       {values.length === 0 && <p class="plain">{needsMapping(sensor, draft) ? t.inbox.needsMapping : t.noValues}</p>}
+      {sensor.values.length >= MAX_METRICS_PER_DEVICE && (
+        <p class="remark">
+          <b>{t.inbox.full(MAX_METRICS_PER_DEVICE)}</b> {isPlainSender(sensor) && t.inbox.fullHint}
+        </p>
+      )}
       {values.map((sent) => (
         <ValueLine
           key={sent.field}
@@ -128,6 +136,7 @@ function Values({ row: { sensor, draft }, limits, edit }: ValuesProps) {
           // A mapping would replace the one that the resumed device has.
           sent={draft.resume ? { ...sent, unmapped: undefined, isGuessed: false } : sent}
           limits={limits}
+          missed={limits && findMissedLimit(sent, values, limits)}
           onUnit={(unit) => edit({ fields: withUnitChosen(draft.fields, sent, unit) })}
         />
       ))}

@@ -13,6 +13,8 @@ export interface SentValue extends Pick<HeardValue, 'metric' | 'value' | 'unit'>
   readonly isGuessed: boolean;
   /** Under its new name, it would get a guessed unit if none is chosen. */
   readonly needsUnit?: boolean;
+  /** The text that the gateway has read as on or off, such as `ok`. */
+  readonly word?: string | undefined;
   /** Present if the user can choose its unit: how the gateway reads it without a mapping. */
   readonly unmapped?: Pick<HeardValue, 'metric' | 'unit'> | undefined;
 }
@@ -28,7 +30,7 @@ export function sentValuesOf(sensor: NewSensor, fields: FieldMapping): readonly 
     const choice = typeof heard.value === 'number' &&
       !isStated && { unmapped: { metric: heard.metric, unit: sent.unit } };
     const [metric, unit = null] = mapping.get(field) ?? [];
-    if (metric === undefined) return { ...sent, field, ...choice };
+    if (metric === undefined) return { ...sent, field, ...choice, word: wordOf(sensor, field, heard) };
     if (unit === null && isStated) return { ...sent, field, metric };
     const guess = guessOf(sensor, heard, metric);
     const value = heard.raw ?? heard.value;
@@ -55,6 +57,11 @@ function mappableFieldOf(sensor: NewSensor, { field, metric, value }: HeardValue
   if (!isPlainSender(sensor)) return sensor.suggested_names === undefined ? field : undefined;
   // A gateway of 0.6.0 does not name the field, but lists all fields of a plain sender.
   return field ?? sensor.fields?.find((each) => each.field === metric && each.value === value)?.field;
+}
+
+function wordOf({ fields = [] }: NewSensor, field: string, { value }: HeardValue): string | undefined {
+  const given = fields.find((each) => each.field === field)?.value;
+  return typeof value === 'boolean' && typeof given === 'string' ? given : undefined;
 }
 
 /** Undoes the gateway's conversion to the stored unit. */

@@ -13,6 +13,7 @@ interface ValueLineProps {
   readonly sensor: string;
   readonly sent: SentValue;
   readonly limits: readonly Limit[] | undefined;
+  readonly missed: string | undefined;
   readonly onUnit: (unit: string | null) => void;
 }
 
@@ -26,18 +27,23 @@ function unitOptionsOf({ unit, unmapped, needsUnit = false }: SentValue): readon
   return [...unitsByLabel].map(([label, each]) => [each, label]);
 }
 
-export function ValueLine({ sensor, sent, limits, onUnit }: ValueLineProps) {
+export function ValueLine({ sensor, sent, limits, missed, onUnit }: ValueLineProps) {
   const t = gatewayTexts.value.inbox;
-  const { metric, field, value, unit, isGuessed } = sent;
+  const { metric, field, value, unit, isGuessed, word } = sent;
   const isNumber = typeof value === 'number';
+  const stored = isNumber ? formatSignificant(value, userLocale.value.locale) : formatValue(value, null, metric);
+  const isReworded = word !== undefined && word.toLowerCase() !== stored;
   return (
     <div class={`metric${isGuessed ? ' guess' : ''}`}>
       <span>
         {metric} {field !== metric && <code>{field}</code>}
       </span>
-      <b>{isNumber ? formatSignificant(value, userLocale.value.locale) : formatValue(value, null, metric)}</b>
+      <b class={isNumber ? 'number' : undefined}>{isReworded ? word : stored}</b>
       {sent.unmapped === undefined ? (
-        <span class="unit">{isNumber && unitSymbol(unit)}</span>
+        <span class="unit">
+          {isNumber && unitSymbol(unit)}
+          {isReworded && t.countsAs(stored)}
+        </span>
       ) : (
         <Select
           aria-label={(isGuessed ? t.guessedUnitOf : t.unitOf)(metric, sensor)}
@@ -53,7 +59,7 @@ export function ValueLine({ sensor, sent, limits, onUnit }: ValueLineProps) {
           </>
         )}
       </span>
-      <InheritedLimit limits={limits} sent={sent} />
+      <InheritedLimit limits={limits} sent={sent} missed={missed} />
     </div>
   );
 }
