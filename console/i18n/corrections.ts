@@ -43,7 +43,7 @@ const en = {
   period: (from: string, to: string) => `${from} to ${to}`,
   metricDisappears: 'The metric disappears from this page until the device sends it again.',
   willStay:
-    "Alerts, excursions and exports keep the readings, and the metric's reports list the deletion with its extremes. You can undo it.",
+    'Alerts, excursions and exports keep the readings, and reports list the deletion with its extremes. You can undo it.',
   alertsStay: (count: number) =>
     count === 1 ? "The device's alert in this period stays." : `The device's ${count} alerts in this period stay.`,
   mergedStay: (metrics: string) =>
@@ -99,7 +99,7 @@ const es: typeof en = {
   period: (from, to) => `De ${from} a ${to}`,
   metricDisappears: 'La métrica desaparece de esta página hasta que el dispositivo la envíe de nuevo.',
   willStay:
-    'Las alertas, las desviaciones y las exportaciones conservan las lecturas, y los informes de la métrica indican la eliminación con sus extremos. Se puede deshacer.',
+    'Las alertas, las desviaciones y las exportaciones conservan las lecturas, y los informes indican la eliminación con sus extremos. Se puede deshacer.',
   alertsStay: (count) =>
     count === 1 ? 'Se conserva 1 alerta de este periodo.' : `Se conservan ${count} alertas de este periodo.`,
   mergedStay: (metrics) =>

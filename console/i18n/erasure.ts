@@ -35,6 +35,7 @@ const en = {
   noRetired: 'No retired devices',
   restoreDevice: (name: string) => `Restore ${name}`,
   restored: (name: string) => `${name} restored`,
+  lastSite: (site: string) => `last at ${site}`,
   inReport: (name: string, period: string, erasure: string, alerts: number) =>
     `Erased device: ${name}, in service ${period}. Its readings and ${counted(alerts, 'alert', 'alerts')} are not in this report. Erased ${erasure}.`,
 };
@@ -71,6 +72,7 @@ const es: typeof en = {
   noRetired: 'No hay dispositivos retirados',
   restoreDevice: (name) => `Restaurar ${name}`,
   restored: (name) => `${name} restaurado`,
+  lastSite: (site) => `por último en ${site}`,
   inReport: (name, period, erasure, alerts) =>
     `Dispositivo borrado: ${name}, en servicio: ${period}. Sus lecturas y ${counted(alerts, 'alerta', 'alertas')} no figuran en este informe. Borrado: ${erasure}.`,
 };

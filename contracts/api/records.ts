@@ -207,6 +207,8 @@ const reportExcursionSchema = excursionSchema.extend({
   not_in_digest: z.literal(true).optional(),
   /** Present if it went on under other limits than `threshold`: those, in order and in `unit`. */
   later_thresholds: z.array(z.number()).optional(),
+  /** Present if its metric's unit was corrected later: the name that its readings have now. */
+  stored_as: z.string().optional(),
   /** Present if the excursion had ended when its readings arrived, so that nobody could react to it. */
   past: z.literal(true).optional(),
   /** For a temperature in `metrics`: the MKT of the 24 hours that include it, of which readings cover `covered_s`. */

@@ -12,9 +12,15 @@ interface Excursion extends Record<'ended_at' | 'cancelled_at', string | null> {
  * Probes of one rule share an alert. It counts for the probe that had its peak, which comes first, and the one that raised
  * it. A formula's result is no probe's value.
  */
-export function probesOfExcursion(excursion: { metric: string | null; peak: { metric: string } | null }): string[] {
-  const { metric, peak } = excursion;
-  return metric === null ? [] : [...new Set([peak?.metric ?? metric, metric])];
+export function probesOfExcursion(excursion: {
+  metric: string | null;
+  peak: { metric: string } | null;
+  stored_as?: string | undefined;
+}): string[] {
+  const { metric, peak, stored_as: storedAs } = excursion;
+  if (metric === null) return [];
+  const first = peak?.metric ?? metric;
+  return first === metric ? [storedAs ?? first] : [storedAs ?? first, metric];
 }
 
 /** The 24 hours up to an excursion's end. For a longer excursion, the 24 hours of it that are centred on its peak. */

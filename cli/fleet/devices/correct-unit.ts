@@ -1,5 +1,5 @@
 import { correctMetricUnit as correct, clearFirstSeenUnit } from '../../../control/fleet/devices/correct-unit.ts';
-import { suggestUnit } from '../../../core/telemetry/unit-conversion.ts';
+import { storedUnitOf, suggestUnit } from '../../../core/telemetry/unit-conversion.ts';
 import { primaryUnitOf } from '../../../core/telemetry/units.ts';
 import { CommandFailure, UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
@@ -40,6 +40,9 @@ function parseUnit(text: string): string | null {
   if (text === NO_UNIT) return null;
   const unit = primaryUnitOf(text)?.unit;
   if (unit !== undefined) return unit;
+  const converted = storedUnitOf(text)?.unit;
+  if (converted !== undefined)
+    throw new UsageFailure(`readings in ${text} are stored in ${converted}: use ${converted}`);
   const suggestion = suggestUnit(text);
   throw new UsageFailure(
     `${text} is not a SenML unit: use ${suggestion ?? `one such as Cel, hPa or %RH, or "${NO_UNIT}"`}`,

@@ -60,7 +60,7 @@ function describeHidden({ readings, min, max, unit }: VoidCheck): string {
 
 function printWhatStays({ alerts, warnings }: VoidCheck): void {
   printNotice(
-    `the device's alerts stay (${alerts} in that time), and so do the readings in exports; reports of the metric list the void`,
+    `the device's alerts stay (${alerts} in that time), and so do the readings in exports; reports list the void`,
   );
   printWarnings(warnings);
 }

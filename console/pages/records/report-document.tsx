@@ -40,7 +40,10 @@ interface ErasedDeviceNoticeProps {
 function ErasedDeviceNotice({ erased, clock }: ErasedDeviceNoticeProps) {
   const { range, generatedBy } = recordTexts.value;
   const t = erasureTexts.value;
-  const name = [erased.name === null ? erased.id : `${erased.name} (${erased.id})`, erased.site]
+  const name = [
+    erased.name === null ? erased.id : `${erased.name} (${erased.id})`,
+    erased.site && t.lastSite(erased.site),
+  ]
     .filter(Boolean)
     .join(', ');
   const period = range(clock.time(erased.from), clock.time(erased.to));

@@ -43,7 +43,7 @@ export async function planMerge(
     return refuse(`must have the same type of value as ${source.name}: numbers, on/off states or texts`);
   if (await areTwoSensors(client, [source, target], Math.min(ofSource?.timeUs ?? 0, ofTarget?.timeUs ?? 0)))
     return refuse(
-      `cannot be ${target.name}, which has other values at the same times as ${source.name}: label or hide a second sensor instead`,
+      `cannot be ${target.name}, which has readings at the same times as ${source.name}: label or hide a second sensor instead`,
     );
   // The device's clock may be ahead.
   const atMs = Math.floor(Math.max(Date.now(), (ofSource?.timeUs ?? 0) / 1000)) + 1;
@@ -53,5 +53,5 @@ export async function planMerge(
 /** A chart has one value at a time, so it would lose the readings of one of them. */
 async function areTwoSensors(client: PoolClient, pair: readonly ConfiguredSeries[], lastSharedUs: number) {
   const [one, other] = await readLatestReadings(client, pair, { toUs: lastSharedUs + 1 });
-  return one !== undefined && one.timeUs === other?.timeUs && one.value !== other.value;
+  return one !== undefined && one.timeUs === other?.timeUs;
 }

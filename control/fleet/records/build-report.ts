@@ -24,12 +24,13 @@ import { listMaintenancePeriods } from '../devices/maintenance-periods.ts';
 import { loadRuleTargets } from '../devices/metric-watch.ts';
 import { IS_ABOUT_PRESENT_DEVICE_SQL, listErasedDevices } from '../erasure/erased-devices.ts';
 import { listVoids } from '../voids/list-voids.ts';
+import { markArchivedExcursions } from './archived-excursions.ts';
 import { findServiceStartMs, summariseSeries } from './daily-statistics.ts';
 import { listExcursions } from './list-excursions.ts';
 import { listMutes } from './list-mutes.ts';
 import { loadPremises } from './premises.ts';
 import type { ReportPeriod } from './report-period.ts';
-import { selectReportSeries } from './report-series.ts';
+import { isListed, selectReportSeries } from './report-series.ts';
 import { limitAfter, loadRetentionLimits } from './retention-limits.ts';
 import { digestFigures, listReviews } from './reviews.ts';
 import { checkSelection, narrowToZone, pageSelectedDevices } from './select-series.ts';
@@ -65,13 +66,13 @@ export async function buildReport(
   const range = { from: new Date(period.fromMs).toISOString(), to: new Date(period.toMs).toISOString() };
   const rules = new ActiveRuleCache(database);
   const targets = await loadRuleTargets(database, ids);
-  const series = await selectReportSeries(database, rules, targets, query, period);
+  const allVoids = await listVoids(database, ids);
+  const series = await selectReportSeries(database, { rules, targets, voids: allVoids }, query, period);
   if (series.length * days.length > MAX_SERIES_DAYS) {
     const size = `${series.length} metrics over ${days.length} days, more than ${MAX_SERIES_DAYS} daily rows`;
     return fieldErrorOutcome('device', `selects ${size}: choose fewer devices, metrics or days`);
   }
   const allCalibrations = await listCalibrations(database, ids);
-  const allVoids = await listVoids(database, ids);
   const devices: ReportDevice[] = [];
   for await (const page of pageSelectedDevices(database, actor, ids)) {
     for (const device of page) {
@@ -80,6 +81,8 @@ export async function buildReport(
       const target = targets.find((each) => each.device === id) ?? { device: id, tags: [], zones: [] };
       const excursions = await listExcursions(database, actor, id, period);
       if (!excursions.ok) return excursions;
+      const stored = await listSeries(database, [id]);
+      await markArchivedExcursions(database, stored, excursions.value, period);
       const metrics: ReportMetric[] = [];
       for (const each of series.filter((one) => one.device === id)) {
         if (signal?.aborted === true) return fieldErrorOutcome('device', 'was not read: the request was cancelled');
@@ -89,7 +92,7 @@ export async function buildReport(
         const probe = { ...each, offsets, excursions: excursions.value };
         const voids = allVoids.filter((one) => one.device === id && one.metric === each.name);
         const statistics = await summariseSeries(database, probe, voids, period, query, { ...device, firstMs });
-        if (each.isOptional && statistics.readings === 0 && statistics.voids.length === 0) continue;
+        if (!isListed(each, statistics)) continue;
         const later = calibrations.length > 0 ? undefined : await findLater(stores, offsets, each, period);
         metrics.push({
           ...statistics,
@@ -103,7 +106,7 @@ export async function buildReport(
       }
       const maintenance = await listAllMaintenance(stores, actor, id, range);
       if (!maintenance.ok) return maintenance;
-      const names = (await listSeries(database, [id])).map((each) => each.name);
+      const names = stored.map((each) => each.name);
       const ruleIds = (await rules.applicableTo(target, names)).rules.map((rule) => rule.id);
       const figures = { id, name, site, metrics, excursions: excursions.value };
       devices.push({

@@ -21,7 +21,7 @@ const LEAD_IN_MS = 48 * HOUR_MS;
 /** Summarises one series by local day, and sets `mkt_24h` of its excursions, which includes voided readings. */
 export async function summariseSeries(
   database: Pool,
-  series: NamedSeries & Probe,
+  series: NamedSeries & Probe & Pick<ReportMetric, 'continued_as'>,
   voids: readonly ReadingVoid[],
   period: ReportPeriod,
   query: Pick<ReportQuery, 'gap_minutes' | 'chart'>,

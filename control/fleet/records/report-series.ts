@@ -1,6 +1,7 @@
 /** Chooses the series of a report, each with its limits. */
 import type { Pool } from 'pg';
 import type { ReportMetric, ReportQuery } from '../../../contracts/api/records.ts';
+import type { ReadingVoid } from '../../../contracts/api/voids.ts';
 import type { RuleTargetDevice } from '../../../core/detection/engine/rule-index.ts';
 import { kineticScaleOf } from '../../../core/records/kinetic-temperature.ts';
 import { archivedMetricName } from '../../../core/telemetry/archived-metric.ts';
@@ -13,14 +14,27 @@ import { loadLimitHistory } from './limit-history.ts';
 import type { ReportPeriod } from './report-period.ts';
 
 export interface ReportSeries extends NamedSeries, Pick<ReportMetric, 'watched' | 'band' | 'limits' | 'continued_as'> {
-  /** It is listed only if it has readings or voids in the period. */
-  readonly isOptional: boolean;
+  /** What it must have in the period to be listed. */
+  readonly needs?: 'readings or voids' | 'deleted readings' | undefined;
+}
+
+interface Fleet {
+  readonly rules: ActiveRuleCache;
+  readonly targets: readonly RuleTargetDevice[];
+  readonly voids: readonly ReadingVoid[];
+}
+
+export function isListed(
+  { needs }: ReportSeries,
+  { readings, voids }: Pick<ReportMetric, 'readings' | 'voids'>,
+): boolean {
+  if (needs === 'deleted readings') return voids.some((each) => each.readings > 0);
+  return needs === undefined || readings > 0 || voids.length > 0;
 }
 
 export async function selectReportSeries(
   database: Pool,
-  rules: ActiveRuleCache,
-  targets: readonly RuleTargetDevice[],
+  { rules, targets, voids }: Fleet,
   query: Pick<ReportQuery, 'metric' | 'watched'>,
   period: ReportPeriod,
 ): Promise<ReportSeries[]> {
@@ -36,8 +50,8 @@ export async function selectReportSeries(
       const { device, metricId, name, unit } = each;
       const { watched, band } = await describeMetricWatch(rules, target, each);
       const limits = limitsOf(target, each);
-      const isOptional = each.wasDeleted && !watched && query.metric === undefined;
-      own.push({ device, metricId, name, unit, watched, band, limits, isOptional, ...findSuccessor(each, stored) });
+      const needs = each.wasDeleted && !watched && query.metric === undefined ? 'readings or voids' : undefined;
+      own.push({ device, metricId, name, unit, watched, band, limits, needs, ...findSuccessor(each, stored) });
     }
     const chosen = query.watched === true ? selectWatched(own) : own;
     for (const each of own) {
@@ -47,7 +61,9 @@ export async function selectReportSeries(
       if (chosen.includes(each)) selected.push({ ...each, limits });
       // Otherwise a merge or a corrected unit would take an excursion out of the report.
       else if (successor !== undefined && (limits.length > 0 || chosen.some(({ name }) => name === successor.metric)))
-        selected.push({ ...each, limits, isOptional: true });
+        selected.push({ ...each, limits, needs: 'readings or voids' });
+      else if (voids.some(({ device, metric }) => device === each.device && metric === each.name))
+        selected.push({ ...each, needs: 'deleted readings' });
     }
   }
   return selected;

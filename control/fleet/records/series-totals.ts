@@ -14,8 +14,7 @@ const MAX_CHART_STEPS = 400;
  */
 const MAX_UNDIVIDED_MINUTES = 15;
 
-export interface Probe
-  extends Pick<ReportMetric, 'unit' | 'limits' | 'continued_as'>, Pick<ReportDevice, 'excursions'> {
+export interface Probe extends Pick<ReportMetric, 'unit' | 'limits'>, Pick<ReportDevice, 'excursions'> {
   readonly name: string;
   readonly offsets: readonly OffsetPeriod[];
 }
@@ -74,9 +73,8 @@ export class SeriesTotals {
       ...band,
       ...spanOf(band.from, Date.parse(band.to) < toMs ? band.to : null),
     }));
-    const alertedAs = probe.continued_as?.after === 'unit-correction' ? probe.continued_as.metric : probe.name;
     this.#excursions = probe.excursions
-      .filter((each) => each.measure === 'value' && probesOfExcursion(each).includes(alertedAs))
+      .filter((each) => each.measure === 'value' && probesOfExcursion(each).includes(probe.name))
       .map((each) => spanOf(each.started_at, each.ended_at ?? each.cancelled_at));
     this.#kinetic = kineticScaleOf(probe.unit);
     this.#period = { start: (days[0]?.fromMs ?? toMs) / MINUTE_MS, end: Math.ceil(toMs / MINUTE_MS) };

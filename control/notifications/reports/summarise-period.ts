@@ -152,6 +152,7 @@ function summariseDevice({ id, name, metrics, excursions: alerts, maintenance, m
       mean,
       mkt,
       limits,
+      continuedAs: rest.continued_as,
       outOfRangeS: rest.out_of_range_s,
       excursions: alerts.filter((alert) => probesOfExcursion(alert).includes(metric) && alert.measure !== 'silence')
         .length,

@@ -43,10 +43,11 @@ export function renderReportEmail(summary: ReportSummary, schedule: ReportSchedu
     `${t.range(from, to)} (${timeZone})`,
     summary.hasExpiredData ? t.expired : '',
   ].filter((line) => line !== '');
-  const ids = devices.map(({ id }) => id).join();
   const [zone] = schedule.sites;
+  const isOneSite = schedule.sites.length === 1 && schedule.devices.length + schedule.tags.length === 0;
   // Without devices, the link would select all of them.
-  const selection = ids === '' && zone !== undefined ? { zone } : { devices: ids };
+  const isZoneLink = zone !== undefined && (isOneSite || devices.length === 0);
+  const selection = isZoneLink ? { zone } : { devices: devices.map(({ id }) => id).join() };
   const query = { ...selection, from, to, time_zone: timeZone, show: 'report' };
   const url = `${publicUrl}/records?${new URLSearchParams(query).toString()}`;
   const text = [
@@ -94,13 +95,14 @@ function describeErased(device: ErasedDevice, { language, time_zone: timeZone }:
   const day = (at: string): string => new Date(at).toLocaleDateString('sv', { timeZone });
   const name = device.name === null ? device.id : `${device.name} (${device.id})`;
   const facts = [
+    ...(device.site === null ? [] : [[t.lastSite, stripControlCharacters(device.site)]]),
     [t.inService, t.range(day(device.from), day(device.to))],
     [t.erasedBy, `${device.by_name ?? device.by.replace(/^operator:/, '')}, ${day(device.erased_at)}`],
     [t.erasureReason, device.reason],
     [t.erasedAlerts, String(device.alerts)],
   ];
   return {
-    heading: stripControlCharacters(t.erasedDevice(joinNonEmpty([name, device.site ?? ''], ', '))),
+    heading: stripControlCharacters(t.erasedDevice(name)),
     facts,
   };
 }
@@ -140,7 +142,9 @@ function describeProbe(probe: Device['probes'][number], { language, time_zone: t
     t.mkt24h(formatLocalMinute(at, timeZone)),
     `${value(mkt, 3) ?? '–'}${coveredS < 86_400 ? t.covered(coveredS > 0 ? formatDuration(coveredS * 1000) : '0 min') : ''}`,
   ]);
+  const { continuedAs: successor } = probe;
   return [
+    [t.continuedAs[successor?.after ?? 'merge'], successor?.metric],
     [t.limits, limits.filter((each, index) => each !== limits[index - 1]).join(t.later) || t.none],
     [t.readings, probe.readings.toLocaleString(language), probe.readings === 0],
     [t.min, value(probe.min, 4)],

@@ -154,7 +154,7 @@ test('a merge is refused for another unit or type, a calibrated source, a second
   await assertRefused('tilt', 'door', /same type/);
   await assertRefused('note', 'door', /same type/);
   await assertRefused('damp', 'humidity', /damp has a calibration/);
-  await assertRefused('humidty', 'damp', /has other values at the same times/);
+  await assertRefused('humidty', 'damp', /has readings at the same times/);
   await change('nowhere-1', 'humidty', { merged_into: 'humidity' });
   await assertRefused('humidity', 'humidty', /which is merged into humidity/);
   await assertRefused('humidity', 'damp', /because humidty is merged into humidity/);

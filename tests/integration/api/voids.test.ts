@@ -142,6 +142,9 @@ test('neither a merge nor a corrected unit takes readings or voids out of the re
   await send('temprature', '08:00', 14);
   await send('temperature', '08:30', 4);
   assert.deepEqual(await listed(), ['temperature 4 0 0 undefined']);
+  const deleted = await ask('POST', '/v1/devices/fridge-2/voids', { metric: 'temprature', reason: 'Mistyped' });
+  assert.deepEqual(await listed(), ['temprature null null 1 undefined', 'temperature 4 0 0 undefined']);
+  await ask('DELETE', `/v1/devices/fridge-2/voids/${String(deleted.body['id'])}`);
   valueOf(await changeMetric(api.stores, ADMIN, 'fridge-2', 'temprature', { merged_into: 'temperature' }));
   assert.deepEqual(await listed(), ['temprature 14 1800 0 merge', 'temperature 4 0 0 undefined']);
 
@@ -152,6 +155,18 @@ test('neither a merge nor a corrected unit takes readings or voids out of the re
     'temprature 14 1800 0 merge',
     'temperature.before-1 4 0 1 unit-correction',
   ]);
+});
+
+test('an excursion stays with its readings and keeps its MKT when their unit is corrected', async () => {
+  const [earlier] = (await report()).excursions;
+  valueOf(await correctMetricUnit(api.stores, ADMIN, 'fridge-1', 'temperature', 'K'));
+  const { metric, excursions } = await report();
+  valueOf(await correctMetricUnit(api.stores, ADMIN, 'fridge-1', 'temperature', 'Cel'));
+  assert.deepEqual(
+    excursions.map((each) => [each.stored_as, each.mkt_24h]),
+    [['temperature.before-1', earlier?.mkt_24h]],
+  );
+  assert.deepEqual([metric.out_of_range_s, metric.out_of_range_without_alert_s], [1800, 0]);
 });
 
 const midnightMs = CLOSED_DAY_US / 1000 + DAY_MS;

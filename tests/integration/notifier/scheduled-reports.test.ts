@@ -166,7 +166,7 @@ test('an erased device leaves its schedule, and the email lists it with its reas
   assert.match(text, /Erased devices, whose data is not included: 1\./);
   assert.match(
     text,
-    /Erased device: Cámara 1.*\nIn service: .*\nErased by: root, .*\nReason: <b>Test<\/b> unit\nAlerts deleted with it: 1/,
+    /Erased device: Cámara 1.*\nLast site: Kitchen\nIn service: .*\nErased by: root, .*\nReason: <b>Test<\/b> unit\nAlerts deleted with it: 1/,
   );
   assert.match(partOf(mail!, 'text/html'), /&lt;b&gt;Test&lt;\/b&gt; unit/);
 });
@@ -330,7 +330,8 @@ test('a schedule with a site reports only on it, needs a finished upgrade, and b
   await site.ask('POST', `${site.path}/emails`);
   await site.send();
   const mail = site.server.mails[0] ?? assert.fail('no email');
-  assert.match(partOf(mail, 'text/plain'), /^Site: Kitchen\s.*devices=fridge-1&/ms);
+  assert.match(partOf(mail, 'text/plain'), /^Site: Kitchen\s.*zone=kitchen&/ms);
+  assert.doesNotMatch(partOf(mail, 'text/plain'), /Freezer/);
   assert.match(new Map(mail.headers).get('subject') ?? '', /report: Kitchen, /);
 
   const blockers = async () =>
