@@ -146,6 +146,7 @@ export const en = {
     notStored: 'Not stored',
     needsMapping: 'Under Options, give at least one field a metric and a unit.',
     limit: 'Limit after adoption',
+    laterStoredAs: (metric: string) => `Later values are read as ${metric}.`,
     noLimit: 'No limit',
     missedLimit: (metric: string) => `No limit. If it is ${metric}, rename it in Options.`,
     countsAs: (state: string) => `means “${state}”`,

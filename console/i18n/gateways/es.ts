@@ -151,6 +151,7 @@ export const es: typeof en = {
     notStored: 'No se guarda',
     needsMapping: 'En Opciones, asigne una métrica y una unidad al menos a un campo.',
     limit: 'Límite tras la adopción',
+    laterStoredAs: (metric) => `Los valores posteriores se leerán como ${metric}.`,
     noLimit: 'Sin límite',
     missedLimit: (metric) => `Sin límite. Si es ${metric}, cambie su nombre en Opciones.`,
     countsAs: (state) => `es «${state}»`,

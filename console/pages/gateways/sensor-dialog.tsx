@@ -56,11 +56,16 @@ export function SensorDialog({ title, heard, initial, isNew, onSubmit, onClose }
   const empty = unread.filter(({ code }) => code === 'no_value').map(({ field }) => field);
   // A resumed device keeps its model and mapping.
   const fields = resume ? [] : [...new Set([...mapped.keys(), ...suggested.keys(), ...samples.keys(), ...empty])];
+  /** A unit that is entered alone leaves the name as it is. In line protocol, a field's own name comes last. */
+  const presentMetricOf = (field: string): string =>
+    heard?.values.find((each) => each.field === field)?.metric ?? field.slice(field.lastIndexOf('/') + 1);
   const submit = async (form: FormData): Promise<void> => {
     const text = (field: string): string => getFormText(form, field).trim();
-    const mapping = fields.flatMap((field, index): [string, [string, string | null]][] =>
-      text(`metric-${index}`) === '' ? [] : [[field, [text(`metric-${index}`), text(`unit-${index}`) || null]]],
-    );
+    const mapping = fields.flatMap((field, index): [string, [string, string | null]][] => {
+      const metric = text(`metric-${index}`);
+      const unit = text(`unit-${index}`) || null;
+      return metric === '' && unit === null ? [] : [[field, [metric || presentMetricOf(field), unit]]];
+    });
     await onSubmit({
       name: text('name'),
       site: site.trim(),

@@ -12,6 +12,7 @@ export interface Reply {
 export const INFLUX_VERSION = '1.8.0';
 const CREATE_DATABASE = /^\s*CREATE DATABASE\s/i;
 const MAX_REASONS = 8;
+const BETWEEN_SENTENCES = /(?<=\.) (?=[A-Z])/;
 const PATHS_HINT = 'Post flat JSON to /sensors/<device>, and line protocol to /write.';
 const MODEL_HINT = 'To send flat JSON, leave out "model" until the sender is adopted.';
 
@@ -34,8 +35,11 @@ export function replyToQuery(statement: string): Reply {
   return { status: 400, body: { error: "The gateway only takes writes. Read values from Telltale's API." } };
 }
 
-const explain = (reasons: DecodeResult['dropped']): string =>
-  [...new Set(reasons.map(({ message }) => message))].slice(0, MAX_REASONS).join(' ');
+/** Gives advice that several reasons share only once. */
+function explain(reasons: DecodeResult['dropped']): string {
+  const listed = [...new Set(reasons.map(({ message }) => message))].slice(0, MAX_REASONS);
+  return [...new Set(listed.flatMap((message) => message.split(BETWEEN_SENTENCES)))].join(' ');
+}
 
 /** Whether any of the message's values is stored, or already was. */
 const isKept = ({ readings, dropped }: DecodeResult): boolean =>

@@ -205,7 +205,7 @@ test('twelve sensors in three sites are adopted with at most ten clicks', async 
   await page.keyboard.type('Garden\n');
   await page.waitForSelector('dialog[open]', { hidden: true });
   await shows(page, /Below 5\s°C \(41\s°F\) Site/, '.inbox .limit');
-  await send('neighbour', { temperature: 3 });
+  await send('neighbour', { temperature: null, humidity: 40 });
   await says(page, '13 new sensors are waiting');
   await assertForEverybody(page);
   await press(page, 'Adopt 12 sensors');
@@ -231,6 +231,11 @@ test('twelve sensors in three sites are adopted with at most ten clicks', async 
   await click(page, 'Select neighbour');
   await press(page, 'Stop ignoring');
   await says(page, '1 new sensor is waiting');
+
+  await clickOn(page, '[aria-label="Options for neighbour"]');
+  await page.type('dialog[open] [aria-label="Unit of temperature"]', 'degF');
+  await press(page, 'Done');
+  await says(page, 'Later values are read as temperature (degF).');
 });
 
 /** The path from the plan, with everything that can interrupt it. `e2e/public-stations` has it with a real gateway. */

@@ -27,16 +27,25 @@ export function unreadFieldsOf({ sensor, draft }: InboxRow): readonly UnreadFiel
 const formatField = ({ field, value }: UnreadField): string =>
   value === undefined ? field : `${field}: ${formatValue(value)}`;
 
+const isNamedInReason = ({ field, reason }: UnreadField): boolean => reason?.startsWith(`${field} `) === true;
+
 export function UnreadFields({ row }: { readonly row: InboxRow }) {
   const t = gatewayTexts.value.inbox;
   const fields = unreadFieldsOf(row);
   const explained = fields.filter(({ reason }) => reason !== undefined).slice(0, MAX_SHOWN);
   const others = fields.filter((field) => !explained.includes(field));
+  const mapping = new Map(Object.entries(row.draft.fields));
+  const describeMapping = ({ field }: UnreadField): string => {
+    const [metric, unit = null] = mapping.get(field) ?? [];
+    if (metric === undefined) return '';
+    return t.laterStoredAs(unit === null ? metric : `${metric} (${unit})`);
+  };
   return (
     <>
       {explained.map((each) => (
         <p key={each.field} class="remark">
-          <b>{t.unread}</b> <code>{formatField(each)}</code> <span lang="en">{each.reason}</span>
+          <b>{t.unread}</b> {!isNamedInReason(each) && <code>{formatField(each)}</code>}{' '}
+          <span lang="en">{each.reason}</span> {describeMapping(each)}
         </p>
       ))}
       {others.length > 0 && (
