@@ -24,14 +24,16 @@ export interface Detecting {
 export function createDetecting(connections: { readonly reader: Redis; readonly redis: Redis }): Detecting {
   const log = createLogger('test', 'silent');
   const view = new DetectionRegistryCache(connections.redis, log);
-  const loop = new DetectionLoop(connections, SHARD_COUNT, {
+  const collaborators = {
     registry: view,
     alerts: new AlertLog(connections.redis),
     triggers: new TriggerLog(connections.redis),
     times: new RuleCostTracker(),
     metrics: createWorkerMetrics(new Registry()),
     log,
-  });
+  };
+  // On a busy machine, one reading can use up a pass's time, and a test's only pass would leave the others unread.
+  const loop = new DetectionLoop(connections, SHARD_COUNT, collaborators, Infinity);
   return { loop, view };
 }
 

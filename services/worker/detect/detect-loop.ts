@@ -93,6 +93,7 @@ export class DetectionLoop {
   readonly #caughtUpAtMs = new Map<number, number>();
   /** Each shard's fencing token, and the monotonic time at which it was acquired. */
   readonly #acquisitions = new Map<number, { readonly token: number; readonly atMs: number }>();
+  readonly #maxShardWorkMs: number;
   #checkpointedAtMs = performance.now();
   /** Monotonic time of the last backlog or change of shards. */
   #behindAtMs = performance.now();
@@ -105,7 +106,9 @@ export class DetectionLoop {
     connections: DetectionRedisConnections,
     shardCount: number,
     collaborators: DetectDependencies & { readonly metrics: WorkerMetrics },
+    maxShardWorkMs = MAX_SHARD_WORK_MS,
   ) {
+    this.#maxShardWorkMs = maxShardWorkMs;
     this.#connections = connections;
     this.#ackProbeScript = defineLuaScript(connections.redis, 'ttAckProbe', 'ack-probe.lua', import.meta.url);
     this.#shards = new OwnedShards(connections.redis, shardCount, collaborators);
@@ -282,7 +285,7 @@ export class DetectionLoop {
     for (const logged of parsePackEntries(entries, this.#registry)) {
       // The budget counts this shard's own rule time, not wall time, so a cheap shard always finishes however long
       // others take.
-      if (stop?.aborted === true || workedMs > MAX_SHARD_WORK_MS) {
+      if (stop?.aborted === true || workedMs > this.#maxShardWorkMs) {
         isCaughtUp = false;
         break;
       }
