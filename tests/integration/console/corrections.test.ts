@@ -77,7 +77,7 @@ test('a mistyped metric and a test reading are corrected on the device page', as
   await chartShows(page, /^(?!.*999).*Shelf/);
 
   await chooseAction(page, 'humidity', 'Delete metric');
-  await shows(page, /5 readings .* merged from humidty are not deleted/, 'dialog');
+  await shows(page, /5 readings .* merged from humidty\. To delete those/, 'dialog');
   await fill(page, 'Reason', 'Unused');
   await press(page, 'Delete metric');
   await chartShows(page, /^(?!.*81\.9).*Shelf/);

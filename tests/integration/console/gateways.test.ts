@@ -233,7 +233,7 @@ test('twelve sensors in three sites are adopted with at most ten clicks', async 
   await says(page, '1 new sensor is waiting');
 
   await clickOn(page, '[aria-label="Options for neighbour"]');
-  await page.type('dialog[open] [aria-label="Unit of temperature"]', 'degF');
+  await page.locator('dialog[open] [aria-label="Unit of temperature"]').fill('degF');
   await press(page, 'Done');
   await says(page, 'Later values are read as temperature (degF).');
 });
