@@ -1,7 +1,7 @@
 import { cpSync, existsSync, mkdirSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { transform } from 'esbuild';
+import { minify as minifyCode } from 'terser';
 import { BootstrapFailure } from '../bootstrap/failure.mjs';
 import { pruneModules } from './prune-modules.mjs';
 import { findReachable } from './reachable-files.mjs';
@@ -26,10 +26,16 @@ const SITE = 'dist/site';
 /** Non-program files in the image: the console, the migrations, the demo rules and the licence. */
 const OTHER_FILES = [SITE, 'dist/sql/functions', 'dist/sql/migrations', 'deploy/demo/rules.json', 'LICENSE'];
 /**
- * Only comments and whitespace are removed, because esbuild's other minifications change or drop the function names in
- * stack traces. Lines stay short, so that a line number locates the code and Node can quote it in an uncaught error.
+ * Comments and whitespace are removed, and local variables get short names. Functions, classes and a module's own names
+ * keep theirs, for stack traces. Lines stay short, so that a line number locates the code and Node can quote it in an uncaught error.
  */
-const MINIFICATION = { minifyWhitespace: true, legalComments: 'none', lineLimit: 120 };
+const MINIFICATION = {
+  module: true,
+  ecma: 2020,
+  compress: false,
+  mangle: { module: false, toplevel: false, keep_fnames: true, keep_classnames: true },
+  format: { comments: false, max_line_len: 120 },
+};
 
 function copy(root, tree, file) {
   mkdirSync(join(tree, dirname(file)), { recursive: true });
@@ -56,7 +62,7 @@ function copyModules(root, tree) {
 }
 
 async function minify(path) {
-  const { code } = await transform(readFileSync(path, 'utf8'), MINIFICATION);
+  const { code } = await minifyCode(readFileSync(path, 'utf8'), structuredClone(MINIFICATION));
   writeFileSync(path, code);
 }
 
