@@ -32,7 +32,7 @@ export function createDetecting(connections: { readonly reader: Redis; readonly 
     metrics: createWorkerMetrics(new Registry()),
     log,
   };
-  // On a busy machine, one reading can use up a pass's time, and a test's only pass would leave the others unread.
+  // No time budget: tests expect one pass to read every entry, even on a busy machine.
   const loop = new DetectionLoop(connections, SHARD_COUNT, collaborators, Infinity);
   return { loop, view };
 }

@@ -77,7 +77,7 @@ export function checkRuleAgainstRegistry(
   return { errors, warnings };
 }
 
-/** The beginnings of a name, such as `temp`, under which a device may send the same quantity. Longest first. */
+/** The prefixes of a metric name, longest first. A device may abbreviate `temperature` as `temp`. */
 export function shortNamesOf(metric: string): string[] {
   const count = Math.max(0, metric.length - MIN_SHORT_NAME_LENGTH);
   return Array.from({ length: count }, (_, index) => metric.slice(0, -index - 1));

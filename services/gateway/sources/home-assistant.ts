@@ -263,7 +263,7 @@ export class HomeAssistantSource {
     };
   }
 
-  /** A control's value leaves its usual name to a sensor of the device that has it, or is renamed to it. */
+  /** Names a thermostat's or other control's value. Falls back to the object id if a sensor or a mapping uses the usual name. */
   #proposeControlName({ announcement, entity }: Subscriber, context: SourceContext): string | undefined {
     const metric = entity.control?.metric;
     if (metric === undefined) return undefined;

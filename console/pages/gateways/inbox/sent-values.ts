@@ -45,7 +45,7 @@ export function sentValuesOf(sensor: NewSensor, fields: FieldMapping): readonly 
   return [...read, ...onlyMapped];
 }
 
-/** The unit that the gateway guesses for a value that is mapped without one. One of 0.6.0 names no field, and guesses none. */
+/** The unit that the gateway guesses if a mapping gives none. A 0.6.0 gateway reports no `field`, and makes no such guess. */
 function guessOf(sensor: NewSensor, heard: HeardValue, metric: string): string | undefined {
   if (!isPlainSender(sensor) || heard.field === undefined || typeof heard.value !== 'number') return undefined;
   const ownGuess = heard.unit_source === 'guess' ? asSent(heard).unit : null;
