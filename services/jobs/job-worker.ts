@@ -138,7 +138,8 @@ export class JobWorker {
     };
     this.#running += 1;
     try {
-      end(await this.#run(job, token));
+      await this.#complete(job, token);
+      end('done');
     } catch (error) {
       if (error instanceof WaitingError) throw error;
       end(error instanceof UnrecoverableError ? 'refused' : 'failed');
@@ -151,7 +152,18 @@ export class JobWorker {
     }
   }
 
-  async #run(job: Job<JobData>, token: string | undefined): Promise<JobOutcome> {
+  /** The queue repeats a finished job if its lock expired, or its process died, before the queue recorded its end. */
+  async #complete(job: Job<JobData>, token: string | undefined): Promise<void> {
+    const { payloads } = this.#context;
+    const id = job.id ?? '';
+    const resultKey = resultKeyOf(kindOfJob(job));
+    const hasResult = (await payloads.read(resultKey, id)) !== undefined;
+    if (!hasResult) await payloads.write(resultKey, id, await this.#run(job, token));
+    await payloads.drop('input', id);
+    await payloads.drop('plan', id);
+  }
+
+  async #run(job: Job<JobData>, token: string | undefined): Promise<JobResult> {
     const { stores, payloads, pace, timeLimitS } = this.#context;
     const { by, stopped } = jobDataSchema.parse(job.data);
     const kind = kindOfJob(job);
@@ -190,10 +202,7 @@ export class JobWorker {
           : 'the job was stopped',
       );
     }
-    await payloads.write(resultKeyOf(kind), id, unwrapOutcome(result));
-    await payloads.drop('input', id);
-    await payloads.drop('plan', id);
-    return 'done';
+    return unwrapOutcome(result);
   }
 
   async #pollForStop(job: Job<JobData>, stop: AbortController, done: AbortSignal): Promise<void> {

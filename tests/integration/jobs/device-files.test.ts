@@ -189,6 +189,25 @@ test('a Windows-1252 file of names adds its devices once, under free ids', async
   assert.deepEqual([again.added, again.changed, again.unchanged], [0, 0, 2]);
 });
 
+test('an import keeps its result and its tokens if its lock in the queue expires, as on a busy machine', async () => {
+  const { database, redis } = api.stores;
+  const blocker = await database.connect();
+  await blocker.query('BEGIN; LOCK TABLE enrolment_tokens');
+  const importing = importText('id,name\nslow-1,Slow');
+  try {
+    await eventually(async () => {
+      const [id] = await redis.lrange('{tt:jobs}:people:active', 0, 0);
+      assert.equal(await redis.del(`{tt:jobs}:people:${id}:lock`), 1);
+    });
+  } finally {
+    await blocker.query('COMMIT');
+    blocker.release();
+  }
+
+  const { added, tokens } = await importing;
+  assert.deepEqual([added, tokens.map(({ device }) => device)], [1, ['slow-1']]);
+});
+
 test('a workbook and an oversized file are refused with the remedy', async () => {
   const { state, problem } = await runImport(Buffer.from('PK\x03\x04\0\0', 'latin1'));
   assert.deepEqual(
