@@ -13,6 +13,7 @@ import {
   describePage,
   ConsoleBrowser,
   untilTrue,
+  visibleText,
   visibleTexts,
   wear,
 } from '../../testbed/browser/console-browser.ts';
@@ -145,13 +146,17 @@ export async function choose(page: Page, label: string, option: string): Promise
   await actOn(page, `${label}: ${option}`, find, select);
 }
 
-/** Waits until a visible element contains the text, and returns the match. A failure shows what they contain instead. */
+/**
+ * Waits until a visible element contains the text, and returns the match. A failure shows what the elements contain
+ * instead, or the whole page if there is none.
+ */
 export async function shows(page: Page, expected: string | RegExp, selector = 'body'): Promise<string> {
   return await eventually(async () => {
     const text = (await visibleTexts(page, selector)).join('\n');
     const found = typeof expected === 'string' ? text.includes(expected) && expected : expected.exec(text)?.[0];
-    assert.ok(found, `no "${String(expected)}" at ${describePage(page)}:\n${text}`);
-    return found;
+    if (found) return found;
+    const instead = text || `nothing in ${selector}, on a page with: ${await visibleText(page)}`;
+    return assert.fail(`no "${String(expected)}" at ${describePage(page)}:\n${instead}`);
   }, DEADLINE_MS);
 }
 
