@@ -20,8 +20,14 @@ export interface Detecting {
   readonly view: DetectionRegistryCache;
 }
 
-/** The detect loop of a worker of its own. */
-export function createDetecting(connections: { readonly reader: Redis; readonly redis: Redis }): Detecting {
+/**
+ * The detect loop of a worker of its own.
+ * @param maxShardWorkMs unlimited by default, because tests expect one pass to read every entry, even on a busy machine
+ */
+export function createDetecting(
+  connections: { readonly reader: Redis; readonly redis: Redis },
+  maxShardWorkMs = Infinity,
+): Detecting {
   const log = createLogger('test', 'silent');
   const view = new DetectionRegistryCache(connections.redis, log);
   const collaborators = {
@@ -32,8 +38,7 @@ export function createDetecting(connections: { readonly reader: Redis; readonly 
     metrics: createWorkerMetrics(new Registry()),
     log,
   };
-  // No time budget: tests expect one pass to read every entry, even on a busy machine.
-  const loop = new DetectionLoop(connections, SHARD_COUNT, collaborators, Infinity);
+  const loop = new DetectionLoop(connections, SHARD_COUNT, collaborators, maxShardWorkMs);
   return { loop, view };
 }
 

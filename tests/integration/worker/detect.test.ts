@@ -68,6 +68,21 @@ test('a pass that is stopped between two entries keeps what it knows up to there
   assert.deepEqual(await describeTransitions(stores.redis), ['raised dev-1 1', 'cleared dev-1 2', 'raised dev-1 1']);
 });
 
+test('a pass that has used up its time leaves the other entries to the next passes', async () => {
+  await using stores = await openWorkerStores();
+  await projectRule(stores.redis, thresholdRule());
+  await projectDevice(stores.redis, 'dev-1');
+  for (const [index, value] of [11, 4, 12].entries()) {
+    await appendPack(stores.redis, { device: 'dev-1', readings: [numberReading('x', nowUs() + index, value)] });
+  }
+  const { loop } = createDetecting({ reader: stores.openRedis('test-detect'), redis: stores.redis }, 0);
+  const expected = ['raised dev-1 1', 'cleared dev-1 2', 'raised dev-1 1'];
+  for (let passes = 1; passes <= expected.length; passes += 1) {
+    await loop.pass(EVERY_SHARD);
+    assert.deepEqual(await describeTransitions(stores.redis), expected.slice(0, passes));
+  }
+});
+
 test('a pass that is stopped calls nobody silent whose entries it has not looked at', async () => {
   await using stores = await openWorkerStores();
   const { id, version, severity, status, headline } = thresholdRule({ id: 'silent' });
