@@ -152,7 +152,10 @@ export class JobWorker {
     }
   }
 
-  /** The queue repeats a finished job if its lock expired, or its process died, before the queue recorded its end. */
+  /**
+   * Runs the job unless it already has a result. BullMQ retries a job that finished but was not marked as completed,
+   * because its lock had expired or its process had died.
+   */
   async #complete(job: Job<JobData>, token: string | undefined): Promise<void> {
     const { payloads } = this.#context;
     const id = job.id ?? '';

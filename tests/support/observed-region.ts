@@ -81,7 +81,7 @@ export class ObservedRegion {
     for (const pack of packs)
       lastIds.set(shardOf(pack.device, SHARD_COUNT), await appendPack(this.#stores.redis, pack));
     const { loop } = this.#detecting;
-    // A pass reads a limited number of entries.
+    // One pass reads at most one batch from each shard, so repeat until every pack has been evaluated.
     do await loop.pass(EVERY_SHARD);
     while (
       loop.positions.some(({ shard, position }) => compareCursors(toCursor(position), toCursor(lastIds.get(shard))) < 0)

@@ -25,7 +25,7 @@ async function admit({ redis }: WorkerStores, atMs: number, pack: DevicePack): P
 async function detect(stores: WorkerStores): Promise<void> {
   await stores.redis.set(redisKeys.shardCount, SHARD_COUNT);
   const { loop } = createDetecting({ reader: stores.openRedis('test-detect'), redis: stores.redis });
-  // A pass reads a limited number of entries.
+  // One pass reads at most one batch from each shard, so repeat until no shard advances.
   const positions = (): string => JSON.stringify(loop.positions.toSorted((a, b) => a.shard - b.shard));
   let before: string;
   do {

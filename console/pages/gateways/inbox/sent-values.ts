@@ -45,7 +45,10 @@ export function sentValuesOf(sensor: NewSensor, fields: FieldMapping): readonly 
   return [...read, ...onlyMapped];
 }
 
-/** The unit that the gateway guesses if a mapping gives none. A 0.6.0 gateway reports no `field`, and makes no such guess. */
+/**
+ * Predicts the unit that the gateway will guess if this value is mapped to `metric` without a unit. Gateways of 0.6.0
+ * make no such guess; they are recognised by the missing `field`.
+ */
 function guessOf(sensor: NewSensor, heard: HeardValue, metric: string): string | undefined {
   if (!isPlainSender(sensor) || heard.field === undefined || typeof heard.value !== 'number') return undefined;
   const ownGuess = heard.unit_source === 'guess' ? asSent(heard).unit : null;

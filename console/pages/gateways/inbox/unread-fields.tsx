@@ -20,7 +20,7 @@ export function unreadFieldsOf({ sensor, draft }: InboxRow): readonly UnreadFiel
     ({ field }) => ![...explained, ...sensor.values].some((each) => each.field === field),
   );
   const isUnmapped = ({ field }: UnreadField): boolean => !Object.hasOwn(draft.fields, field);
-  // An empty field, such as `nan`, stays listed even if it is mapped.
+  // Mapping a field does not help if it has no value, such as `nan`, so such a field stays in the list.
   return [...explained.filter((each) => each.code === 'no_value' || isUnmapped(each)), ...unmapped.filter(isUnmapped)];
 }
 
