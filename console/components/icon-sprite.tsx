@@ -1,3 +1,5 @@
+import { LINE_ICONS } from './line-icons.ts';
+
 /** SVG symbols for all icons. Render it once per document. */
 export function IconSprite() {
   return (
@@ -259,6 +261,18 @@ export function IconSprite() {
             stroke-dasharray="3 1.6"
           />
         </symbol>
+        {Object.entries(LINE_ICONS).map(([name, path]) => (
+          <symbol key={name} id={`i-${name}`} viewBox="0 0 16 16">
+            <path
+              d={path}
+              fill="none"
+              stroke="currentColor"
+              stroke-width="1.35"
+              stroke-linecap="round"
+              stroke-linejoin="round"
+            />
+          </symbol>
+        ))}
       </defs>
     </svg>
   );

@@ -1,8 +1,10 @@
 import type { CapStatus, Severity } from '../../core/alerts/alert.ts';
+import type { LINE_ICONS } from './line-icons.ts';
 
 export type IconName =
   | Lowercase<Severity>
   | `${Lowercase<Severity>}-o`
+  | keyof typeof LINE_ICONS
   | 'online'
   | 'late'
   | 'silent'
