@@ -2,13 +2,13 @@ import { computed } from '@preact/signals';
 import { language } from './texts.ts';
 
 const en = {
+  name: 'Demo',
   intro: 'This is a demo: all sensors are simulated.',
   introBesideOwn: 'A demo with simulated sensors is running.',
-  appliances: 'Fridge and tank',
   openDoor: 'Open fridge door',
   doorOpened: "The fridge's door is open, and closes by itself. Watch it warm up.",
   addSensor: 'Add your sensor',
-  installed: 'The demo is installed',
+  stopped: 'The demo is installed, but not running.',
   removing: 'Removing the demo…',
   remove: 'Remove demo',
   title: 'Remove the demo?',
@@ -28,13 +28,13 @@ const en = {
 };
 
 const es: typeof en = {
+  name: 'Demo',
   intro: 'Esto es una demo con sensores simulados.',
   introBesideOwn: 'Hay una demo con sensores simulados.',
-  appliances: 'Nevera y tanque',
   openDoor: 'Abrir la nevera',
   doorOpened: 'La nevera está abierta y se cerrará sola. Vea cómo se calienta.',
   addSensor: 'Añadir su sensor',
-  installed: 'La demo está instalada',
+  stopped: 'La demo está instalada, pero no está en marcha.',
   removing: 'Eliminando la demo…',
   remove: 'Eliminar demo',
   title: '¿Eliminar la demo?',

@@ -12,14 +12,19 @@ const NOT_SEISMIC_KEY = 'telltale-not-seismic';
 
 export const overview = signal<Overview | undefined>(undefined);
 
+/** What the installation is used for; undefined until an admin has chosen it. */
+export const monitors = computed(() => overview.value?.monitors);
+
 /**
- * Whether pages offer earthquake features and use their terms. False only once sensors report, none of them is a station
- * and no rule detects earthquakes, so a new installation offers everything.
+ * Whether pages offer earthquake features and use their terms. An earthquake network of the user's own always does.
+ * Until an admin has chosen what is monitored, so do the demo's network and an installation without sensors.
  */
 export const showsSeismic = computed((): boolean => {
   if (overview.value === undefined) return localStorage.getItem(NOT_SEISMIC_KEY) !== 'true';
-  const { stations, sensors, detects_earthquakes: detects } = overview.value;
-  return stations > 0 || detects || sensors === 0;
+  const { stations, sensors, detects_earthquakes: detects, only_demo_network: isDemoNetwork } = overview.value;
+  const hasNetwork = stations > 0 || detects;
+  if (monitors.value === undefined) return hasNetwork || sensors === 0;
+  return monitors.value === 'earthquakes' || (hasNetwork && isDemoNetwork !== true);
 });
 
 /** The views that fit the fleet, the default first; undefined until the fleet is known. */
@@ -30,9 +35,12 @@ export const fleetViews = computed((): readonly OverviewView[] | undefined => {
   return views.length === 0 ? undefined : views;
 });
 
-function viewsOf({ stations, sensors, mobile, detects_earthquakes: detects }: Overview): readonly OverviewView[] {
-  const isSeismic = stations > 0 || detects;
-  const fits = { map: isSeismic || mobile > 0, traces: isSeismic, sensors: sensors > 0 || !isSeismic };
+function viewsOf(fleet: Overview): readonly OverviewView[] {
+  const isSeismic = fleet.stations > 0 || fleet.detects_earthquakes;
+  // The demo's sensors report a moment after its stations, and the first page must not change when they do.
+  const expectsSensors = fleet.only_demo_network === true && fleet.unreported > 0;
+  const hasSensors = fleet.sensors > 0 || expectsSensors;
+  const fits = { map: isSeismic || fleet.mobile > 0, traces: isSeismic, sensors: hasSensors || !isSeismic };
   return ALL_VIEWS.filter((view) => fits[view]);
 }
 

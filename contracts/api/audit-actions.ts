@@ -60,6 +60,7 @@ export const AUDIT_ACTIONS = [
   'alert.explain',
   'partition.drop',
   'storage.change',
+  'installation.change',
   'demo.remove',
   'audit.read',
   'account.add',

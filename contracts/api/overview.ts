@@ -34,6 +34,12 @@ export const townSetupSchema = z.object({
 });
 export type TownSetup = z.infer<typeof townSetupSchema>;
 
+export const monitorsSchema = z.enum(['sensors', 'cold-store', 'earthquakes']);
+export type Monitors = z.infer<typeof monitorsSchema>;
+
+/** Body and response of `PUT /v1/overview/monitors`. */
+export const monitorsChoiceSchema = z.object({ monitors: monitorsSchema });
+
 export const overviewSchema = z.object({
   /** Devices that stream ground motion. */
   stations: z.int(),
@@ -46,6 +52,10 @@ export const overviewSchema = z.object({
   detects_earthquakes: z.boolean(),
   /** Present while all devices and rules are the demo's, for callers with access to all zones. */
   only_demo: z.literal(true).optional(),
+  /** Present while there are stations or earthquake rules, and all of them are the demo's. */
+  only_demo_network: z.literal(true).optional(),
+  /** What the installation is used for. Present once an admin has chosen it. */
+  monitors: monitorsSchema.optional(),
   /** Sensors that wait to be adopted. Present if there are any, for operators with access to all zones. */
   new_sensors: z.int().optional(),
   /** Null unless the caller is a global admin. */

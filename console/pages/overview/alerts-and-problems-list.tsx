@@ -22,11 +22,10 @@ import { texts, userLocale } from '../../i18n/texts.ts';
 import { health, capitalise } from '../../live/health.ts';
 import { alertStreamStatus } from '../../live/live-alerts.ts';
 import { AlertCard } from './alert-card.tsx';
-import { DemoIntro, DemoRow } from './demo.tsx';
+import { DemoNotice } from './demo.tsx';
 import { MapDeviceList } from './map-device-list.tsx';
 import { NoActiveAlerts } from './no-active-alerts.tsx';
 import { ProblemSummary } from './problem-summary.tsx';
-import { RemoveDemoRow } from './remove-demo.tsx';
 import { isInChecklist, SetupChecklist } from './setup-checklist.tsx';
 import { byPendingShaking } from '../../components/earthquake.ts';
 import { byUrgency } from './urgency.ts';
@@ -144,7 +143,7 @@ export function AlertsAndProblemsList(props: Props) {
   return (
     <>
       {/* A real alert must not be taken for part of the demo. */}
-      {platform?.demo && !active.some(({ status }) => status === 'Actual') && <DemoIntro />}
+      {!active.some(({ status }) => status === 'Actual') && <DemoNotice platform={platform} />}
       <div class="list">
         {isDisconnected && <DisconnectedNotice />}
         {alerts === undefined && (error === undefined ? <Loading /> : <LoadFailure error={error} reload={reload} />)}
@@ -182,8 +181,6 @@ export function AlertsAndProblemsList(props: Props) {
         </Group>
         <Findings level="setup" />
         <Findings level="info" />
-        {platform?.demo && <DemoRow demo={platform.demo} />}
-        {platform?.demo_state && platform.demo_state !== 'removed' && <RemoveDemoRow state={platform.demo_state} />}
       </div>
       <MapDeviceList devices={isStale ? undefined : devices} platform={platform} />
     </>

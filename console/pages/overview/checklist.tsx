@@ -2,6 +2,7 @@ import { signal } from '@preact/signals';
 import type { ComponentChildren } from 'preact';
 import { Icon } from '../../components/icon.tsx';
 import { overviewTexts } from '../../i18n/overview.ts';
+import './setup.css';
 
 interface ChecklistProps {
   readonly title: string;

@@ -2,33 +2,45 @@ import { demoApi } from '../../../contracts/api/endpoints/demo.ts';
 import type { SystemStatus } from '../../../contracts/api/platform.ts';
 import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
-import { navigate } from '../../app/router.ts';
 import { showToast, showErrorToast } from '../../app/toast.tsx';
-import { Icon } from '../../components/icon.tsx';
 import { demoTexts } from '../../i18n/demo.ts';
 import { texts } from '../../i18n/texts.ts';
 import { hasGlobalRole } from '../../api/permissions.ts';
 import { overview } from '../../live/overview.ts';
+import { RemoveDemoButton, useDemoRemoval } from './remove-demo.tsx';
+import './demo.css';
 
-const SENSORS_VIEW = '/#sensors';
-
-/** Says that this is a demo, and leads to its slow sensors and to the user's own. */
-export function DemoIntro() {
+/** One line that says that this is a demo, with what the user may do with it. */
+export function DemoNotice({ platform }: { readonly platform: SystemStatus | undefined }) {
   const t = demoTexts.value;
+  const { demo = null, demo_state: state } = platform ?? {};
+  const { isRemoving, remove } = useDemoRemoval(state);
+  if (state === 'removed' || (demo === null && state === undefined)) return null;
+  const isRunning = demo !== null && !isRemoving;
+  const mayOperate = hasGlobalRole('operator');
   return (
-    <div class="demo-intro">
-      <p>{overview.value?.only_demo === true ? t.intro : t.introBesideOwn}</p>
-      <a href={SENSORS_VIEW}>{t.appliances}</a>
-      {hasGlobalRole('operator') && (
+    <section class="demo-notice" aria-label={t.name}>
+      <p aria-live="polite">{isRemoving ? t.removing : describeDemo(isRunning)}</p>
+      {isRunning && mayOperate && (
         <>
-          <button class="btn" onClick={() => void openFridgeDoor()}>
+          <button class="link" onClick={() => void openFridgeDoor()}>
             {t.openDoor}
           </button>
-          <a href="/devices#add">{t.addSensor}</a>
+          <button class="link" onClick={() => void startDemoQuake()}>
+            {texts.value.now.simulateQuake}
+          </button>
         </>
       )}
-    </div>
+      {!isRemoving && mayOperate && <a href="/devices#add">{t.addSensor}</a>}
+      {!isRemoving && state === 'installed' && hasGlobalRole('admin') && <RemoveDemoButton onConfirm={remove} />}
+    </section>
   );
+}
+
+function describeDemo(isRunning: boolean): string {
+  const t = demoTexts.value;
+  if (!isRunning) return t.stopped;
+  return overview.value?.only_demo === true ? t.intro : t.introBesideOwn;
 }
 
 /** Map overlay that marks the data as simulated and can start a demo earthquake. */
@@ -52,24 +64,6 @@ export function DemoBanner({ demo }: { readonly demo: NonNullable<SystemStatus['
   );
 }
 
-/** The list equivalent of `DemoBanner`, for phones, where the map has no room for it. */
-export function DemoRow({ demo }: { readonly demo: NonNullable<SystemStatus['demo']> }) {
-  const t = texts.value;
-  return (
-    <div class="row exercise striped demo-row">
-      <Icon name="severe-o" />
-      <h3>
-        <span class="status status-exercise">{t.status.Exercise}</span> {t.now.simulated(demo.devices)}
-      </h3>
-      {hasGlobalRole('operator') && (
-        <button class="act link" onClick={() => void startDemoQuake()}>
-          {t.now.simulateQuake}
-        </button>
-      )}
-    </div>
-  );
-}
-
 async function startDemoQuake(): Promise<void> {
   try {
     await callApi(demoApi.startQuake);
@@ -83,7 +77,6 @@ async function openFridgeDoor(): Promise<void> {
   try {
     await callApi(demoApi.openFridgeDoor);
     showToast(demoTexts.value.doorOpened);
-    navigate(SENSORS_VIEW);
   } catch (error) {
     showErrorToast(error);
   }

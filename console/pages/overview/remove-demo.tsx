@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
-import type { DemoRemoval } from '../../../contracts/api/demo.ts';
+import type { DemoRemoval, DemoState } from '../../../contracts/api/demo.ts';
 import { demoApi } from '../../../contracts/api/endpoints/demo.ts';
 import { rulesApi } from '../../../contracts/api/endpoints/rules.ts';
 import { distinctRuleTitles } from '../../../core/detection/rules/rule-titles.ts';
@@ -7,45 +7,42 @@ import { callApi } from '../../api/api.ts';
 import { useApi } from '../../api/use-api.ts';
 import { showErrorToast } from '../../app/toast.tsx';
 import { Dialog } from '../../components/dialog.tsx';
-import { Icon } from '../../components/icon.tsx';
 import { demoTexts } from '../../i18n/demo.ts';
 import { refreshHealth } from '../../live/health.ts';
 
-/** Offers to remove the demo, whether or not its simulator is running. */
-export function RemoveDemoRow({ state }: { readonly state: 'installed' | 'removing' }) {
-  const t = demoTexts.value;
-  const [preview, setPreview] = useState<DemoRemoval>();
+/** Counts the demo as being removed from the request on, before the platform's status says so. */
+export function useDemoRemoval(state: DemoState | undefined) {
   const [isRequested, setRequested] = useState(false);
-  const isRemoving = isRequested || state === 'removing';
-  // The row goes when the removal is complete. Findings about the deleted rules would stay until the next health poll.
+  const isRemoving = state === 'removing' || (isRequested && state === 'installed');
+  // Findings about the deleted rules would stay until the next health poll.
   useEffect(() => {
     if (!isRemoving) return undefined;
-    return refreshHealth;
+    return () => {
+      setRequested(false);
+      refreshHealth();
+    };
   }, [isRemoving]);
   const remove = async (): Promise<void> => {
     await callApi(demoApi.remove);
     setRequested(true);
   };
+  return { isRemoving, remove };
+}
+
+export function RemoveDemoButton({ onConfirm }: { readonly onConfirm: () => Promise<void> }) {
+  const t = demoTexts.value;
+  const [preview, setPreview] = useState<DemoRemoval>();
   return (
     <>
-      <div class="row exercise remove-demo">
-        <Icon name="severe-o" />
-        <h2 aria-live="polite">{isRemoving ? t.removing : t.installed}</h2>
-        {!isRemoving && (
-          <button
-            class="act link"
-            onClick={() => void callApi(demoApi.previewRemoval).then(setPreview, showErrorToast)}
-          >
-            {t.remove}
-          </button>
-        )}
-      </div>
+      <button class="link" onClick={() => void callApi(demoApi.previewRemoval).then(setPreview, showErrorToast)}>
+        {t.remove}
+      </button>
       {preview !== undefined && (
         <Dialog
           title={t.title}
           hint={t.hint}
           submitLabel={t.remove}
-          onSubmit={remove}
+          onSubmit={onConfirm}
           onClose={() => setPreview(undefined)}
         >
           <Preview removal={preview} />

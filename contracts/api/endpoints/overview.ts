@@ -1,6 +1,7 @@
 import { coverageReportSchema, planBasisSchema } from '../coverage.ts';
 import { declareEndpoints } from '../endpoint.ts';
 import {
+  monitorsChoiceSchema,
   overviewSchema,
   sensorTilesQuerySchema,
   sensorTilesSchema,
@@ -25,6 +26,11 @@ export const overviewApi = {
   get: viewer('GET /v1/overview', 'Count stations and slow sensors, and get the state of the setup checklist', {
     reply: overviewSchema,
     shared: true,
+  }),
+  setMonitors: admin('PUT /v1/overview/monitors', "Choose what is monitored, for the console's checklist and terms", {
+    scope: 'global',
+    body: monitorsChoiceSchema.strict(),
+    reply: monitorsChoiceSchema,
   }),
   getTown: admin('GET /v1/overview/town', "Get the state of a town's checklist", {
     scope: 'global',

@@ -3,10 +3,11 @@ import type { Overview, SetupProgress } from '../../../contracts/api/overview.ts
 import { isEarthquakeRule } from '../../../core/alerts/is-earthquake.ts';
 import { hasRole, type Actor } from '../../actor.ts';
 import { IS_USED_BY_ROUTE } from '../../notifications/channels/channel-scope.ts';
-import { hasOnlyDemo } from '../../system/demo/demo-manifest.ts';
+import { hasOnlyDemo, isAllDemo } from '../../system/demo/demo-manifest.ts';
 import type { DeviceDetailStores } from '../devices/load-device-details.ts';
 import type { WaitingSensorCounter } from '../gateways/new-sensors.ts';
 import type { FleetRoster, RosterDevice } from './fleet-roster.ts';
+import { loadMonitors } from './monitors.ts';
 
 export interface OverviewStores extends DeviceDetailStores {
   readonly roster: FleetRoster;
@@ -21,7 +22,12 @@ export async function loadOverview(
   const devices = await roster.read(actor.zones);
   const count = (wanted: RosterDevice['kind']): number => devices.filter(({ kind }) => kind === wanted).length;
   const [stations, sensors, unreported] = [count('station'), count('sensor'), count('unreported')];
-  const hasEarthquakeRule = (await rules.quorums()).some(({ quorum }) => isEarthquakeRule(quorum));
+  const stationIds = devices.filter(({ kind }) => kind === 'station').map(({ id }) => id);
+  // A zone without stations must not learn that another zone detects earthquakes.
+  const quorums = actor.zones === null || stations > 0 ? await rules.quorums() : [];
+  const earthquakeRuleIds = quorums.filter(({ quorum }) => isEarthquakeRule(quorum)).map(({ quorum }) => quorum.id);
+  const hasNetwork = stations > 0 || earthquakeRuleIds.length > 0;
+  const monitors = await loadMonitors(database);
   // The rest of the overview must not fail with Redis.
   const newSensors = hasRole(actor, 'operator') && actor.zones === null ? await waiting.count().catch(() => 0) : 0;
   return {
@@ -29,9 +35,10 @@ export async function loadOverview(
     sensors,
     unreported,
     mobile: devices.filter(({ is_mobile: isMobile }) => isMobile).length,
-    // A zone without stations must not learn that another zone detects earthquakes.
-    detects_earthquakes: hasEarthquakeRule && (actor.zones === null || stations > 0),
+    detects_earthquakes: earthquakeRuleIds.length > 0,
     ...(actor.zones === null && (await hasOnlyDemo(database)) && { only_demo: true }),
+    ...(hasNetwork && (await isAllDemo(database, stationIds, earthquakeRuleIds)) && { only_demo_network: true }),
+    ...(monitors !== undefined && { monitors }),
     ...(newSensors > 0 && { new_sensors: newSensors }),
     setup: actor.role === 'admin' && actor.zones === null ? await loadSetupProgress(database) : null,
   };

@@ -28,6 +28,20 @@ export async function hasOnlyDemo(database: Queryable): Promise<boolean> {
   return rowCount === 1;
 }
 
+/** Whether each of these devices and rules is the demo's. */
+export async function isAllDemo(
+  database: Queryable,
+  devices: readonly string[],
+  rules: readonly string[],
+): Promise<boolean> {
+  // Compared here, because a real network has thousands of stations to send.
+  const { rows } = await database.query<{ devices: string[]; rules: string[] }>(
+    'SELECT ARRAY(TABLE demo_devices) AS devices, ARRAY(SELECT rule_id FROM demo_rules) AS rules',
+  );
+  const [demo = { devices: [], rules: [] }] = rows;
+  return devices.every((id) => demo.devices.includes(id)) && rules.every((id) => demo.rules.includes(id));
+}
+
 export async function setDemoState(client: PoolClient, state: DemoState): Promise<void> {
   await client.query(
     `INSERT INTO demo (state) VALUES ($1)

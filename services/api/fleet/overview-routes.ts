@@ -4,6 +4,7 @@ import type { DeviceDetailStores } from '../../../control/fleet/devices/load-dev
 import { WaitingSensorCounter } from '../../../control/fleet/gateways/new-sensors.ts';
 import { FleetRoster } from '../../../control/fleet/overview/fleet-roster.ts';
 import { loadOverview } from '../../../control/fleet/overview/load-overview.ts';
+import { setMonitors } from '../../../control/fleet/overview/monitors.ts';
 import { SensorTileService } from '../../../control/fleet/overview/sensor-tiles.ts';
 import { StationTraceService } from '../../../control/fleet/overview/station-traces.ts';
 import { loadTownSetup } from '../../../control/fleet/overview/town-setup.ts';
@@ -23,6 +24,7 @@ export function addOverviewRoutes(
     getCoverage: async ({ actor }) => successResult(await coverage.find(actor)),
     getPlanBasis: async ({ actor }) => successResult(await coverage.findPlanBasis(actor)),
     get: async ({ actor }) => successResult(await loadOverview(stores, waiting, actor)),
+    setMonitors: ({ actor, body }) => setMonitors(stores, actor, body.monitors),
     getTown: async () => successResult(await loadTownSetup(stores)),
     listSensors: async ({ actor, query }) => successResult(await tiles.list(actor, query)),
     listTraces: async ({ actor, query }) => successResult(await traces.list(actor, query)),
