@@ -410,7 +410,7 @@ export const en = {
     rules: 'Rules',
     availability: 'Uptime',
     uptime30Days: (share: string) => `${share} over 30 days`,
-    uptimeSinceAdded: (share: string) => `${share} since it was added`,
+    uptimeSinceFirstReading: (share: string) => `${share} since its first reading`,
     retired: (day: string) => `Retired on ${day}`,
     retire: 'Retire…',
     retireTitle: (name: string) => `Retire ${name}?`,

@@ -419,7 +419,7 @@ export const es: Texts = {
     rules: 'Reglas',
     availability: 'Disponibilidad',
     uptime30Days: (share) => `${share} en 30 días`,
-    uptimeSinceAdded: (share) => `${share} desde que se añadió`,
+    uptimeSinceFirstReading: (share) => `${share} desde su primera lectura`,
     retired: (day) => `Retirado el ${day}`,
     retire: 'Retirar…',
     retireTitle: (name) => `¿Retirar ${name}?`,

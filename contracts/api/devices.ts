@@ -186,7 +186,7 @@ export const deviceSchema = deviceListItemSchema.extend({
   merges: z.array(metricMergeSchema).optional(),
   /** Rules that apply to the device. */
   rules: z.array(z.object({ id: z.string(), headline: z.string() })),
-  /** Uptime from 0 to 1 over the last 30 days, or since the device was added. */
+  /** Uptime from 0 to 1 over the last 30 days, or since the device's first reading. */
   availability: z.number().min(0).max(1).nullable(),
   /** Set by an operator; null when it is learned. The device is offline after three intervals. */
   report_interval_s: z.number().nullable().optional(),

@@ -83,7 +83,7 @@ export function checkDeviceRuleHealth(rule: DeviceRule, input: DeviceRuleHealthI
   const refused = isAbsence ? [] : exclude((device) => isRefusedByIngest(device, states));
   const isTotal = watched.length === 0;
   for (const [code, severity, devices] of [
-    ['devices-in-maintenance', isTotal ? 'warning' : 'info', paused],
+    ['devices-in-maintenance', 'info', paused],
     ['devices-muted', 'warning', muted],
     ['keys-invalid', 'problem', lockedOut],
     ['readings-refused', 'problem', refused],

@@ -233,7 +233,7 @@ function DeviceDetailsPanel({ device }: { readonly device: Device }) {
     ],
     [
       t.availability,
-      availability === null ? '' : t[isNew ? 'uptimeSinceAdded' : 'uptime30Days'](formatPercent(availability, locale)),
+      availability === null ? '' : t[isNew ? 'uptimeSinceFirstReading' : 'uptime30Days'](formatPercent(availability, locale)),
     ],
   ];
   return (

@@ -2,6 +2,7 @@ import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { findIncompleteSetup, overallHealthStatus, type RuleHealth } from '../../../core/health/assess.ts';
 import {
   sortFindingsBySeverity,
+  truncateDeviceList,
   warnOfDevices,
   type Finding,
   type HealthStatus,
@@ -75,7 +76,10 @@ export async function buildHealthReport(
       facts: {},
     })),
     ...gateways.findings,
-    ...rules.flatMap((rule) => rule.findings).filter((finding) => !gateways.symptoms.has(finding)),
+    ...rules
+      .flatMap((rule) => rule.findings)
+      // `checkDevices` reports maintenance once for all rules.
+      .filter((finding) => finding.code !== 'devices-in-maintenance' && !gateways.symptoms.has(finding)),
     ...(hasRole(viewer, 'operator')
       ? [...(await checkChannels(stores, snapshot, zones)), ...checkRoutes(snapshot, zones)]
       : []),
@@ -174,6 +178,8 @@ async function checkDevices(
   const drained = devices.filter(({ id }) => states.lowBatteries.has(id) && !states.isInMaintenance(id));
   const looping = devices.filter(({ id }) => states.rebootLoops?.has(id) && !states.isInMaintenance(id));
   const probes = calibratedProbes(registry);
+  const paused = devices.filter(({ id }) => states.isInMaintenance(id));
+  const maintenance: Finding = { code: 'devices-in-maintenance', level: 'info', facts: truncateDeviceList(paused) };
   // During a platform outage, offline devices are only a warning.
   return [
     ...(snapshot.states === undefined ? offline.map((each): Finding => ({ ...each, level: 'warning' })) : offline),
@@ -188,5 +194,6 @@ async function checkDevices(
     ),
     ...warnOfDevices('reboot-loop', looping),
     ...warnOfDevices('battery-low', drained),
+    ...(paused.length > 0 ? [maintenance] : []),
   ];
 }

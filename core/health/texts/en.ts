@@ -316,14 +316,14 @@ export const englishFindingTexts: FindingTranslations = {
   ],
   'notices-unreachable': () => [
     'health notices reach nobody',
-    'if detection or delivery fails, no admin is told: none has an address on a shared email or push channel',
+    'if Telltale cannot raise or send alerts, no admin is told: none has an address on a shared email or push channel',
     'add an email channel, and your address in your profile; or route a chat to the role admin alone',
   ],
 
   'no-rule': () => [
     'no rule for real alerts yet',
-    'no enabled rule has the status Actual',
-    'add one under Rules, or with "telltale rules apply"',
+    'readings are stored, but no limit or rule raises a real alert',
+    'to be alerted, open a value and set a limit, or add a rule under Rules or with "telltale rules apply"',
   ],
   'rule-unreadable': (_, context) => [
     fires(context),
@@ -377,31 +377,31 @@ export const englishFindingTexts: FindingTranslations = {
     `raise ${facts.field} above the time between readings, or have the devices report more often`,
   ],
   'duration-long': ({ seconds }, { subject }) => [
-    `rule ${subject} ignores excursions shorter than ${Math.floor(seconds / 3600)} h`,
-    `its duration_s is ${seconds} seconds`,
+    `rule ${subject} ignores anything shorter than ${Math.floor(seconds / 3600)} h`,
+    `its delay is ${seconds} seconds`,
     'shorten it or, if it is intended, use one rule for each limit',
   ],
   'duration-unmeasured': (facts, context) => [
     fires(context),
-    `the rule that reads ${names(facts)} needs a second reading after duration_s, and no regular reports have come`,
-    'set duration_s to 0, or have the devices repeat their state regularly',
+    `the rule that reads ${names(facts)} needs a second reading after its delay, and no regular reports have come`,
+    'set "For" (duration_s) in the rule to 0, or have the devices repeat their state regularly',
   ],
   'unit-unspecified': ({ rule, metric, sent, stored, input }, { nameOfRule }) =>
     input === undefined
       ? [
           `the limits of rule ${nameOfRule(rule)} may be in the wrong unit`,
           `${metric} is sent in ${sent}, and without a unit the limits are in ${stored}`,
-          `give the rule "unit": "${sent}", or "${stored}" if that is meant`,
+          `choose the unit in the rule ("unit": "${sent}", or "${stored}" if that is meant)`,
         ]
       : [
           `the input ${input} of rule ${nameOfRule(rule)} may be in the wrong unit`,
           `${metric} is sent in ${sent}, and without a unit the formula gets it in ${stored}`,
-          `give the input "unit": "${sent}", or "${stored}" if that is meant`,
+          `choose the unit of the input ("unit": "${sent}", or "${stored}" if that is meant)`,
         ],
   'unit-unspecified-floor': ({ rule, metric, sent, stored }, { nameOfRule }) => [
     `the noise floor of rule ${nameOfRule(rule)} may be in the wrong unit`,
     `${metric} is sent in ${sent}, and without a unit noise_floor is in ${stored}`,
-    `give the rule "unit": "${sent}", or "${stored}" if that is meant`,
+    `choose the unit in the rule ("unit": "${sent}", or "${stored}" if that is meant)`,
   ],
   'rule-muted': ({ until, trigger }, context) => [
     `${ruleOrTrigger(context, trigger)} is muted`,
@@ -433,7 +433,7 @@ export const englishFindingTexts: FindingTranslations = {
   'unit-mismatch': (facts, context) => [
     fires(context),
     `readings of ${names(facts)} cannot be converted to ${facts.unit}, and are ignored`,
-    'correct the unit of the rule, or that of the metric with "telltale devices correct-unit"',
+    'choose another unit in the rule; if the metric has the wrong unit, correct it with "telltale devices correct-unit"',
   ],
   'readings-skipped': (facts, context) => [
     fires(context),
@@ -453,7 +453,7 @@ export const englishFindingTexts: FindingTranslations = {
   'metric-overdue': (facts, context) => [
     fires(context),
     `${names(facts)} ${facts.total === 1 ? 'is' : 'are'} online but stopped sending ${list(facts.metrics)}`,
-    'check the probe and its wiring; the page of each device shows for how long',
+    'check the sensor and its wiring; the page of each device shows for how long',
   ],
   'tag-mismatch': (facts, { subject }) => [
     `rule ${subject} does not watch ${names(facts)}`,
@@ -466,14 +466,14 @@ export const englishFindingTexts: FindingTranslations = {
     'check the device; the rule alerts again only after the condition has ended and returned',
   ],
   'probe-hidden': (facts, { subject }) => [
-    `rule ${subject} misses a dead probe of ${names(facts)}`,
+    `rule ${subject} misses a dead sensor of ${names(facts)}`,
     'one live metric hides a dead one',
     'turn on "Watch each metric separately" (per_metric) in the rule',
   ],
   'probes-share-alert': (facts, { subject }) => [
-    `rule ${subject} has one alert for several probes of ${names(facts)}`,
-    'while it is active, another probe that leaves the range notifies nobody',
-    'give each probe its own rule',
+    `rule ${subject} has one alert for several sensors of ${names(facts)}`,
+    'while it is active, another sensor that leaves the range notifies nobody',
+    'give each sensor its own rule',
   ],
   'already-silent': (facts, { subject }) => [
     `rule ${subject} raises no alert for ${names(facts)}`,
@@ -483,22 +483,22 @@ export const englishFindingTexts: FindingTranslations = {
   'test-devices': (facts, context) => [
     fires(context),
     `it raises no real alert for ${names(facts)}, whose status is Test`,
-    'run "telltale devices describe <device> --status Actual" when the test is over',
+    'when the test is over, edit the device and set its alert mode to Actual, or run "telltale devices describe <device> --status Actual"',
   ],
-  'devices-in-maintenance': (facts, context) => [
-    context.isTotal ? fires(context) : `${count(facts.total, 'device')} in maintenance`,
-    `${context.isTotal ? 'it' : `rule ${context.subject}`} does not watch ${names(facts)}, which ${facts.total === 1 ? 'is' : 'are'} in maintenance`,
+  'devices-in-maintenance': (facts) => [
+    `${count(facts.total, 'device')} in maintenance`,
+    `no alerts are raised for ${names(facts)}`,
     'maintenance ends at its end time; end it earlier on the device page',
   ],
   'devices-disabled': (facts, context) => [
     fires(context),
     `it does not watch ${names(facts)}, which ${facts.total === 1 ? 'is' : 'are'} disabled`,
-    'run "telltale devices enable <device>", or "telltale devices retire <device>" if it is permanently out of service; if its gateway was revoked, resume it on a new one',
+    'enable it on its page, or retire it there if it is permanently out of service ("telltale devices enable" or "retire"); if its gateway was revoked, resume it on a new one',
   ],
   'limit-unreachable': (facts, context) => [
     fires(context),
     `readings of ${names(facts)} are true (1) or false (0), and neither passes the limit ${facts.limit}`,
-    'set "limit" and "clear_limit" to 0.5',
+    'choose the operator "is true" or "is false" in the rule, or set "limit" and "clear_limit" to 0.5',
   ],
   'formula-input-unsent': ({ inputs }, context) => [
     fires(context),
@@ -518,7 +518,7 @@ export const englishFindingTexts: FindingTranslations = {
           `the value of ${inputOf(each)} from ${names(each)} is older than ${formatSeconds(each.maxAgeUs / 1e6)}`,
       )
       .join('; '),
-    "check the device and its probe, or raise the input's maximum age (max_age_s)",
+    "check the device and its sensor, or raise the input's maximum age (max_age_s)",
   ],
   'formula-input-unit': ({ inputs }, context) => [
     fires(context),
@@ -570,7 +570,7 @@ export const englishFindingTexts: FindingTranslations = {
   'gateway-not-delivering': ({ sensors, error }, { subject }) => [
     `gateway ${subject} cannot deliver readings`,
     `it queues the readings of its ${count(sensors, 'sensor')}, and reports: ${error}`,
-    'make ingest reachable from the gateway, or correct TELLTALE_API_INGEST_PUBLIC_URL',
+    'check that the gateway can reach this server; if it tries a wrong address, correct TELLTALE_API_INGEST_PUBLIC_URL',
   ],
   'gateway-input-down': (facts, context) => {
     if ('feed' in facts) return describeFeedOutage(facts, context);
@@ -728,7 +728,7 @@ export const englishFindingTexts: FindingTranslations = {
       ? lower(exclusion)
       : untagged === true
         ? 'tag those devices, or add a route for them'
-        : 'add a route, or widen the severity, zones, rules or status of one',
+        : 'add a route for these alerts, or change a route so that it includes them',
   ],
   'no-recipient': ({ zones, exclusion }, context) => [
     notifies(context),
@@ -744,8 +744,8 @@ export const englishFindingTexts: FindingTranslations = {
   ],
   'level-unrouted': ({ severity, routed }, context) => [
     `${notifies(context, 'reliably notify')} only from ${routed}`,
-    `a min_severity keeps its ${severity} alerts from the routes that always notify`,
-    'lower min_severity, unless that is intended',
+    `a minimum severity keeps its ${severity} alerts from the routes that always notify`,
+    "lower a route's severity (min_severity), unless that is intended",
   ],
   'routes-closed': ({ hours }, context) => [
     `${notifies(context)} at some hours`,
@@ -820,7 +820,7 @@ export const englishFindingTexts: FindingTranslations = {
     `channel ${name} is failing`,
     `the channel ${subject} delivers nothing: ${failure}`,
     isDisabled
-      ? `${repair(failure)}, then run "telltale channels enable ${subject}"`
+      ? `${repair(failure)}, then enable the channel in the console or with "telltale channels enable ${subject}"`
       : `${repair(failure)}, or correct the channel under Settings or with "telltale channels set ${subject} <file>"`,
   ],
 };

@@ -325,14 +325,14 @@ export const spanishFindingTexts: FindingTranslations = {
   ],
   'notices-unreachable': () => [
     'los avisos de estado no llegan a nadie',
-    'si falla la detección o la entrega, no se avisa a ningún administrador: ninguno tiene dirección en un canal compartido de correo o push',
+    'si Telltale no puede emitir o enviar alertas, no se avisa a ningún administrador: ninguno tiene dirección en un canal compartido de correo o push',
     'añada un canal de correo, y su dirección en su perfil; o dirija un chat solo al rol admin',
   ],
 
   'no-rule': () => [
     'aún no hay reglas para alertas reales',
-    'ninguna regla activa tiene el estado Actual',
-    'añada una en Reglas o con "telltale rules apply"',
+    'las lecturas se guardan, pero ningún límite ni regla emite alertas reales',
+    'para recibir alertas, abra un valor y fije un límite, o añada una regla en Reglas o con "telltale rules apply"',
   ],
   'rule-unreadable': (_, context) => [
     fires(context),
@@ -386,31 +386,31 @@ export const spanishFindingTexts: FindingTranslations = {
     `suba ${facts.field} por encima del tiempo entre lecturas, o haga que los dispositivos informen más a menudo`,
   ],
   'duration-long': ({ seconds }, { subject }) => [
-    `la regla ${subject} ignora desviaciones de menos de ${Math.floor(seconds / 3600)} h`,
-    `su duration_s es de ${seconds} segundos`,
-    'acórtelo o, si es intencionado, use una regla por límite',
+    `la regla ${subject} ignora lo que dura menos de ${Math.floor(seconds / 3600)} h`,
+    `su espera es de ${seconds} segundos`,
+    'acórtela o, si es intencionado, use una regla por límite',
   ],
   'duration-unmeasured': (facts, context) => [
     fires(context),
-    `la regla que lee ${names(facts)} necesita otra lectura tras duration_s, y no han llegado informes periódicos`,
-    'ponga duration_s a 0, o haga que los dispositivos repitan su estado periódicamente',
+    `la regla que lee ${names(facts)} necesita otra lectura tras su espera, y no han llegado informes periódicos`,
+    'ponga a 0 la espera de la regla (duration_s), o haga que los dispositivos repitan su estado periódicamente',
   ],
   'unit-unspecified': ({ rule, metric, sent, stored, input }, { nameOfRule }) =>
     input === undefined
       ? [
           `los límites de la regla ${nameOfRule(rule)} pueden estar en otra unidad`,
           `${metric} se envía en ${sent}, y sin unidad los límites están en ${stored}`,
-          `añada a la regla "unit": "${sent}", o "${stored}" si es lo que quiere`,
+          `elija la unidad en la regla ("unit": "${sent}", o "${stored}" si es lo que quiere)`,
         ]
       : [
           `la entrada ${input} de la regla ${nameOfRule(rule)} puede estar en otra unidad`,
           `${metric} se envía en ${sent}, y sin unidad la fórmula recibe el valor en ${stored}`,
-          `añada a la entrada "unit": "${sent}", o "${stored}" si es lo que quiere`,
+          `elija la unidad de la entrada ("unit": "${sent}", o "${stored}" si es lo que quiere)`,
         ],
   'unit-unspecified-floor': ({ rule, metric, sent, stored }, { nameOfRule }) => [
     `el ruido mínimo de la regla ${nameOfRule(rule)} puede estar en otra unidad`,
     `${metric} se envía en ${sent}, y sin unidad noise_floor está en ${stored}`,
-    `añada a la regla "unit": "${sent}", o "${stored}" si es lo que quiere`,
+    `elija la unidad en la regla ("unit": "${sent}", o "${stored}" si es lo que quiere)`,
   ],
   'rule-muted': ({ until, trigger }, context) => [
     `${ruleOrTrigger(context, trigger)} está silenciada`,
@@ -442,7 +442,7 @@ export const spanishFindingTexts: FindingTranslations = {
   'unit-mismatch': (facts, context) => [
     fires(context),
     `las lecturas de ${names(facts)} no se pueden convertir a ${facts.unit} y se ignoran`,
-    'corrija la unidad de la regla, o la de la métrica con "telltale devices correct-unit"',
+    'elija otra unidad en la regla; si la métrica tiene una unidad equivocada, corríjala con "telltale devices correct-unit"',
   ],
   'readings-skipped': (facts, context) => [
     fires(context),
@@ -462,7 +462,7 @@ export const spanishFindingTexts: FindingTranslations = {
   'metric-overdue': (facts, context) => [
     fires(context),
     `${names(facts)} ${facts.total === 1 ? 'sigue en línea pero dejó' : 'siguen en línea pero dejaron'} de enviar ${list(facts.metrics)}`,
-    'revise la sonda y su cableado; la página de cada dispositivo muestra desde hace cuánto',
+    'revise el sensor y su cableado; la página de cada dispositivo muestra desde hace cuánto',
   ],
   'tag-mismatch': (facts, { subject }) => [
     `la regla ${subject} no vigila ${names(facts)}`,
@@ -475,14 +475,14 @@ export const spanishFindingTexts: FindingTranslations = {
     'revise el dispositivo; la regla solo vuelve a alertar cuando la condición termina y se repite',
   ],
   'probe-hidden': (facts, { subject }) => [
-    `la regla ${subject} no detecta una sonda averiada de ${names(facts)}`,
+    `la regla ${subject} no detecta un sensor averiado de ${names(facts)}`,
     'una métrica activa oculta a la que falla',
     'active "Vigilar cada métrica por separado" (per_metric) en la regla',
   ],
   'probes-share-alert': (facts, { subject }) => [
-    `la regla ${subject} tiene una sola alerta para varias sondas de ${names(facts)}`,
-    'mientras está activa, no se avisa si otra sonda sale del rango',
-    'cree una regla para cada sonda',
+    `la regla ${subject} tiene una sola alerta para varios sensores de ${names(facts)}`,
+    'mientras está activa, no se avisa si otro sensor sale del rango',
+    'cree una regla para cada sensor',
   ],
   'already-silent': (facts, { subject }) => [
     `la regla ${subject} no emite alertas para ${names(facts)}`,
@@ -492,22 +492,22 @@ export const spanishFindingTexts: FindingTranslations = {
   'test-devices': (facts, context) => [
     fires(context),
     `no emite alertas reales para ${names(facts)}, cuyo estado es Test`,
-    'ejecute "telltale devices describe <device> --status Actual" cuando termine la prueba',
+    'cuando termine la prueba, edite el dispositivo y cambie su modo de alerta a Real, o ejecute "telltale devices describe <device> --status Actual"',
   ],
-  'devices-in-maintenance': (facts, context) => [
-    context.isTotal ? fires(context) : `${count(facts.total, 'dispositivo')} en mantenimiento`,
-    `${context.isTotal ? '' : `la regla ${context.subject} `}no vigila ${names(facts)}, que ${facts.total === 1 ? 'está' : 'están'} en mantenimiento`,
+  'devices-in-maintenance': (facts) => [
+    `${count(facts.total, 'dispositivo')} en mantenimiento`,
+    `no se emiten alertas para ${names(facts)}`,
     'el mantenimiento termina a la hora prevista; puede terminarlo antes en la página del dispositivo',
   ],
   'devices-disabled': (facts, context) => [
     fires(context),
     `no vigila ${names(facts)}, que ${facts.total === 1 ? 'está desactivado' : 'están desactivados'}`,
-    'ejecute "telltale devices enable <device>", o "telltale devices retire <device>" si ya no se usará; si su pasarela se revocó, reanúdelo en una nueva',
+    'actívelo en su página, o retírelo allí si ya no se usará ("telltale devices enable" o "retire"); si su pasarela se revocó, reanúdelo en una nueva',
   ],
   'limit-unreachable': (facts, context) => [
     fires(context),
     `las lecturas de ${names(facts)} son verdadero (1) o falso (0), y ninguna rebasa el límite ${facts.limit}`,
-    'ponga "limit" y "clear_limit" en 0.5',
+    'elija en la regla el operador "es verdadero" o "es falso", o ponga "limit" y "clear_limit" en 0.5',
   ],
   'formula-input-unsent': ({ inputs }, context) => [
     fires(context),
@@ -527,7 +527,7 @@ export const spanishFindingTexts: FindingTranslations = {
           `el valor de ${inputOf(each)} de ${names(each)} tiene más de ${formatSeconds(each.maxAgeUs / 1e6)} de antigüedad`,
       )
       .join('; '),
-    'revise el dispositivo y su sonda, o aumente la antigüedad máxima de la entrada (max_age_s)',
+    'revise el dispositivo y su sensor, o aumente la antigüedad máxima de la entrada (max_age_s)',
   ],
   'formula-input-unit': ({ inputs }, context) => [
     fires(context),
@@ -579,7 +579,7 @@ export const spanishFindingTexts: FindingTranslations = {
   'gateway-not-delivering': ({ sensors, error }, { subject }) => [
     `la pasarela ${subject} no puede entregar lecturas`,
     `guarda en cola las lecturas de ${count(sensors, 'sensor', 'sensores')} e informa: ${error}`,
-    'compruebe que la pasarela alcanza ingest, o corrija TELLTALE_API_INGEST_PUBLIC_URL',
+    'compruebe que la pasarela alcanza este servidor; si usa una dirección equivocada, corrija TELLTALE_API_INGEST_PUBLIC_URL',
   ],
   'gateway-input-down': (facts, context) => {
     if ('feed' in facts) return describeFeedOutage(facts, context);
@@ -737,7 +737,7 @@ export const spanishFindingTexts: FindingTranslations = {
       ? lower(exclusion)
       : untagged === true
         ? 'etiquete esos dispositivos o añada una ruta para ellos'
-        : 'añada una ruta, o amplíe la gravedad, las zonas, las reglas o el estado de una',
+        : 'añada una ruta para estas alertas, o cambie una ruta para que las incluya',
   ],
   'no-recipient': ({ zones, exclusion }, context) => [
     notifies(context),
@@ -753,8 +753,8 @@ export const spanishFindingTexts: FindingTranslations = {
   ],
   'level-unrouted': ({ severity, routed }, context) => [
     `${notifies(context, 'notificaría siempre')} por debajo de ${routed}`,
-    `un min_severity excluye sus alertas ${severity} de las rutas que siempre notifican`,
-    'baje min_severity, salvo que sea intencionado',
+    `una gravedad mínima excluye sus alertas ${severity} de las rutas que siempre notifican`,
+    'baje la gravedad de una ruta (min_severity), salvo que sea intencionado',
   ],
   'routes-closed': ({ hours }, context) => [
     `${notifies(context)} a ciertas horas`,
@@ -829,7 +829,7 @@ export const spanishFindingTexts: FindingTranslations = {
     `el canal ${name} está fallando`,
     `el canal ${subject} no entrega nada: ${failure}`,
     isDisabled
-      ? `${repair(failure)} y ejecute "telltale channels enable ${subject}"`
+      ? `${repair(failure)} y active el canal en la consola o con "telltale channels enable ${subject}"`
       : `${repair(failure)}, o corrija el canal en Ajustes o con "telltale channels set ${subject} <file>"`,
   ],
 };

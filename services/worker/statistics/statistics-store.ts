@@ -55,20 +55,21 @@ export class StatisticsStore {
   }
 
   /**
-   * Records one uptime sample for every enabled device. Devices missing from `sampled` have never been seen and count
-   * as offline.
+   * Records one uptime sample for every enabled device. Devices missing from `sampled` count as offline, but a device's
+   * own uptime starts only with its first reading.
    */
   async storeSample(sampled: readonly DeviceUptimeSample[], nowMs: number): Promise<void> {
     const nowS = nowMs / 1000;
     await this.#database.query(
       `WITH standing AS MATERIALIZED (
          SELECT d.id, coalesce(s.is_heard, false) AS is_heard, coalesce(s.packs, 0) AS packs,
+                s.id IS NOT NULL OR EXISTS (SELECT FROM metrics m WHERE m.device_id = d.id) AS has_reported,
                 ${deviceZonesSql()} AS zones
          FROM devices d LEFT JOIN unnest($1::text[], $2::boolean[], $3::bigint[]) AS s (id, is_heard, packs) ON s.id = d.id
          WHERE NOT d.disabled),
        hours AS (
          INSERT INTO device_hours AS h (device_id, time, samples, heard, packs)
-         SELECT id, ${time('$4')}, 1, is_heard::integer, packs FROM standing
+         SELECT id, ${time('$4')}, 1, is_heard::integer, packs FROM standing WHERE has_reported
          ON CONFLICT (device_id, time) DO UPDATE
            SET samples = h.samples + 1, heard = h.heard + excluded.heard, packs = greatest(h.packs, excluded.packs))
        INSERT INTO fleet_quarters AS q (time, zones, samples, devices, heard)

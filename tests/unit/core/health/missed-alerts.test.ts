@@ -144,7 +144,7 @@ const CASES: readonly (readonly [name: string, Changes, summary: string, RegExp]
       devices: FOUR.map(() => ({ quantities: ['door'], habit: 'changes' })),
     },
     'warning no yes',
-    /cannot fire; .* needs a second reading after duration_s/,
+    /cannot fire; .* needs a second reading after its delay/,
   ],
   [
     'a route that names only a trigger rule gets no alerts',
@@ -266,7 +266,7 @@ const CASES: readonly (readonly [name: string, Changes, summary: string, RegExp]
       route: { min_severity: 'Severe' },
     },
     'ok yes yes',
-    /^info: .* only from Severe; a min_severity keeps its Minor alerts/,
+    /^info: .* only from Severe; a minimum severity keeps its Minor alerts/,
   ],
   [
     'a severe level must be routed, also below a higher one',
@@ -278,7 +278,7 @@ const CASES: readonly (readonly [name: string, Changes, summary: string, RegExp]
     'a range that waits for hours is a warning',
     fridge({ duration_s: 36_000 }),
     'warning yes yes',
-    /shorter than 10 h; its duration_s is 36000/,
+    /shorter than 10 h; its delay is 36000/,
   ],
   [
     'a single limit may wait for hours',

@@ -123,18 +123,15 @@ test('a limit that no boolean passes cannot fire', () => {
   assert.deepEqual(new RuleCoverageAnalyser({ ...registry, rules: [rule(), door(1)] }).possibleSwitches, ['door-1']);
 });
 
-test('maintenance is informational until it leaves a rule without a device', () => {
+test('maintenance is informational, also if it leaves a rule without a device', () => {
   const [devices, states] = [
     [device('fridge-2', ['temperature'])],
     { isInMaintenance: (id: string) => id === 'fridge-1' },
   ];
-  const info = 'info: rule warm does not watch fridge-1, which is in maintenance';
+  const info = 'info: no alerts are raised for fridge-1';
   assert.deepEqual(assess(devices, [rule()], states), ['yes', info]);
   assert.deepEqual(assess(devices, [rule({ status: 'Test' })], states), ['yes', info]);
-  assert.deepEqual(assess([], [rule()], states), [
-    'no',
-    'warning: it does not watch fridge-1, which is in maintenance',
-  ]);
+  assert.deepEqual(assess([], [rule()], states), ['no', info]);
   assert.equal(
     overallHealthStatus([{ code: 'devices-in-maintenance', level: 'info', facts: { names: [], total: 1 } }]),
     'ok',
