@@ -1,6 +1,7 @@
 import { useEffect } from 'preact/hooks';
 import type { Alert } from '../../contracts/api/alerts.ts';
 import { alertsApi } from '../../contracts/api/endpoints/alerts.ts';
+import { isEarthquakeAlert } from '../../core/alerts/is-earthquake.ts';
 import { now } from '../api/clock.ts';
 import { currentUser, missingCredential } from '../api/session.ts';
 import { useApi } from '../api/use-api.ts';
@@ -42,19 +43,29 @@ function useActiveAlertTracking(): void {
   useEffect(soundNewAlerts, []);
 }
 
-/** Actual alerts first, then shaking that is still to come, then unacknowledged ones, then by severity. */
+/** Actual alerts first, then earthquakes, then shaking that is still to come, then unacknowledged ones, then by severity. */
 const byUrgency = (nowMs: number) => (a: Alert, b: Alert) =>
   Number(b.status === 'Actual') - Number(a.status === 'Actual') ||
+  Number(isEarthquakeAlert(b)) - Number(isEarthquakeAlert(a)) ||
   byPendingShaking(nowMs)(a, b) ||
   Number(b.acknowledged === null) - Number(a.acknowledged === null) ||
   compareAlertsByPriority(a, b);
 
-/** The most urgent active alert, on every page that does not show it already. */
+/**
+ * The alerts that the strip may show on a page. The front page shows all of them itself. Over the list of alerts, or
+ * over another alert's own bar, only an earthquake is worth the confusion.
+ */
+function selectForPage(alerts: readonly Alert[], pathname: string): readonly Alert[] {
+  if (pathname === '/') return [];
+  const others = alerts.filter(({ id }) => pathname !== `/alerts/${id}`);
+  return pathname.startsWith('/alerts') ? others.filter(isEarthquakeAlert) : others;
+}
+
+/** The most urgent active alert. */
 export function AlertStrip() {
   useActiveAlertTracking();
-  const { pathname } = currentUrl.value;
-  const others = activeAlerts.value.filter(({ id }) => pathname !== `/alerts/${id}`);
-  return pathname === '/' || pathname === '/alerts' || others.length === 0 ? null : <Strip alerts={others} />;
+  const alerts = selectForPage(activeAlerts.value, currentUrl.value.pathname);
+  return alerts.length === 0 ? null : <Strip alerts={alerts} />;
 }
 
 function Strip({ alerts }: { readonly alerts: readonly Alert[] }) {

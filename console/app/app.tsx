@@ -9,6 +9,7 @@ import { PasswordResetDialog } from '../pages/profile/reset-dialog.tsx';
 import { SignInPage } from '../pages/sign-in/sign-in-page.tsx';
 import { syncAccountLanguage } from './account-language.ts';
 import { AppLayout } from './app-layout.tsx';
+import { homePath } from './front-page.ts';
 import { lazy } from './lazy.tsx';
 import { findPage, mayOpenPage } from './pages.tsx';
 import { currentUrl } from './router.ts';
@@ -132,8 +133,8 @@ function ErrorPage({ title, hint }: { readonly title: string; readonly hint: str
       <div class="empty">
         <h1>{title}</h1>
         <p>{hint}</p>
-        <a class="btn" href="/">
-          {t.goToOverview}
+        <a class="btn" href={homePath.value}>
+          {t.goHome}
         </a>
       </div>
     </main>

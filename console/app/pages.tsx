@@ -1,40 +1,40 @@
 import { hasGlobalRole, hasRole } from '../api/permissions.ts';
 import { gatewayTexts } from '../i18n/gateways/texts.ts';
 import { recordTexts } from '../i18n/records.ts';
-import type { Texts } from '../i18n/texts.ts';
-import { showsSeismic } from '../live/overview.ts';
+import { texts as currentTexts, type Texts } from '../i18n/texts.ts';
+import { hasDrills } from '../live/has-drills.ts';
+import { overview, showsSeismic } from '../live/overview.ts';
+import { hasMap } from './front-page.ts';
 import { lazy, type LazyComponent } from './lazy.tsx';
-
-/** Navigation sections in display order. A section without an accessible page is hidden. */
-export const NAV_SECTIONS = [
-  'now',
-  'alerts',
-  'devices',
-  'rules',
-  'statistics',
-  'settings',
-  'security',
-] as const satisfies readonly string[];
-export type NavSection = (typeof NAV_SECTIONS)[number];
+import type { NamedPage, NavSection } from './named-page.ts';
+import { currentUrl } from './router.ts';
 
 export interface ConsolePage {
   /** URL pattern; an `:id` segment is passed to the page as its `id` prop. */
   readonly path: string;
   readonly section: NavSection;
   readonly Page: LazyComponent<{ readonly id: string }>;
-  /** Label in the section's secondary navigation. Pages without one are not listed there. */
+  /** Label in the section's secondary navigation and in the search. Pages without one appear in neither. */
   readonly name?: (texts: Texts) => string;
   /** Whether the signed-in account may open the page; defaults to true. */
   readonly isAllowed?: () => boolean;
-  /** Without seismic sensors or rules the page is not listed, but still opens by its URL. */
-  readonly isSeismic?: true;
+  /** Whether the secondary navigation lists the page; defaults to true. Otherwise "More pages" does. */
+  readonly isListed?: () => boolean;
+}
+
+const isSeismic = (): boolean => showsSeismic.value;
+const isInSecurity = (): boolean => currentUrl.value.pathname.startsWith('/security');
+
+function hasSeveralDevices(): boolean {
+  const { stations = 0, sensors = 0 } = overview.value ?? {};
+  return stations + sensors > 1;
 }
 
 /** The route table. The navigation links to the first accessible page of each section. */
-export const PAGES: readonly ConsolePage[] = [
+const PAGES: readonly ConsolePage[] = [
   {
     path: '/',
-    section: 'now',
+    section: 'home',
     Page: lazy(async () => (await import('../pages/overview/overview-page.tsx')).OverviewPage),
   },
   {
@@ -55,8 +55,25 @@ export const PAGES: readonly ConsolePage[] = [
     Page: lazy(async () => (await import('../pages/track-record/report-page.tsx')).ReportPage),
   },
   {
+    path: '/rules',
+    section: 'alerts',
+    name: (texts) => texts.frame.rules,
+    Page: lazy(async () => (await import('../pages/rules/rules-page.tsx')).RulesPage),
+  },
+  {
+    path: '/rules/:id',
+    section: 'alerts',
+    Page: lazy(async () => (await import('../pages/rule/rule-page.tsx')).RulePage),
+  },
+  {
+    path: '/statistics',
+    section: 'alerts',
+    name: (texts) => texts.frame.statistics,
+    Page: lazy(async () => (await import('../pages/statistics/statistics-page.tsx')).StatisticsPage),
+  },
+  {
     path: '/track-record',
-    isSeismic: true,
+    isListed: isSeismic,
     section: 'alerts',
     isAllowed: () => hasGlobalRole('viewer'),
     name: (texts) => texts.frame.trackRecord,
@@ -70,14 +87,14 @@ export const PAGES: readonly ConsolePage[] = [
   },
   {
     path: '/devices/blind-spots',
-    isSeismic: true,
+    isListed: isSeismic,
     section: 'devices',
     name: (texts) => texts.coverage.title,
     Page: lazy(async () => (await import('../pages/coverage/coverage-page.tsx')).CoveragePage),
   },
   {
     path: '/plan',
-    isSeismic: true,
+    isListed: isSeismic,
     section: 'devices',
     name: () => 'Plan',
     Page: lazy(async () => (await import('../pages/plan/plan-page.tsx')).PlanPage),
@@ -112,6 +129,7 @@ export const PAGES: readonly ConsolePage[] = [
     section: 'devices',
     isAllowed: () => hasGlobalRole('operator'),
     name: () => gatewayTexts.value.inbox.title,
+    isListed: () => overview.value?.new_sensors !== undefined,
     Page: lazy(async () => (await import('../pages/gateways/inbox/inbox-page.tsx')).InboxPage),
   },
   {
@@ -129,22 +147,29 @@ export const PAGES: readonly ConsolePage[] = [
     path: '/compare',
     section: 'devices',
     name: (texts) => texts.frame.compare,
+    isListed: hasSeveralDevices,
     Page: lazy(async () => (await import('../pages/compare/compare-page.tsx')).ComparePage),
   },
   {
-    path: '/statistics',
-    section: 'statistics',
-    Page: lazy(async () => (await import('../pages/statistics/statistics-page.tsx')).StatisticsPage),
+    path: '/settings/channels',
+    section: 'notifications',
+    isAllowed: () => hasRole('operator'),
+    name: (texts) => texts.channels.title,
+    Page: lazy(async () => (await import('../pages/channels/channels-page.tsx')).ChannelsPage),
   },
   {
-    path: '/rules',
-    section: 'rules',
-    Page: lazy(async () => (await import('../pages/rules/rules-page.tsx')).RulesPage),
+    path: '/drills',
+    section: 'notifications',
+    isAllowed: () => hasRole('operator'),
+    name: (texts) => texts.drills.title,
+    isListed: () => showsSeismic.value || hasDrills.value,
+    Page: lazy(async () => (await import('../pages/drills/drills-page.tsx')).DrillsPage),
   },
   {
-    path: '/rules/:id',
-    section: 'rules',
-    Page: lazy(async () => (await import('../pages/rule/rule-page.tsx')).RulePage),
+    path: '/drills/:id',
+    section: 'notifications',
+    isAllowed: () => hasRole('operator'),
+    Page: lazy(async () => (await import('../pages/drills/drill-page.tsx')).DrillPage),
   },
   {
     path: '/settings/people',
@@ -171,14 +196,14 @@ export const PAGES: readonly ConsolePage[] = [
   },
   {
     path: '/settings/places',
-    isSeismic: true,
+    isListed: isSeismic,
     section: 'settings',
     name: (texts) => texts.places.title,
     Page: lazy(async () => (await import('../pages/places/places-page.tsx')).PlacesPage),
   },
   {
     path: '/settings/public-page',
-    isSeismic: true,
+    isListed: isSeismic,
     section: 'settings',
     isAllowed: () => hasGlobalRole('admin'),
     name: (texts) => texts.frame.publicPage,
@@ -188,13 +213,15 @@ export const PAGES: readonly ConsolePage[] = [
     path: '/settings/map',
     section: 'settings',
     isAllowed: () => hasGlobalRole('admin'),
-    name: (texts) => texts.frame.map,
+    name: (texts) => texts.frame.streetMap,
+    isListed: () => hasMap.value,
     Page: lazy(async () => (await import('../pages/map-settings/map-settings-page.tsx')).MapSettingsPage),
   },
   {
     path: '/settings/jobs',
     section: 'settings',
     name: (texts) => texts.jobs.title,
+    isListed: () => false,
     Page: lazy(async () => (await import('../pages/jobs/jobs-page.tsx')).JobsPage),
   },
   {
@@ -204,56 +231,54 @@ export const PAGES: readonly ConsolePage[] = [
   },
   {
     path: '/security',
-    section: 'security',
+    section: 'settings',
     isAllowed: () => hasGlobalRole('admin'),
     name: (texts) => texts.security.title,
     Page: lazy(async () => (await import('../pages/security/security-page.tsx')).SecurityPage),
   },
   {
     path: '/security/requests',
-    section: 'security',
+    section: 'settings',
     isAllowed: () => hasGlobalRole('admin'),
     name: (texts) => texts.security.requests,
+    isListed: isInSecurity,
     Page: lazy(async () => (await import('../pages/requests/request-log-page.tsx')).RequestLogPage),
   },
   {
     path: '/security/sessions',
-    section: 'security',
+    section: 'settings',
     isAllowed: () => hasGlobalRole('admin'),
     name: (texts) => texts.security.sessions,
+    isListed: isInSecurity,
     Page: lazy(async () => (await import('../pages/sessions/sessions-page.tsx')).SessionsPage),
   },
   {
     path: '/security/audit',
-    section: 'security',
+    section: 'settings',
     isAllowed: () => hasGlobalRole('admin'),
     name: (texts) => texts.audit.title,
+    isListed: isInSecurity,
     Page: lazy(async () => (await import('../pages/audit/audit-page.tsx')).AuditPage),
   },
   {
-    path: '/settings/channels',
+    path: '/settings/more',
     section: 'settings',
-    isAllowed: () => hasRole('operator'),
-    name: (texts) => texts.channels.title,
-    Page: lazy(async () => (await import('../pages/channels/channels-page.tsx')).ChannelsPage),
-  },
-  {
-    path: '/drills',
-    section: 'settings',
-    isAllowed: () => hasRole('operator'),
-    name: (texts) => texts.drills.title,
-    Page: lazy(async () => (await import('../pages/drills/drills-page.tsx')).DrillsPage),
-  },
-  {
-    path: '/drills/:id',
-    section: 'settings',
-    isAllowed: () => hasRole('operator'),
-    Page: lazy(async () => (await import('../pages/drills/drill-page.tsx')).DrillPage),
+    name: (texts) => texts.frame.morePages,
+    Page: lazy(async () => {
+      const { MorePage } = await import('../pages/more/more-page.tsx');
+      return () => <MorePage pages={namedPages()} />;
+    }),
   },
 ];
 
 export const mayOpenPage = ({ isAllowed }: ConsolePage): boolean => isAllowed?.() ?? true;
-export const isListed = (page: ConsolePage): boolean => mayOpenPage(page) && (!page.isSeismic || showsSeismic.value);
+
+/** The pages that have a name and that the signed-in account may open. */
+export function namedPages(): readonly NamedPage[] {
+  return PAGES.filter(mayOpenPage).flatMap(({ path, section, name, isListed }) =>
+    name === undefined ? [] : { path, section, name: name(currentTexts.value), isListed: isListed?.() ?? true },
+  );
+}
 
 export interface MatchedPage extends ConsolePage {
   readonly id: string;
@@ -278,11 +303,4 @@ function decode(part: string): string {
   } catch {
     return part;
   }
-}
-
-export function accessibleSections(): readonly { readonly section: NavSection; readonly path: string }[] {
-  return NAV_SECTIONS.flatMap((section) => {
-    const first = PAGES.find((page) => page.section === section && mayOpenPage(page));
-    return first === undefined ? [] : { section, path: first.path };
-  });
 }

@@ -4,7 +4,6 @@ import { loadSystemStatus } from '../api/load-platform-status.ts';
 import { hasStoredSession, currentUser, restoreSession, signIn } from '../api/session.ts';
 import { restoreAcknowledgeLink } from './acknowledge-link.ts';
 import { confirmPendingEmail, saveEmailConfirmationCode } from './confirm-email.ts';
-import { findPage } from './pages.tsx';
 import { navigate } from './router.ts';
 
 /** Why sign-in failed at startup; undefined if it did not fail. */
@@ -79,6 +78,5 @@ export async function initSession(code = WELCOME.exec(location.hash)?.[1]): Prom
   }
   // Synchronise the clock; the overview page does that itself. Errors such as a missing credential surface on the
   // page's own requests.
-  if (currentUser.value && findPage(location.pathname)?.section !== 'now')
-    await loadSystemStatus().catch(() => undefined);
+  if (currentUser.value && location.pathname !== '/') await loadSystemStatus().catch(() => undefined);
 }

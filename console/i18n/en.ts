@@ -64,7 +64,7 @@ export const en = {
   frame: {
     skipToContent: 'Skip to content',
     pages: 'Main navigation',
-    now: 'Overview',
+    home: 'Home',
     alerts: 'Alerts',
     devices: 'Devices',
     compare: 'Compare',
@@ -73,10 +73,13 @@ export const en = {
     rules: 'Rules',
     statistics: 'Statistics',
     settings: 'Settings',
-    security: 'Security',
+    notifications: 'Notifications',
     map: 'Map',
+    streetMap: 'Street map',
     publicPage: 'Public page',
-    more: 'More',
+    morePages: 'More pages',
+    morePagesHint: 'The navigation does not list these pages at present.',
+    search: 'Search',
     connecting: 'Connecting',
     disconnectedSince: (clock: string) => `Disconnected since ${clock}`,
     theme: 'Toggle theme',
@@ -90,7 +93,7 @@ export const en = {
     noAccess: 'You do not have access to this page',
     noAccessHint: 'It needs a higher role or access to all zones. Ask a global admin.',
     notFoundHint: 'Check the URL.',
-    goToOverview: 'Go to overview',
+    goHome: 'Go to Home',
   },
 
   problem: {

@@ -117,7 +117,7 @@ test('a cold store is set up and run from the browser', async (t) => {
   };
   const showsTile = (text: string) => shows(page, text, '.tile');
   const openFridge = async ({ name }: Fridge): Promise<void> => {
-    await click(page, 'Overview');
+    await click(page, 'Home');
     await showsTile(name);
     await click(page, name);
   };
@@ -148,7 +148,7 @@ test('a cold store is set up and run from the browser', async (t) => {
   await shows(page, 'First reading received');
 
   // Set the range.
-  await click(page, 'Overview');
+  await click(page, 'Home');
   await shows(page, '1 of 4 done');
   await click(page, 'Enable a rule');
   await click(page, 'Cold chain');
@@ -160,7 +160,7 @@ test('a cold store is set up and run from the browser', async (t) => {
   await shows(page, 'The rule is enabled');
 
   // Email two colleagues.
-  await click(page, 'Overview');
+  await click(page, 'Home');
   await shows(page, '2 of 4 done');
   await click(page, 'Add a channel');
   await shows(page, 'No channels yet');
@@ -177,7 +177,7 @@ test('a cold store is set up and run from the browser', async (t) => {
   }
   await click(page, 'Save');
   await shows(page, /Alerts to ana.+ben/);
-  await click(page, 'Overview');
+  await click(page, 'Home');
   await shows(page, '3 of 5 done');
   await click(page, 'Send a test alert');
   await shows(page, 'Test delivered via Email to ana');
@@ -198,7 +198,7 @@ test('a cold store is set up and run from the browser', async (t) => {
   );
   await page.goto(/http\S+#\S+/.exec(partOf(confirmation, 'text/plain'))![0]);
   await shows(page, 'Email address confirmed');
-  await click(page, 'Overview');
+  await click(page, 'Home');
   await showsTile('Fridge 1');
   await page.waitForSelector('::-p-text(Set up Telltale)', { hidden: true, timeout: DEADLINE_MS });
   for (const { name, sent } of fridges) await showsTile(`${name} ${sent[0]?.value} °C`);
@@ -252,7 +252,7 @@ test('a cold store is set up and run from the browser', async (t) => {
   await click(page, 'Save');
   await shows(page, 'Limits saved');
   await freezer.send(-19);
-  await click(page, 'Overview');
+  await click(page, 'Home');
   await shows(page, /^Freezer −19 °C .+ Allowed −25 °C to −15 °C/m, '.tile');
 
   // Calibrate a probe that reads half a degree too low.
@@ -288,7 +288,7 @@ test('a cold store is set up and run from the browser', async (t) => {
   await shows(page, 'In maintenance until');
   await defrosted.send(15);
   const coldMs = await cold.send(-1.5);
-  await click(page, 'Overview');
+  await click(page, 'Home');
   assertContains(await emails(/Fridge 5/), `began at ${clockOf(coldMs)}`, 'Fridge 5 measured -1.5 °C, below 2 °C.');
   await shows(page, new RegExp(`^Fridge 5 −1\\.5 °C .+ Severe: ${HEADLINE}`, 'm'), '.tile');
   await shows(page, /^Fridge 3 15 °C .+ Maintenance until \d\d:\d\d$/m, '.tile');
@@ -303,7 +303,7 @@ test('a cold store is set up and run from the browser', async (t) => {
   assert.equal((await oldSensor.post([{ n: 'temperature', u: 'Cel', v: 7.7 }])).status, 401);
   await replaced.send(6.5);
   await shows(page, 'Hardware replaced');
-  await click(page, 'Overview');
+  await click(page, 'Home');
   await showsTile('Fridge 4 6.5 °C');
 
   // Only the corrected value is out of range.

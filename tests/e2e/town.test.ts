@@ -63,7 +63,7 @@ test('a town sets up earthquake warning in the browser, and is warned', async (t
   await shows(page, '1 of 2 people responded');
   await shows(page, 'ben: delivered, no response');
 
-  await click(page, 'Overview');
+  await click(page, 'Map');
   await shows(page, 'None since Telltale was started');
   const quake = { ...atKm(12, -14), depthKm: 9, magnitude: 6, originMs: Date.now(), seed: 7 };
   network.quake = quake;
@@ -142,6 +142,7 @@ async function pickPosition(page: Page, right: number, down: number): Promise<Po
 
 async function enableDetection(page: Page): Promise<void> {
   await shows(page, '10 of 10 online');
+  await click(page, 'Alerts');
   await click(page, 'Rules');
   await click(page, 'Earthquake');
   await shows(page, 'The network can reach the quorum');
@@ -150,8 +151,7 @@ async function enableDetection(page: Page): Promise<void> {
 }
 
 async function emailWardens(page: Page, mailServer: MailServer): Promise<void> {
-  await click(page, 'Settings');
-  await click(page, 'Channels and routes');
+  await click(page, 'Notifications');
   await shows(page, 'No channels yet');
   await click(page, 'Add a channel');
   await fill(page, 'Server', '127.0.0.1');
@@ -169,7 +169,7 @@ async function emailWardens(page: Page, mailServer: MailServer): Promise<void> {
 }
 
 async function findFaultyStations(page: Page): Promise<void> {
-  await click(page, 'Overview');
+  await click(page, 'Map');
   await click(page, 'Live traces');
   await eventually(async () => {
     const rows = await visibleTexts(page, '[aria-label="Live traces"] li');
@@ -219,7 +219,7 @@ async function nameSpoleto(page: Page): Promise<void> {
 }
 
 async function startDrill(page: Page): Promise<void> {
-  await click(page, 'Settings');
+  await click(page, 'Notifications');
   await click(page, 'Drills');
   for (const warden of WARDENS) {
     await fill(page, 'Participants', `${warden}@example.org`);

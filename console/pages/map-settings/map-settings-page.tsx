@@ -23,7 +23,7 @@ const PADDING = { top: 32, right: 32, bottom: 32, left: 32 };
 export function MapSettingsPage() {
   const setting = useApi(streetMapApi.get);
   return (
-    <PageLayout class="map-settings" title={texts.value.frame.map}>
+    <PageLayout class="map-settings" title={texts.value.frame.streetMap}>
       <p class="soft">{streetMapTexts.value.hint}</p>
       <div class="cols">
         <AsyncContent from={setting}>{({ street_map: saved }) => <StreetMapForm saved={saved} />}</AsyncContent>

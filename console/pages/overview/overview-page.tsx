@@ -145,7 +145,7 @@ export function OverviewPage() {
 
   const active = alerts ?? [];
   const open = active.filter(needsAcknowledgement).length;
-  useDocumentTitle(`${open > 0 ? `(${open}) ` : ''}${texts.value.frame.now}`);
+  useDocumentTitle(`${open > 0 ? `(${open}) ` : ''}${texts.value.frame.home}`);
 
   const all = texts.value;
   const findings = health.value?.findings;

@@ -91,6 +91,7 @@ test('the device page leads with the value and sets limits, and the rules state 
   await shows(page, 'For this device it replaces “Temperature out of range”', 'dialog');
   await press(page, 'Save');
   await shows(page, 'Allowed −25 °C to −15 °C');
+  await click(page, 'Alerts');
   await click(page, 'Rules');
   await shows(page, 'Outside', 'tbody');
   assert.deepEqual(await visibleTexts(page, 'tbody td:nth-child(2)'), [

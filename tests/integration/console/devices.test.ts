@@ -10,7 +10,13 @@ import { reviewReport } from '../../../control/fleet/records/reviews.ts';
 import { recordStatus } from '../../../platform/redis/device-management.ts';
 import { DeviceRemover } from '../../../services/worker/removal/device-remover.ts';
 import { runErasures } from '../../../services/worker/removal/run-erasures.ts';
-import { says, untilLoaded, visibleTexts, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
+import {
+  DRAFT,
+  says,
+  untilLoaded,
+  visibleTexts,
+  type ConsoleBrowser,
+} from '../../../testbed/browser/console-browser.ts';
 import { numberReading } from '../../../testbed/readings/packs.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
@@ -306,7 +312,51 @@ test('on a phone, the drawer starts below the alert strip', async () => {
 
 test('the menu fits on a phone', async () => {
   await page.setViewport(PHONE);
-  await clickOn(page, '.tabs summary');
-  const box = await (await page.$('.tabs .menu'))?.boundingBox();
-  assert.ok(box && box.y >= 0 && box.height > PHONE.height / 2, JSON.stringify(box));
+  await clickOn(page, '.user-menu summary');
+  await shows(page, /Help for this page.*Toggle theme.*Language.*Sign out/s, '.user-menu .menu');
+  const box = await (await page.$('.user-menu .menu'))?.boundingBox();
+  const tabs = await (await page.$('.tabs'))?.boundingBox();
+  assert.ok(box && tabs && box.x >= 0 && box.y >= 0 && box.y + box.height <= tabs.y, JSON.stringify(box));
+  await clickOn(page, '.user-menu summary');
+});
+
+test("another alert is not shown above an alert's own bar", async () => {
+  await clickOn(page, '.alert-strip a');
+  await page.waitForSelector('main.alert .band');
+  await shows(page, 'Alerts', '.tabs [data-count]');
+  assert.deepEqual(await visibleTexts(page, '.alert-strip'), []);
+});
+
+test('a page that the navigation does not list is linked from Settings', async () => {
+  await click(page, 'Settings');
+  await click(page, 'More pages');
+  await click(page, 'Jobs');
+  await shows(page, 'Jobs', '.section-nav [aria-current]');
+});
+
+test('the search finds pages, sites and devices, and opens them by keyboard', async () => {
+  await insertSite(api.stores.database, 'almacen', 'Almacén');
+  await page.setViewport(DRAFT);
+  const search = async (text: string, expected: RegExp): Promise<void> => {
+    await page.keyboard.down('Control');
+    await page.keyboard.press('k');
+    await page.keyboard.up('Control');
+    await page.waitForSelector('[role=combobox]:focus');
+    await page.keyboard.sendCharacter(text);
+    await shows(page, expected, '.search-panel');
+  };
+  const opens = async (address: string): Promise<void> => {
+    await page.keyboard.press('Enter');
+    await page.waitForSelector('.search-dialog', { hidden: true });
+    assert.equal(page.url(), api.url + address);
+  };
+  await search('ntfy', /^Channels and routes Page · Notifications 1 result$/);
+  await opens('/settings/channels');
+  await search('ALMACEN', /^Almacén Site 1 result$/);
+  await opens('/?site=almacen#sensors');
+  await search('th-1', /^north-1 Device.* south-1 Device.* 2 results$/);
+  await assertForEverybody(page);
+  await page.keyboard.press('ArrowDown');
+  await shows(page, 'south-1', '[aria-selected=true]');
+  await opens('/devices/south-1');
 });

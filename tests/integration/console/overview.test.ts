@@ -283,7 +283,14 @@ test("a town's checklist takes over, and ticks only what would warn the town", a
 test('on a phone, Alerts has its own tab, and Statistics keeps its figures', async () => {
   await page.setViewport(PHONE);
   await browser.load(page, '/statistics');
-  assert.deepEqual(await attributes('.tabs > a', 'href'), ['/', '/alerts', '/#map', '/devices']);
+  assert.deepEqual(await attributes('.tabs > a', 'href'), [
+    '/',
+    '/#map',
+    '/alerts',
+    '/devices',
+    '/settings/channels',
+    '/settings/people',
+  ]);
   const hidden = `[...document.querySelectorAll('.zones td')].filter((cell) => !cell.checkVisibility()).length`;
   assert.equal(await page.evaluate(hidden), 0);
   await eventually(async () => assert.match(await textOf(page, '.lanes'), /\d+ of 9/));

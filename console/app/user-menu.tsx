@@ -1,0 +1,96 @@
+import { useEffect, useRef } from 'preact/hooks';
+import { version } from '../../package.json';
+import { currentUser, signOut } from '../api/session.ts';
+import { Checkbox, Field } from '../components/form.tsx';
+import { Icon } from '../components/icon.tsx';
+import { PlaceAttribution } from '../components/place-credit.tsx';
+import { activeAlertTexts } from '../i18n/active-alerts.ts';
+import { chartTexts } from '../i18n/charts.ts';
+import { language, languages, userLocale, setTemperatureUnit, texts } from '../i18n/texts.ts';
+import { isPushSupported, enablePush, needsHomeScreenInstall } from '../live/push.ts';
+import { chooseAccountLanguage } from './account-language.ts';
+import { isAlertSoundOn, setAlertSound } from './alert-sound.ts';
+import { findManualUrl } from './manual.ts';
+import { currentUrl } from './router.ts';
+import { toggleTheme } from './theme.ts';
+import { showToast, showErrorToast } from './toast.tsx';
+
+/** Uses a native `<details>` element for keyboard and screen reader support. */
+export function UserMenu() {
+  const menu = useRef<HTMLDetailsElement>(null);
+  const { pathname } = currentUrl.value;
+  // On a phone, the open menu would cover the new page.
+  useEffect(() => () => menu.current?.removeAttribute('open'), [pathname]);
+  return (
+    <details ref={menu} class="user-menu">
+      <summary>
+        <Icon name="user" />
+        <span>{currentUser.value?.handle}</span>
+      </summary>
+      <div class="menu">
+        <Preferences />
+      </div>
+    </details>
+  );
+}
+
+async function subscribeToPush(): Promise<void> {
+  const t = texts.value.push;
+  try {
+    showToast(t[await enablePush(currentUser.value?.handle ?? '')]);
+  } catch (error) {
+    showErrorToast(error);
+  }
+}
+
+function Preferences() {
+  const t = texts.value.frame;
+  return (
+    <>
+      <b>{currentUser.value?.name}</b>
+      {isPushSupported() && (
+        <button class="btn" onClick={() => void subscribeToPush()}>
+          {texts.value.push.enable}
+        </button>
+      )}
+      {needsHomeScreenInstall() && <p class="small soft">{texts.value.push.homeScreen}</p>}
+      <Checkbox label={activeAlertTexts.value.sound} checked={isAlertSoundOn.value} onToggle={setAlertSound} />
+      {isAlertSoundOn.value && <p class="small soft">{activeAlertTexts.value.soundHint}</p>}
+      <a href="/settings/profile">{texts.value.profile.title}</a>
+      <a href={findManualUrl(currentUrl.value.pathname)}>{t.manual}</a>
+      <button class="btn phone-only" onClick={toggleTheme}>
+        <Icon name="theme" />
+        {t.theme}
+      </button>
+      <Field label={t.language}>
+        <select
+          class="select"
+          value={language.value}
+          onChange={(event) => void chooseAccountLanguage(event.currentTarget.value).catch(showErrorToast)}
+        >
+          {languages.map(({ id, name }) => (
+            <option key={id} value={id} lang={id}>
+              {name}
+            </option>
+          ))}
+        </select>
+      </Field>
+      <Field label={chartTexts.value.temperature}>
+        <select
+          class="select"
+          value={userLocale.value.temperatureUnit ?? ''}
+          onChange={(event) => setTemperatureUnit(event.currentTarget.value)}
+        >
+          <option value="">{chartTexts.value.asConfigured}</option>
+          <option value="Cel">°C</option>
+          <option value="degF">°F</option>
+        </select>
+      </Field>
+      <button class="btn" onClick={() => void signOut()}>
+        {t.signOut}
+      </button>
+      <p class="small soft">{t.version(version)}</p>
+      <PlaceAttribution />
+    </>
+  );
+}
