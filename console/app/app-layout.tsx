@@ -18,7 +18,7 @@ import { toggleTheme } from './theme.ts';
 import { UserMenu } from './user-menu.tsx';
 
 const HEALTH_INTERVAL_MS = 10_000;
-const ICONS = { ok: 'online', warning: 'minor', setup: 'silent', unknown: 'silent', problem: 'severe' } as const;
+const ICONS = { ok: 'online', warning: 'warning', setup: 'silent', unknown: 'silent', problem: 'severe' } as const;
 
 /** Green only while the alert stream is connected and the pipeline can raise and deliver alerts. */
 function StatusIndicator() {

@@ -15,7 +15,13 @@ async function copyContents(element: HTMLElement): Promise<boolean> {
   return document.execCommand('copy');
 }
 
-export function CopyableCode({ text }: { readonly text: string }) {
+interface CopyableCodeProps {
+  readonly text: string;
+  /** Copying is the next step, so its button is the page's main one. */
+  readonly isMain?: boolean;
+}
+
+export function CopyableCode({ text, isMain = false }: CopyableCodeProps) {
   const t = texts.value.devices;
   const [isCopied, setCopied] = useState(false);
   const code = useRef<HTMLElement>(null);
@@ -23,16 +29,18 @@ export function CopyableCode({ text }: { readonly text: string }) {
     setCopied(code.current !== null && (await copyContents(code.current)));
     setTimeout(() => setCopied(false), COPIED_FEEDBACK_MS);
   };
+  const label = isCopied ? t.copied : t.copy;
   return (
-    <div class="command">
+    <div class={isMain ? 'command with-main' : 'command'}>
       <code ref={code}>{text}</code>
       <button
         type="button"
-        class="btn bare square"
-        aria-label={isCopied ? t.copied : t.copy}
+        class={isMain ? 'btn main' : 'btn bare square'}
+        aria-label={label}
         onClick={() => void copy().catch(() => undefined)}
       >
         <Icon name={isCopied ? 'check' : 'copy'} />
+        {isMain && label}
       </button>
     </div>
   );

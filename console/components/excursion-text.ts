@@ -167,6 +167,7 @@ function describeCondition(excursion: Excursion, isActive: boolean, t: Texts, lo
   if (shown === null) return undefined;
   const text = formatExcursionValue(excursion, shown, t, locale);
   if (measure === 'boolean') {
+    if (metric === 'battery_low' && shown !== 0) return words.batteryLow;
     const state = describeBooleanState(shown !== 0, metric ?? '', t);
     return state === undefined ? words.reported(metric ?? '', text) : `${state}.`;
   }

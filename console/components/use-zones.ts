@@ -9,7 +9,7 @@ export const ZONE_LIST_QUERY = { limit: 2000 };
 export const zoneLabelOf = ({ name, is_site: isSite }: Zone): string =>
   isSite ? siteTexts.value.labelled(name) : name;
 
-/** Loads the user's sites and zones. `all` has the sites first, and `words` name only the kinds that exist. */
+/** Loads the user's sites and zones. `all` has the sites first, and `words` name zones only if there are any. */
 export function useZones() {
   const resource = useApi(zonesApi.list, { query: ZONE_LIST_QUERY });
   const byName = (resource.data.value?.items ?? []).toSorted((a, b) =>
@@ -18,8 +18,8 @@ export function useZones() {
   const sites = byName.filter((zone) => zone.is_site);
   const areas = byName.filter((zone) => !zone.is_site);
   const { kinds } = siteTexts.value;
-  const withSites = areas.length === 0 ? kinds.sites : kinds.both;
-  return { resource, sites, areas, all: [...sites, ...areas], words: sites.length === 0 ? kinds.zones : withSites };
+  const withZones = sites.length === 0 ? kinds.zones : kinds.both;
+  return { resource, sites, areas, all: [...sites, ...areas], words: areas.length === 0 ? kinds.sites : withZones };
 }
 
 export type Zones = ReturnType<typeof useZones>;

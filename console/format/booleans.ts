@@ -10,5 +10,6 @@ export function describeBooleanState(value: boolean, metric: string, t: Texts): 
   if (subject === undefined) return undefined;
   const [on, off] = t.excursion.states[subject];
   const state = value ? on : off;
-  return metric === subject ? state : `${state} (${metric})`;
+  const saysNoMore = metric === subject || metric === 'water_leak';
+  return saysNoMore ? state : `${state} (${metric})`;
 }

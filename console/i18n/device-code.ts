@@ -3,16 +3,15 @@ import { language } from './texts.ts';
 
 const en = {
   address: 'Address for readings',
-  addressDerived:
-    'Derived from the console’s address. Behind a proxy it may differ: correct it here, or set TELLTALE_API_INGEST_PUBLIC_URL.',
+  addressDerived: 'Derived from the console’s address. Behind a proxy it may differ: correct it here.',
   addressInvalid: 'Enter an address that starts with http:// or https://, such as http://192.168.1.20:8080.',
   client: 'Example code',
   paste: (folder: string, isLocal: boolean) =>
     `Paste this into a terminal${isLocal ? ' on this computer' : ''}. It saves sensor.py and the device’s key in ${folder}, and sends an example value until you press Ctrl-C.`,
-  scriptOnly: 'Only the script, for Windows',
+  onePaste: 'Or do it all with one paste, on Linux or macOS',
   download: (file: string) => `Download ${file}`,
   besideScript:
-    'and save this script beside it. The script writes the device’s private key to the folder in which you run it.',
+    'and save this script beside it as sensor.py. Run it with python3 sensor.py. It writes the device’s private key to the folder in which you run it.',
   addLibrary:
     'and add it in the Arduino IDE: Sketch → Include Library → Add .ZIP Library. Enter your Wi-Fi name and password, and upload this to an ESP32.',
   pasteCertificate: 'The sketch also needs the certificate of your server’s certificate authority.',
@@ -36,16 +35,15 @@ const en = {
 
 const es: typeof en = {
   address: 'Dirección para las lecturas',
-  addressDerived:
-    'Se deduce de la dirección de la consola. Detrás de un proxy puede ser otra: corríjala aquí o defina TELLTALE_API_INGEST_PUBLIC_URL.',
+  addressDerived: 'Se deduce de la dirección de la consola. Detrás de un proxy puede ser otra: corríjala aquí.',
   addressInvalid: 'Escriba una dirección que empiece por http:// o https://, como http://192.168.1.20:8080.',
   client: 'Código de ejemplo',
   paste: (folder, isLocal) =>
     `Pegue esto en una terminal${isLocal ? ' de este equipo' : ''}. Guarda sensor.py y la clave del dispositivo en ${folder}, y envía un valor de ejemplo hasta que pulse Ctrl-C.`,
-  scriptOnly: 'Solo el script, para Windows',
+  onePaste: 'O hágalo todo pegando un solo bloque, en Linux o macOS',
   download: (file) => `Descargue ${file}`,
   besideScript:
-    'y guarde este script en la misma carpeta. El script escribe la clave privada del dispositivo en la carpeta desde la que lo ejecute.',
+    'y guarde este script en la misma carpeta como sensor.py. Ejecútelo con python3 sensor.py. Escribe la clave privada del dispositivo en la carpeta desde la que lo ejecute.',
   addLibrary:
     'y añádalo en el IDE de Arduino: Sketch → Incluir biblioteca → Añadir biblioteca .ZIP. Escriba el nombre y la contraseña de su wifi, y cargue esto en un ESP32.',
   pasteCertificate: 'El sketch también necesita el certificado de la autoridad de certificación de su servidor.',

@@ -4,7 +4,7 @@ import { language } from './texts.ts';
 
 const en = {
   title: 'Records',
-  hint: 'Export readings, or print a report for an inspection.',
+  hint: 'Export readings, or print a report.',
   selection: 'Devices and period',
   devices: 'Devices',
   allDevices: 'All devices',
@@ -19,6 +19,7 @@ const en = {
   download: 'Export CSV',
   downloadStarted: 'The download has started. Your browser shows its progress, and marks it if it fails.',
   readingsExpired: (time: string) => `Readings before ${time} are past their retention period and may be missing.`,
+  coldStoreReport: 'Report for a cold store, with MKT, calibrations and premises',
   show: 'Show report',
   print: 'Print',
   progress: (done: number, all: number) => `Preparing the report: ${done} of ${all} devices`,
@@ -156,7 +157,7 @@ const en = {
 
 const es: typeof en = {
   title: 'Registros',
-  hint: 'Exporte lecturas o imprima un informe para una inspección.',
+  hint: 'Exporte lecturas o imprima un informe.',
   selection: 'Dispositivos y periodo',
   devices: 'Dispositivos',
   allDevices: 'Todos los dispositivos',
@@ -171,6 +172,7 @@ const es: typeof en = {
   download: 'Exportar CSV',
   downloadStarted: 'La descarga ha comenzado. Su navegador muestra el progreso e indica si falla.',
   readingsExpired: (time) => `Las lecturas anteriores a ${time} superaron el plazo de conservación y pueden faltar.`,
+  coldStoreReport: 'Informe para una cámara de frío, con MKT, calibraciones y establecimiento',
   show: 'Mostrar informe',
   print: 'Imprimir',
   progress: (done, all) => `Preparando el informe: ${done} de ${all} dispositivos`,

@@ -4,15 +4,22 @@ import { language } from './texts.ts';
 const en = {
   /** The words of a field, by what the installation has. */
   kinds: {
-    sites: { one: 'Site', many: 'Sites', all: 'All sites' },
-    zones: { one: 'Zone', many: 'Zones', all: 'All zones' },
-    both: { one: 'Site or zone', many: 'Sites and zones', all: 'All sites and zones' },
+    sites: { one: 'Site', many: 'Sites', all: 'All sites', by: 'By site', outside: 'No site' },
+    zones: { one: 'Zone', many: 'Zones', all: 'All zones', by: 'By zone', outside: 'Outside all zones' },
+    both: {
+      one: 'Site or zone',
+      many: 'Sites and zones',
+      all: 'All sites and zones',
+      by: 'By site and zone',
+      outside: 'No site or zone',
+    },
   },
   labelled: (name: string) => `${name} (site)`,
   fieldHint: 'Choose a site, or type a label. A label is not a site: rules, routes and users cannot be limited to it.',
   caseDiffers: (typed: string, other: string) => `“${other}” already exists. Case matters: “${typed}” is not the same.`,
   misspelt: (typed: string, site: string) =>
     `“${typed}” is only a label, so no site’s limits apply. Did you mean “${site}”?`,
+  mapAreas: 'Areas on a map',
   noSite: 'No site',
   unchanged: 'Unchanged',
   add: 'New site',
@@ -36,9 +43,15 @@ const en = {
 
 const es: typeof en = {
   kinds: {
-    sites: { one: 'Sitio', many: 'Sitios', all: 'Todos los sitios' },
-    zones: { one: 'Zona', many: 'Zonas', all: 'Todas las zonas' },
-    both: { one: 'Sitio o zona', many: 'Sitios y zonas', all: 'Todos los sitios y zonas' },
+    sites: { one: 'Sitio', many: 'Sitios', all: 'Todos los sitios', by: 'Por sitio', outside: 'Sin sitio' },
+    zones: { one: 'Zona', many: 'Zonas', all: 'Todas las zonas', by: 'Por zona', outside: 'Fuera de las zonas' },
+    both: {
+      one: 'Sitio o zona',
+      many: 'Sitios y zonas',
+      all: 'Todos los sitios y zonas',
+      by: 'Por sitio y zona',
+      outside: 'Sin sitio ni zona',
+    },
   },
   labelled: (name) => `${name} (sitio)`,
   fieldHint:
@@ -46,6 +59,7 @@ const es: typeof en = {
   caseDiffers: (typed, other) => `Ya existe «${other}». Se distinguen las mayúsculas: «${typed}» no es lo mismo.`,
   misspelt: (typed, site) =>
     `«${typed}» es solo una etiqueta, así que no se aplican los límites de ningún sitio. ¿Quería decir «${site}»?`,
+  mapAreas: 'Áreas en un mapa',
   noSite: 'Sin sitio',
   unchanged: 'Sin cambios',
   add: 'Nuevo sitio',

@@ -7,7 +7,15 @@ import pg from 'pg';
 import { formatDuration } from '../../core/time/format-duration.ts';
 import { DAY_MS, HOUR_MS } from '../../core/time/units.ts';
 import { visibleTexts } from '../../testbed/browser/console-browser.ts';
-import { choose, click, download, fill, openConsoleBrowser, shows } from '../support/console-browser.ts';
+import {
+  choose,
+  chooseTemplate,
+  click,
+  download,
+  fill,
+  openConsoleBrowser,
+  shows,
+} from '../support/console-browser.ts';
 import { enrolSensor, type EnrolledSensor } from '../../testbed/protocol/enrolled-sensor.ts';
 import { eventually } from '../support/eventually.ts';
 import { MailServer } from '../../testbed/stack/mail-server.ts';
@@ -151,7 +159,7 @@ test('a cold store is set up and run from the browser', async (t) => {
   await click(page, 'Home');
   await shows(page, '1 of 4 done');
   await click(page, 'Enable a rule');
-  await click(page, 'Cold chain');
+  await chooseTemplate(page, 'Cold chain');
   await fill(page, 'Lower limit', '2');
   await fill(page, 'Upper limit', '8');
   await fill(page, 'For', '2 s');

@@ -8,6 +8,7 @@ import type { Page } from 'puppeteer-core';
 import { says, type ConsoleBrowser } from '../../testbed/browser/console-browser.ts';
 import {
   assertForEverybody,
+  chooseTemplate,
   click,
   countColoursOfMap,
   enableMaps,
@@ -90,7 +91,7 @@ test('a newcomer adds a device, and sees its first reading', async () => {
 test('a rule made by dragging a limit shows what it would have told, is switched on, and alerts', async () => {
   await measure(OWN, 4, 5, 6, 5, 4);
   await browser.go(ana, '/rules#add');
-  await press(ana, 'Cold chain');
+  await chooseTemplate(ana, 'Cold chain');
   await says(ana, 'Not saved yet');
   await type(ana, 'Alert title', 'Too warm');
   await type(ana, 'For', '0');
@@ -240,7 +241,7 @@ test('the audit says who changed what, from what to what', async () => {
 
 test('blind spots are where the devices that are online cannot agree', async () => {
   await browser.go(ana, '/rules#add');
-  await press(ana, 'Earthquake');
+  await chooseTemplate(ana, 'Earthquake');
   await says(ana, 'The network cannot reach the quorum yet.');
   await press(ana, 'Enable earthquake detection');
   await says(ana, 'Version 1 is active');

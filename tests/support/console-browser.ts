@@ -123,6 +123,12 @@ export async function click(page: Page, name: string): Promise<void> {
   await actOn(page, name, findByName(clickable, name), CLICK);
 }
 
+/** Opens a rule template, also one that is folded away. */
+export async function chooseTemplate(page: Page, name: string): Promise<void> {
+  const find = `[...document.querySelectorAll('.template b')].find((each) => each.textContent === ${JSON.stringify(name)})`;
+  await actOn(page, name, find, 'element.click()');
+}
+
 const findField = (label: string): string =>
   `((found) => found?.control ?? found)(${findByName('label, :is(input, select, textarea)[aria-label]', label)})`;
 

@@ -3,7 +3,8 @@ import { plural } from '../plural.ts';
 const devices = (count: number): string => `${count} ${plural(count, 'device', 'devices')}`;
 
 export const lifeCycle = {
-  nameExample: 'Fridge 1',
+  nameExample: 'Living room',
+  coldStoreNameExample: 'Fridge 1',
   nameExists: (name: string) => `A device named ${name} already exists.`,
   idExists: (id: string) => `A device with the ID ${id} already exists.`,
   idReserved: (id: string) => `The ID ${id} is reserved. Choose another.`,
@@ -38,7 +39,9 @@ export const lifeCycle = {
     `The device enrols with this token. It works once and is not shown again. Expires: ${expiry}.`,
   tryInShell: 'Try it with curl',
   rejected: 'Rejected',
-  record: (ordinal: number) => `Record ${ordinal}`,
+  record: (ordinal: number) => `Reading ${ordinal}`,
+  /** By SenML label. */
+  recordFields: { n: 'name', u: 'unit', v: 'value', t: 'time' } as Readonly<Record<string, string | undefined>>,
   rejectedTitle: (reason: string) => `Its messages are rejected: ${reason}`,
 
   maintenance: 'Maintenance',
@@ -68,7 +71,7 @@ export const lifeCycle = {
   replaceTitle: (name: string) => `Replace the hardware of ${name}?`,
   replaceHint:
     'Readings, alerts and settings are kept. The old hardware’s keys are revoked now, and you get an enrolment token for the new one. Switch the old hardware off. This cannot be undone.',
-  keepCalibration: 'Same probe: keep any calibration, which otherwise ends',
+  keepCalibration: 'Same sensor: keep any calibration, which otherwise ends',
   replaceConfirm: 'Revoke keys and create token',
   replaced: 'Hardware replaced',
   notEnrolled: 'Waiting for enrolment',

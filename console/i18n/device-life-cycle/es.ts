@@ -4,7 +4,8 @@ import type { lifeCycle as en } from './en.ts';
 const devices = (count: number): string => `${count} ${plural(count, 'dispositivo', 'dispositivos')}`;
 
 export const lifeCycle: typeof en = {
-  nameExample: 'Cámara 1',
+  nameExample: 'Salón',
+  coldStoreNameExample: 'Cámara 1',
   nameExists: (name) => `Ya existe un dispositivo llamado ${name}.`,
   idExists: (id) => `Ya existe un dispositivo con el ID ${id}.`,
   idReserved: (id) => `El ID ${id} está reservado. Elija otro.`,
@@ -39,7 +40,8 @@ export const lifeCycle: typeof en = {
     `El dispositivo se da de alta con este token. Es de un solo uso y no se volverá a mostrar. Caduca: ${expiry}.`,
   tryInShell: 'Probar con curl',
   rejected: 'Rechazado',
-  record: (ordinal) => `Registro ${ordinal}`,
+  record: (ordinal) => `Lectura ${ordinal}`,
+  recordFields: { n: 'nombre', u: 'unidad', v: 'valor', t: 'hora' },
   rejectedTitle: (reason) => `Sus mensajes se rechazan: ${reason}`,
 
   maintenance: 'Mantenimiento',
@@ -69,7 +71,7 @@ export const lifeCycle: typeof en = {
   replaceTitle: (name) => `¿Sustituir el hardware de ${name}?`,
   replaceHint:
     'Se conservan las lecturas, las alertas y los ajustes. Las claves del hardware anterior se revocan ahora y usted recibe un token de alta para el nuevo. Apague el hardware anterior. No se puede deshacer.',
-  keepCalibration: 'Misma sonda: conservar su calibración, que si no termina',
+  keepCalibration: 'Mismo sensor: conservar su calibración, que si no termina',
   replaceConfirm: 'Revocar y crear token',
   replaced: 'Hardware sustituido',
   notEnrolled: 'Alta pendiente',

@@ -1,5 +1,9 @@
 export const excursion = {
-  title: 'Excursion',
+  /** What an alert's period is called. */
+  terms: {
+    plain: { title: 'What happened', started: 'Condition started', ended: 'Condition ended' },
+    coldStore: { title: 'Excursion', started: 'Excursion started', ended: 'Excursion ended' },
+  },
   device: 'Device',
   metric: 'Metric',
   zone: 'Zone',
@@ -42,6 +46,7 @@ export const excursion = {
     leak: ['Leak detected', 'No leak detected'],
     smoke: ['Smoke detected', 'No smoke detected'],
   },
+  batteryLow: 'The battery is low.',
   reported: (metric: string, value: string) => `Reported ${metric}: ${value}.`,
   door: (state: string, duration: string, isActive: boolean) =>
     `${isActive ? 'Has been' : 'Was'} ${state} for ${duration}.`,
@@ -60,7 +65,5 @@ export const excursion = {
   orEarlier: (since: string) => `or earlier: no readings since ${since}`,
   causes: ['Door left open', 'Power failure', 'Equipment fault', 'Sensor fault', 'Maintenance'],
   noReadings: 'No readings are stored for this period',
-  startedEvent: 'Excursion started',
   lastSeenEvent: 'Last reading received',
-  endedEvent: 'Excursion ended',
 };

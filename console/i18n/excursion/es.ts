@@ -1,7 +1,10 @@
 import type { excursion as en } from './en.ts';
 
 export const excursion: typeof en = {
-  title: 'Desviación',
+  terms: {
+    plain: { title: 'Qué ocurrió', started: 'Inicio de la condición', ended: 'Fin de la condición' },
+    coldStore: { title: 'Desviación', started: 'Inicio de la desviación', ended: 'Fin de la desviación' },
+  },
   device: 'Dispositivo',
   metric: 'Métrica',
   zone: 'Zona',
@@ -43,6 +46,7 @@ export const excursion: typeof en = {
     leak: ['Fuga detectada', 'Sin fuga'],
     smoke: ['Humo detectado', 'Sin humo'],
   },
+  batteryLow: 'La batería está baja.',
   reported: (metric, value) => `Indicó ${metric}: ${value}.`,
   door: (state, duration, isActive) => `${isActive ? 'Lleva' : 'Estuvo'} ${duration} ${state}.`,
   silent: (limit) => `Sin lecturas durante más de ${limit}.`,
@@ -59,7 +63,5 @@ export const excursion: typeof en = {
   orEarlier: (since) => `o antes: sin lecturas desde ${since}`,
   causes: ['Puerta abierta', 'Corte de luz', 'Avería del equipo', 'Fallo del sensor', 'Mantenimiento'],
   noReadings: 'No hay lecturas guardadas de este periodo',
-  startedEvent: 'Inicio de la desviación',
   lastSeenEvent: 'Última lectura recibida',
-  endedEvent: 'Fin de la desviación',
 };

@@ -86,7 +86,7 @@ export const en = {
   chooseModel: 'Choose a model',
   renameHint: 'Rules find metrics by name. Enter a new name, or leave it empty to keep the sensor’s own.',
   mappingHint:
-    'Give each field that you want a metric name and a SenML unit, such as temperature and Cel. For a state in unusual words, enter them as the unit: on=Water Leak,off=Dry.',
+    'Give each field that you want a metric name and a unit, such as temperature and Cel. For a state in unusual words, enter them as the unit: on=Water Leak,off=Dry.',
   plainHint:
     'Numbers and on/off values are stored without a mapping, and a unit that the message does not state is guessed from the field’s name. To change that, give a field a metric name and a unit, such as temperature and degF. If you give only a name, a unit that the message states still applies.',
   metricOf: (field: string) => `Metric for ${field}`,

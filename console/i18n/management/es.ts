@@ -8,6 +8,7 @@ export const management: typeof english = {
     add: 'Añadir una regla',
     trigger: 'Activación de un quórum',
     chooseTemplate: 'Elija una plantilla',
+    moreTemplates: 'Más plantillas',
     rule: 'Regla',
     severity: 'Gravedad',
     disabled: 'Desactivada',
@@ -45,7 +46,7 @@ export const management: typeof english = {
       ],
       silence: [
         'Sin datos',
-        'Una sonda no ha enviado la temperatura en diez minutos. Añada las métricas de otras sondas: se vigilan por separado.',
+        'Un sensor no ha enviado la temperatura en diez minutos. Añada otras métricas si las necesita: se vigilan por separado.',
       ],
       condensation: [
         'Condensación',
@@ -80,7 +81,7 @@ export const management: typeof english = {
     activeVersion: (version) => `Versión ${version} activa`,
     disabled: 'Desactivada: no emite alertas',
     discard: 'Descartar',
-    saveAs: (version) => `Guardar como versión ${version}`,
+    saveChanges: 'Guardar cambios',
     saveDisabled: 'Guardar',
     enable: 'Activar',
     disable: 'Desactivar',

@@ -126,7 +126,7 @@ export const TEMPLATE_HEADLINES_ES: Readonly<Record<string, string | undefined>>
   'water-leak': 'Fuga de agua',
   smoke: 'Humo',
   'warms-fast': 'La temperatura sube rápido',
-  silent: 'Un dispositivo no envía datos',
+  silent: 'Sin lecturas',
   'limit-offline': 'Sensor sin datos',
   condensation: 'Riesgo de condensación',
   'temperature-difference': 'Gran diferencia de temperatura',

@@ -12,7 +12,7 @@ const problems: Readonly<Record<SensorFault['kind'], ProblemTexts>> = {
   overdue: {
     label: 'Metric overdue',
     cause: (value, limit, _, metric) => `No ${metric} for ${value} s; it usually arrives every ${limit} s.`,
-    fix: 'Check the probe and its wiring.',
+    fix: 'Check the sensor and its wiring.',
   },
   stuck: {
     label: 'Stuck sensor',

@@ -7,7 +7,7 @@ export const sensorHealth: typeof en = {
     overdue: {
       label: 'Métrica sin lecturas',
       cause: (value, limit, _, metric) => `Sin ${metric} desde hace ${value} s; suele llegar cada ${limit} s.`,
-      fix: 'Revise la sonda y su cableado.',
+      fix: 'Revise el sensor y su cableado.',
     },
     stuck: {
       label: 'Sensor bloqueado',

@@ -16,6 +16,7 @@ import { AlertBanner } from '../../components/alert-banner.tsx';
 import { formatAlertTitle } from '../../components/alert-text.ts';
 import { pointToPosition } from '../../components/arrivals.ts';
 import { LoadingPage } from '../../components/async-content.tsx';
+import { BehindMore } from '../../components/behind-more.tsx';
 import { assessPlace, warningAt } from '../../components/earthquake.ts';
 import { downloadFile } from '../../components/files.ts';
 import { severityIcon } from '../../components/icon.tsx';
@@ -28,6 +29,7 @@ import { formatTimeOfDay, formatTimeZone } from '../../format/times.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
 import { publicDrillTexts } from '../../i18n/public-drill.ts';
 import { alertChangeCount } from '../../live/live-alerts.ts';
+import { showsSeismic } from '../../live/overview.ts';
 import { toScenePlaces, toStationMarkers } from '../../map/alert-scene.ts';
 import { boundingBox, earthquakeBounds } from '../../map/bounds.ts';
 import { intensityAreas } from '../../map/intensity-rings.ts';
@@ -118,7 +120,7 @@ function AlertTimeline({ alert, incident, deliveries }: TimelineProps) {
   const t = texts.value;
   const localeSettings = userLocale.value;
   const events = buildTimeline(
-    { alert, incident, halfNotifiedMs: medianNotifiedAt(deliveries) },
+    { alert, incident, halfNotifiedMs: showsSeismic.value ? medianNotifiedAt(deliveries) : undefined },
     t,
     localeSettings.locale,
   );
@@ -200,7 +202,9 @@ export function AlertPage({ id }: { readonly id: string }) {
             {alert.excursion && <ExcursionPanel alert={alert} excursion={alert.excursion} />}
             {alert.formula && <FormulaPanel alert={alert} formula={alert.formula} />}
             <DownloadsPanel key={alert.id} alert={alert} />
-            <AlertSourceLinks alert={alert} />
+            <BehindMore unless={showsSeismic.value} label={t.alertPage.technicalDetails}>
+              <AlertSourceLinks alert={alert} />
+            </BehindMore>
           </div>
           <div>
             <LocationPanel alert={alert} places={known} />

@@ -12,6 +12,7 @@ import {
   isDeliveryDue,
 } from '../../components/use-deliveries.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
+import { showsSeismic } from '../../live/overview.ts';
 
 const MAX_LISTED_FAILURES = 10;
 
@@ -104,15 +105,13 @@ function Scheduled({ deliveries }: { readonly deliveries: readonly Delivery[] })
 function ByChannel({ deliveries }: { readonly deliveries: readonly Delivery[] }) {
   const t = texts.value;
   const { locale } = userLocale.value;
+  const delay = showsSeismic.value ? t.deliveries.medianDelay : t.deliveries.typicalDelay;
   const channels = new Map<string, Delivery[]>();
   for (const delivery of deliveries) {
     channels.set(delivery.channel.id, [...(channels.get(delivery.channel.id) ?? []), delivery]);
   }
   return (
-    <Table
-      class="deliveries"
-      columns={[t.deliveries.channel, [t.deliveries.deliveredColumn, 'num'], [t.deliveries.medianDelay, 'num']]}
-    >
+    <Table class="deliveries" columns={[t.deliveries.channel, [t.deliveries.deliveredColumn, 'num'], [delay, 'num']]}>
       {[...channels.values()].map((own) => {
         const channel = own[0]?.channel;
         const { arrived, medianS: halfS } = summariseDeliveries(own);

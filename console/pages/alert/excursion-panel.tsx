@@ -9,6 +9,7 @@ import {
 } from '../../components/excursion-text.ts';
 import { chartTexts } from '../../i18n/charts.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
+import { isColdStoreAlert } from '../../live/cold-store.ts';
 import { AlertChartPanel, DEFAULT_MARGIN_MS } from './alert-chart-panel.tsx';
 import { AlertFacts, formatFactTime, type AlertFact } from './alert-facts.tsx';
 
@@ -30,7 +31,7 @@ export function ExcursionPanel({ alert, excursion }: ExcursionProps) {
   return (
     <AlertChartPanel
       {...{ alert, minMarginMs }}
-      title={texts.value.excursion.title}
+      title={texts.value.excursion.terms[isColdStoreAlert(alert) ? 'coldStore' : 'plain'].title}
       metrics={metric === null ? [] : [metric]}
       lanesOf={(readings) => lanesOf(excursion, readings)}
     >

@@ -14,6 +14,7 @@ import {
   peakLabelOf,
 } from '../../components/excursion-text.ts';
 import type { Texts } from '../../i18n/en.ts';
+import { isColdStoreAlert } from '../../live/cold-store.ts';
 
 export interface TimelineEvent {
   readonly atMs: number;
@@ -123,11 +124,12 @@ function excursionEventsOf(alert: AlertDetails, t: Texts, locale: string): Timel
   const { started_at: startedAt, ended_at: endedAt } = period;
   const { excursion } = alert;
   const peak = describePeak(alert, t, locale);
+  const terms = t.excursion.terms[isColdStoreAlert(alert) ? 'coldStore' : 'plain'];
   const event = (at: string, text: string): TimelineEvent => ({ atMs: Date.parse(at), text, isKey: false });
   return [
-    event(startedAt, excursion?.measure === 'silence' ? t.excursion.lastSeenEvent : t.excursion.startedEvent),
+    event(startedAt, excursion?.measure === 'silence' ? t.excursion.lastSeenEvent : terms.started),
     ...(peak ? [event(peak.at, `${peak.label}: ${peak.value}`)] : []),
-    ...(endedAt === null ? [] : [event(endedAt, t.excursion.endedEvent)]),
+    ...(endedAt === null ? [] : [event(endedAt, terms.ended)]),
   ];
 }
 

@@ -39,10 +39,10 @@ export function AlertCalendar({ days, counted, isActual, chosen, choose }: Alert
             class="day"
             disabled={all.length === 0}
             aria-pressed={day === chosen}
-            aria-label={all.length === 0 ? name : `${name}: ${summary.join(', ')}`}
             onClick={() => choose(day === chosen ? undefined : day)}
           >
-            {all.length > MAX_MARKS && <b>+{all.length - MAX_MARKS + 1}</b>}
+            <span class="sr">{all.length === 0 ? name : `${name}: ${summary.join(', ')}`}</span>
+            {all.length > MAX_MARKS && <b aria-hidden="true">+{all.length - MAX_MARKS + 1}</b>}
             {all
               .slice(0, all.length > MAX_MARKS ? MAX_MARKS - 1 : MAX_MARKS)
               .reverse()
@@ -51,7 +51,7 @@ export function AlertCalendar({ days, counted, isActual, chosen, choose }: Alert
                   <Icon name={severityIcon(severity, isActual ? 'Actual' : 'Exercise')} />
                 </span>
               ))}
-            {isLabelled && <small>{name}</small>}
+            {isLabelled && <small aria-hidden="true">{name}</small>}
           </button>
         );
       })}

@@ -3,6 +3,7 @@ import type { Alert } from '../../../contracts/api/alerts.ts';
 import { severitySchema } from '../../../core/alerts/alert.ts';
 import { now } from '../../api/clock.ts';
 import { SeverityBadge } from '../../components/badges.tsx';
+import { useZones } from '../../components/use-zones.ts';
 import { formatTimeOfDay, formatShortDate, formatTimeZone, roundDuration } from '../../format/times.ts';
 import {
   describeEnd,
@@ -29,6 +30,8 @@ export function AlertTable({ alerts }: { readonly alerts: readonly Alert[] }) {
     { name: t.active, alerts: worstFirst(newest.filter(({ state }) => state === 'active')) },
     { name: t.ended, alerts: newest.filter(({ state }) => state !== 'active') },
   ].filter((group) => group.alerts.length > 0);
+  const { words } = useZones();
+  const hasZones = alerts.some(({ zones }) => zones.length > 0);
   return (
     <table class="table cards past">
       <thead>
@@ -36,7 +39,7 @@ export function AlertTable({ alerts }: { readonly alerts: readonly Alert[] }) {
           <th>{t.timeColumn(formatTimeZone(now.value, userLocale.value))}</th>
           <th>{t.severity}</th>
           <th>{t.alert}</th>
-          <th class="zone">{t.zone}</th>
+          {hasZones && <th class="zone">{words.one}</th>}
           <th class="by">{t.acknowledged}</th>
           <th>{t.cause}</th>
         </tr>
@@ -44,12 +47,12 @@ export function AlertTable({ alerts }: { readonly alerts: readonly Alert[] }) {
       {groups.map((group) => (
         <tbody key={group.name}>
           <tr class="heading">
-            <th colSpan={6} scope="rowgroup">
+            <th colSpan={hasZones ? 6 : 5} scope="rowgroup">
               {group.name} <span>{group.alerts.length}</span>
             </th>
           </tr>
           {group.alerts.map((alert) => (
-            <AlertTableRow key={alert.id} alert={alert} />
+            <AlertTableRow key={alert.id} alert={alert} hasZones={hasZones} />
           ))}
         </tbody>
       ))}
@@ -57,7 +60,7 @@ export function AlertTable({ alerts }: { readonly alerts: readonly Alert[] }) {
   );
 }
 
-function AlertTableRow({ alert }: { readonly alert: Alert }) {
+function AlertTableRow({ alert, hasZones }: { readonly alert: Alert; readonly hasZones: boolean }) {
   const t = texts.value;
   const localeSettings = userLocale.value;
   const startedMs = startedMsOf(alert);
@@ -83,7 +86,7 @@ function AlertTableRow({ alert }: { readonly alert: Alert }) {
         {alert.site !== undefined && <small class="site">{alert.site}</small>}
         <small>{summariseIncident(alert, t, localeSettings.locale)}</small>
       </td>
-      <td class="zone soft">{alert.zones.map(({ name }) => name).join(', ')}</td>
+      {hasZones && <td class="zone soft">{alert.zones.map(({ name }) => name).join(', ')}</td>}
       <td class="by soft">{acknowledgedBy(alert, t)}</td>
       <td class="was">{alert.cause?.text ?? <span class="quiet">–</span>}</td>
     </tr>

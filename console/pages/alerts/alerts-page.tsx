@@ -138,7 +138,7 @@ export function AlertsPage() {
           aria-label={t.status}
           value={isPractice ? 'practice' : 'actual'}
           options={[
-            ['actual', texts.value.status.Actual],
+            ['actual', t.real],
             ['practice', t.exercises],
           ]}
           onValueChange={(value) =>

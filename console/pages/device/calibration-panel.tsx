@@ -1,11 +1,8 @@
 import { useState } from 'preact/hooks';
 import type { Calibration } from '../../../contracts/api/calibrations.ts';
 import type { Device } from '../../../contracts/api/devices.ts';
-import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
-import { isMotionOrPosition, isOverdue } from '../../../core/records/calibration.ts';
-import { callApi } from '../../api/api.ts';
+import { isOverdue } from '../../../core/records/calibration.ts';
 import { now } from '../../api/clock.ts';
-import { useResource } from '../../api/use-resource.ts';
 import { AsyncContent } from '../../components/async-content.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { Panel } from '../../components/layout.tsx';
@@ -15,15 +12,18 @@ import { formatDateTime, formatShortDate } from '../../format/times.ts';
 import { calibrationTexts } from '../../i18n/calibration.ts';
 import { userLocale } from '../../i18n/texts.ts';
 import { CalibrationDialog } from './calibration-dialog.tsx';
+import type { Calibrations } from './use-calibrations.ts';
+
+interface CalibrationPanelProps {
+  readonly device: Device;
+  readonly calibrations: Calibrations;
+  readonly mayChange: boolean;
+}
 
 /** The current and earlier calibrations of a device's probes; nothing for a device without probes. */
-export function CalibrationPanel({ device, mayChange }: { readonly device: Device; readonly mayChange: boolean }) {
+export function CalibrationPanel({ device, calibrations: { probes, loaded }, mayChange }: CalibrationPanelProps) {
   const t = calibrationTexts.value;
   const [isOpen, setOpen] = useState(false);
-  const probes = device.metrics.filter((metric) => typeof metric.value === 'number' && !isMotionOrPosition(metric));
-  const loaded = useResource(probes.length === 0 ? undefined : `${device.id} ${device.replaced_at}`, (signal) =>
-    callApi(devicesApi.listCalibrations, { params: { id: device.id }, signal }),
-  );
   if (probes.length === 0) return null;
   const record = (
     <button class="link end" onClick={() => setOpen(true)}>

@@ -3,6 +3,7 @@ import { useState } from 'preact/hooks';
 import type { Device } from '../../../contracts/api/devices.ts';
 import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
 import { devicePathParam } from '../../../core/identity/derive-device-id.ts';
+import { gatewayOfOwner } from '../../../core/identity/gateway-owner.ts';
 import { callApi, callApiWithEtag } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { hasRole } from '../../api/permissions.ts';
@@ -21,6 +22,7 @@ import { GatewayLink } from '../../components/gateway-link.tsx';
 import { gatewayTexts } from '../../i18n/gateways/texts.ts';
 import { limitTexts } from '../../i18n/limits.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
+import { showsSeismic } from '../../live/overview.ts';
 import { isMotion } from '../gateways/gateway-status.tsx';
 import { DeviceStatus } from '../devices/device-status.tsx';
 import { MaintenanceDialog } from '../devices/maintenance-dialog.tsx';
@@ -39,6 +41,7 @@ import { hasValidKey, ReplaceDialog } from './replace-dialog.tsx';
 import { ServiceHistoryPanel } from './service-history-panel.tsx';
 import { SigningKeysPanel } from './signing-keys-panel.tsx';
 import { updateDevice, type DeviceResponse } from './update-device.ts';
+import { useCalibrations } from './use-calibrations.ts';
 import './device.css';
 
 /** Faster while waiting for the first reading, so that the status does not trail the chart. */
@@ -60,6 +63,7 @@ export function DevicePage({ id: segment }: { readonly id: string }) {
   const current = loaded.data.value;
   const name = current?.data.name ?? id;
   useDocumentTitle(name);
+  const calibrations = useCalibrations(current?.data);
   if (current === undefined) return <LoadingPage error={loaded.error.value} reload={loaded.reload} />;
   const device = current.data;
   const mayChange = currentUser.value?.role !== 'viewer' && device.retired_at === null;
@@ -96,7 +100,7 @@ export function DevicePage({ id: segment }: { readonly id: string }) {
       <div class="cols">
         <div class="stack">
           <SensorHealthPanel device={device} />
-          <CalibrationPanel device={device} mayChange={mayChange} />
+          {calibrations.isNeeded && <CalibrationPanel {...{ device, calibrations, mayChange }} />}
           {device.reported_status && <FirmwarePanel status={device.reported_status} />}
           <RejectionsPanel id={id} />
           <ServiceHistoryPanel device={device} />
@@ -108,6 +112,7 @@ export function DevicePage({ id: segment }: { readonly id: string }) {
         <div class="cols">
           <ClockPanel id={id} />
           <div class="stack">
+            {!calibrations.isNeeded && <CalibrationPanel {...{ device, calibrations, mayChange }} />}
             <SigningKeysPanel device={device} mayChange={mayChange} reload={loaded.reload} />
             <ApiKeysPanel device={device} mayChange={mayChange} reload={loaded.reload} />
           </div>
@@ -214,9 +219,9 @@ function DeviceDetailsPanel({ device }: { readonly device: Device }) {
     [t.zone, formatAreaNames(device)],
     [t.location, position === null ? '' : placeOf(position, locale)],
     [t.stationCode, metrics.some(({ name }) => isMotion(name)) && (device.station_code ?? null)],
-    [t.owner, device.owner],
+    [t.owner, gatewayOfOwner(device.owner) === undefined && device.owner],
     [gatewayTexts.value.signedBy, device.gateway !== undefined && <GatewayLink id={device.gateway} />],
-    [t.alertMode, texts.value.status[device.status]],
+    [t.alertMode, (showsSeismic.value || device.status !== 'Actual') && texts.value.status[device.status]],
     [t.metrics, perS >= 1 ? t.perSecond(formatNumber(perS, locale, perS < 10 ? 1 : 0), names) : names],
     [texts.value.sensorHealth.interval, intervalOf(device)],
     [t.tags, tags.join(', ')],
@@ -225,15 +230,15 @@ function DeviceDetailsPanel({ device }: { readonly device: Device }) {
       rules.length > 0 &&
         rules.map(({ id, headline }) => (
           <span key={id} class="one">
-            <a href={`/rules/${encodeURIComponent(id)}`} title={headline}>
-              {id}
-            </a>
+            <a href={`/rules/${encodeURIComponent(id)}`}>{headline}</a>
           </span>
         )),
     ],
     [
       t.availability,
-      availability === null ? '' : t[isNew ? 'uptimeSinceFirstReading' : 'uptime30Days'](formatPercent(availability, locale)),
+      availability === null
+        ? ''
+        : t[isNew ? 'uptimeSinceFirstReading' : 'uptime30Days'](formatPercent(availability, locale)),
     ],
   ];
   return (

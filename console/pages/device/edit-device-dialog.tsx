@@ -6,12 +6,14 @@ import { ApiError } from '../../api/api-error.ts';
 import { callApiWithEtag } from '../../api/api.ts';
 import type { AsyncResource } from '../../api/use-resource.ts';
 import { showToast } from '../../app/toast.tsx';
+import { BehindMore } from '../../components/behind-more.tsx';
 import { CaseWarnings } from '../../components/case-warnings.tsx';
 import { Dialog } from '../../components/dialog.tsx';
 import { SelectField, TextField } from '../../components/form.tsx';
 import { SiteField } from '../../components/site-field.tsx';
 import { getFormText } from '../../format/form-data.ts';
 import { texts } from '../../i18n/texts.ts';
+import { showsSeismic } from '../../live/overview.ts';
 import { MAX_TEXT_LENGTH, parseTags, TAGS_PATTERN, toPoint, toPositionText } from '../devices/device-form.ts';
 import { PositionField } from '../devices/position-field.tsx';
 import { isJsonEqual } from '../rule/definition.ts';
@@ -89,12 +91,14 @@ export function EditDeviceDialog({ current, loaded, onClose }: EditDialogProps) 
         max={MAX_INTERVAL_S}
         defaultValue={intervalS ?? ''}
       />
-      <SelectField
-        label={t.alertMode}
-        name="status"
-        defaultValue={status}
-        options={capStatusSchema.options.map((option) => [option, texts.value.status[option]])}
-      />
+      <BehindMore unless={showsSeismic.value || status !== 'Actual'}>
+        <SelectField
+          label={t.alertMode}
+          name="status"
+          defaultValue={status}
+          options={capStatusSchema.options.map((option) => [option, texts.value.status[option]])}
+        />
+      </BehindMore>
     </Dialog>
   );
 }

@@ -80,10 +80,9 @@ function RejectionRow({
     <li class="row">
       <Icon name={ICONS[code] ?? 'cross'} />
       <div>
-        <h3>{what}</h3>
+        <h3 title={code}>{what}</h3>
         {detail !== '' && <p>{formatRejectionDetail(detail)}</p>}
         {fix !== '' && <p class="fix">{fix}</p>}
-        <span class="mono">{code}</span>
       </div>
       <span class="aside">
         {t.device.rejectionCountAndTime(

@@ -13,6 +13,7 @@ import { SegmentedControl } from '../../components/segmented-control.tsx';
 import { SiteField } from '../../components/site-field.tsx';
 import { useAction } from '../../components/use-action.ts';
 import { texts } from '../../i18n/texts.ts';
+import { monitorsColdStore } from '../../live/cold-store.ts';
 import {
   deviceSetupCommands,
   EXAMPLE_READINGS,
@@ -111,7 +112,7 @@ export function AddDeviceDrawer({ onAdded }: { readonly onAdded: () => void }) {
       </header>
       {added && (
         <div class="steps">
-          <button class="btn main add-another" onClick={addAnother}>
+          <button class="btn add-another" onClick={addAnother}>
             <Icon name="plus" /> {lifeCycle.addAnother}
           </button>
           <EnrolmentToken labels={tokens} example={example} />
@@ -126,7 +127,7 @@ export function AddDeviceDrawer({ onAdded }: { readonly onAdded: () => void }) {
             name="name"
             required={id === ''}
             maxLength={MAX_TEXT_LENGTH}
-            placeholder={lifeCycle.nameExample}
+            placeholder={monitorsColdStore.value ? lifeCycle.coldStoreNameExample : lifeCycle.nameExample}
             autocomplete="off"
             value={draft.name}
             onValueChange={(value) => edit({ name: value })}

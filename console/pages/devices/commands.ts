@@ -8,18 +8,18 @@ export type DeviceSetupMethod = 'here' | 'cli' | 'shell' | 'esp32';
 
 export type ExampleReading = readonly [metric: string, unit: string, value: number];
 
+/** Outside the limits of a fridge and of a freezer, so that a forgotten example does not pass for a healthy one. */
+const ROOM_TEMPERATURE_CEL = 21.5;
+
 /** The reading that the suggested commands send, by what the device measures. */
 export const EXAMPLE_READINGS = {
-  temperature: ['temperature', 'Cel', 4.5],
+  temperature: ['temperature', 'Cel', ROOM_TEMPERATURE_CEL],
   humidity: ['humidity', '%RH', 55],
   level: ['level', 'm', 1.2],
   motion: ['acc_z', 'm/s2', 0.02],
   other: ['value', 'count', 1],
 } as const satisfies Record<string, ExampleReading>;
 export type Quantity = keyof typeof EXAMPLE_READINGS;
-
-/** Outside the limits of a fridge and of a freezer, so that a forgotten example does not pass for a healthy one. */
-const ROOM_TEMPERATURE_CEL = 21.5;
 
 /** An invented value for a known device's first numeric metric. Repeating its last real value would hide a fault. */
 export function exampleReadingFor(
@@ -28,7 +28,7 @@ export function exampleReadingFor(
   for (const { name, unit, value } of metrics) {
     if (unit === null || typeof value !== 'number') continue;
     const [, , invented] = Object.values(EXAMPLE_READINGS).find((each) => each[1] === unit) ?? EXAMPLE_READINGS.other;
-    return [name, unit, unit === 'Cel' ? ROOM_TEMPERATURE_CEL : invented];
+    return [name, unit, invented];
   }
   return EXAMPLE_READINGS.temperature;
 }

@@ -119,14 +119,14 @@ function Examples({ values, suggestedUrl, client, onClientChange }: ExamplesProp
       )}
       {client === 'Python' && (
         <>
-          <p>{t.paste(`~/${deviceFolder(values.id)}`, isLoopback(hostname) || isLoopback(location.hostname))}</p>
-          <CopyableCode text={runScriptCommands(script, values, location.origin + PYTHON_CLIENT)} />
-          <details>
-            <summary>{t.scriptOnly}</summary>
-            <p>
-              {clientLink} {t.besideScript}
-            </p>
-            <CopyableCode text={fillExample(script, values)} />
+          <p>
+            {clientLink} {t.besideScript}
+          </p>
+          <CopyableCode text={fillExample(script, values)} isMain />
+          <details class="one-paste">
+            <summary>{t.onePaste}</summary>
+            <p>{t.paste(`~/${deviceFolder(values.id)}`, isLoopback(hostname) || isLoopback(location.hostname))}</p>
+            <CopyableCode text={runScriptCommands(script, values, location.origin + PYTHON_CLIENT)} />
           </details>
         </>
       )}
@@ -135,7 +135,7 @@ function Examples({ values, suggestedUrl, client, onClientChange }: ExamplesProp
           <p>
             {clientLink} {t.copyToBoard} {isSecure && t.copyCertificate}
           </p>
-          <CopyableCode text={fillMicroPythonExample(boardScript, values)} />
+          <CopyableCode text={fillMicroPythonExample(boardScript, values)} isMain />
         </>
       )}
       {client === 'Arduino' && (
@@ -146,7 +146,7 @@ function Examples({ values, suggestedUrl, client, onClientChange }: ExamplesProp
             </a>{' '}
             {t.addLibrary} {isSecure && t.pasteCertificate}
           </p>
-          <CopyableCode text={fillExample(isSecure ? secureSketch : sketch, values)} />
+          <CopyableCode text={fillExample(isSecure ? secureSketch : sketch, values)} isMain />
         </>
       )}
     </div>

@@ -16,13 +16,16 @@ export function rejectionCodeOf({ state, refused }: Pick<DeviceListItem, 'state'
   return state !== 'silent' && HARMLESS_REJECTIONS.has(refused) ? undefined : refused;
 }
 
-/** Replaces the JSON pointer that starts the detail of an invalid record: `/0/t …` becomes `Record 1, t: …`. */
-export const formatRejectionDetail = (detail: string): string =>
-  detail.replace(
-    /^\/(\d+)(?:\/(\w+))? /,
-    (_, index: string, field?: string) =>
-      `${texts.value.lifeCycle.record(Number(index) + 1)}${field === undefined ? '' : `, ${field}`}: `,
-  );
+const RECORD_POINTER = /^\/(\d+)(?:\/(\w+))? /;
+
+/** Replaces the JSON pointer that starts the detail of an invalid record: `/0/t …` becomes `Reading 1, time: …`. */
+export function formatRejectionDetail(detail: string): string {
+  const t = texts.value.lifeCycle;
+  return detail.replace(RECORD_POINTER, (_, index: string, field?: string) => {
+    const parts = [t.record(Number(index) + 1), field && (t.recordFields[field] ?? field)];
+    return `${parts.filter(Boolean).join(', ')}: `;
+  });
+}
 
 /** A device's state, unless maintenance or a rejection says more. */
 export function DeviceStatus({ device }: { readonly device: DeviceListItem }) {

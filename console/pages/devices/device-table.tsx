@@ -13,11 +13,13 @@ import { Sparkline } from '../../components/sparkline.tsx';
 import { SeverityBadge } from '../../components/badges.tsx';
 import { userLocale, texts, type Texts } from '../../i18n/texts.ts';
 import { peakAmplitude } from '../../components/trace.ts';
+import { showsSeismic } from '../../live/overview.ts';
 import { DeviceStatus, rejectionCodeOf } from './device-status.tsx';
 
 const REFRESH_INTERVAL_MS = 5000;
 /** The activity endpoint accepts at most this many devices per request. */
 const MAX_PLOTTED = 100;
+const MAX_CLOCK_OFFSET_MS = 10_000;
 
 interface DeviceTableProps {
   readonly devices: readonly DeviceOverview[];
@@ -27,13 +29,14 @@ interface DeviceTableProps {
 
 export function DeviceTable({ devices, selected, onSelect }: DeviceTableProps) {
   const t = texts.value.devices;
+  const isSeismic = showsSeismic.value;
   const ids = devices
     .filter(({ state }) => state === 'online')
     .map(({ id }) => id)
     .slice(0, MAX_PLOTTED);
   const activity = useApi(devicesApi.getActivity, {
     query: { device: ids },
-    enabled: ids.length > 0,
+    enabled: ids.length > 0 && (isSeismic || devices.some(({ latest }) => latest?.unit === 'm/s2')),
     intervalMs: REFRESH_INTERVAL_MS,
   });
   const items = activity.data.value?.items ?? [];
@@ -52,9 +55,9 @@ export function DeviceTable({ devices, selected, onSelect }: DeviceTableProps) {
         ...(hasSites ? [texts.value.device.site] : []),
         ...(hasZones ? [[t.zone, 'zone'] as const] : []),
         ...(hasFirmware ? [[texts.value.firmware.title, 'zone'] as const] : []),
-        t.recentPeriod(texts.value.span(roundDuration(length))),
+        ...(isSeismic ? [t.recentPeriod(texts.value.span(roundDuration(length)))] : []),
         [t.value, 'num'],
-        [t.clock, 'num'],
+        ...(isSeismic ? [[t.clock, 'num'] as const] : []),
       ]}
     >
       {devices.map((device) => (
@@ -83,6 +86,8 @@ interface DeviceRowProps extends Pick<DeviceTableProps, 'onSelect'> {
 function DeviceRow({ device, activity, isSelected, hasSites, hasZones, hasFirmware, onSelect }: DeviceRowProps) {
   const t = texts.value;
   const problems = allSensorProblems(device);
+  const isSeismic = showsSeismic.value;
+  const isClockOff = Math.abs(device.behind_ms ?? 0) > MAX_CLOCK_OFFSET_MS;
   const stateDetail = describeState(device, now.value, t);
   return (
     <tr>
@@ -110,6 +115,11 @@ function DeviceRow({ device, activity, isSelected, hasSites, hasZones, hasFirmwa
             {stateDetail}
           </span>
         )}
+        {!isSeismic && isClockOff && (
+          <span class="why">
+            {t.devices.clock} <ClockOffset behindMs={device.behind_ms} />
+          </span>
+        )}
         {problems.length > 0 && <span class="why bad">{labelsOf(problems, t)}</span>}
         {device.reported_status?.problems.map((problem) => (
           <span key={problem} class="why bad">
@@ -120,13 +130,15 @@ function DeviceRow({ device, activity, isSelected, hasSites, hasZones, hasFirmwa
       {hasSites && <td class="site soft">{device.site}</td>}
       {hasZones && <td class="zone soft">{formatAreaNames(device)}</td>}
       {hasFirmware && <td class="zone soft">{device.reported_status?.firmware}</td>}
-      <td class="trace-cell">{activity !== undefined && <Sparkline activity={activity} />}</td>
+      {isSeismic && <td class="trace-cell">{activity !== undefined && <Sparkline activity={activity} />}</td>}
       <td class="num value">
         <LatestValue latest={device.latest} activity={activity} />
       </td>
-      <td class="num clock-cell">
-        <ClockOffset behindMs={device.behind_ms} />
-      </td>
+      {isSeismic && (
+        <td class="num clock-cell">
+          <ClockOffset behindMs={device.behind_ms} />
+        </td>
+      )}
     </tr>
   );
 }
@@ -136,8 +148,6 @@ function labelsOf(problems: readonly SensorProblemView[], { sensorHealth: t }: T
     ', ',
   );
 }
-
-const MAX_CLOCK_OFFSET_MS = 10_000;
 
 /** A device's clock offset; positive if its clock is ahead. */
 export function ClockOffset({ behindMs }: { readonly behindMs: number | null }) {

@@ -22,6 +22,7 @@ export function GatewaysPage() {
   const gateways = useApi(gatewaysApi.list, { intervalMs: REFRESH_INTERVAL_MS });
   const [added, setAdded] = useState<AddedGateway>();
   const mayChange = hasGlobalRole('operator');
+  const showsVotes = showsSeismic.value || gateways.data.value?.items.some(({ trusted }) => trusted) === true;
   const addButton = (
     <div class="end">
       <ConfirmButton
@@ -57,7 +58,7 @@ export function GatewaysPage() {
       <section class="panel" aria-label={t.title}>
         <AsyncList from={gateways} empty={<EmptyState title={t.none} hint={t.noneHint} />}>
           {(found) => (
-            <Table class="cards" columns={[t.name, t.status, t.devices, t.votes, t.queue]}>
+            <Table class="cards" columns={[t.name, t.status, t.devices, ...(showsVotes ? [t.votes] : []), t.queue]}>
               {found.map((gateway) => (
                 <tr key={gateway.id}>
                   <td>{mayChange ? <a href={`/gateways/${gateway.id}`}>{gateway.id}</a> : gateway.id}</td>
@@ -66,9 +67,11 @@ export function GatewaysPage() {
                     <GatewayFaults {...gateway} />
                   </td>
                   <td>{t.deviceCount(gateway.devices)}</td>
-                  <td data-label={t.votes}>
-                    {gateway.state === 'revoked' ? null : gateway.trusted ? t.trusted : t.oneVote}
-                  </td>
+                  {showsVotes && (
+                    <td data-label={t.votes}>
+                      {gateway.state === 'revoked' ? null : gateway.trusted ? t.trusted : t.oneVote}
+                    </td>
+                  )}
                   <td data-label={t.queue}>{formatQueue(gateway) || null}</td>
                 </tr>
               ))}

@@ -15,6 +15,7 @@ import { formatValue, hasOnlyFeeds, TimeAgo, ValueList } from './gateway-status.
 import { adoptionOf, NO_SETTINGS, type SensorSettings } from './inbox/drafts.ts';
 import { SensorDialog } from './sensor-dialog.tsx';
 import type { Matcher } from './sensor-filter.tsx';
+import { nameOfSource } from './source-name.ts';
 import { StationStatus } from './station-status.tsx';
 
 const MAX_ROWS = 100;
@@ -109,7 +110,7 @@ function SensorCells({ sensor, name, heard, adoption }: SensorRow) {
   const details = [
     name !== sensor && sensor,
     adoption.model ?? heard?.product,
-    heard?.source,
+    heard && nameOfSource(heard.source),
     adoption.disabled && t.disabled,
   ];
   return (

@@ -3,6 +3,7 @@ import { gatewaysApi } from '../../../contracts/api/endpoints/gateways.ts';
 import type { AddedGateway } from '../../../contracts/api/gateways.ts';
 import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
+import { BehindMore } from '../../components/behind-more.tsx';
 import { CopyableCode } from '../../components/copyable-code.tsx';
 import { Dialog } from '../../components/dialog.tsx';
 import { Checkbox, TextField } from '../../components/form.tsx';
@@ -10,6 +11,7 @@ import { isLoopback } from '../../format/public-address.ts';
 import { formatDateTime } from '../../format/times.ts';
 import { gatewayTexts } from '../../i18n/gateways/texts.ts';
 import { userLocale } from '../../i18n/texts.ts';
+import { showsSeismic } from '../../live/overview.ts';
 import { gatewayCommand } from './gateway-command.ts';
 
 /** Adds a gateway, or replaces the token of a pending one. */
@@ -30,13 +32,15 @@ export function SetupDialog({ added, onClose }: { readonly added: AddedGateway; 
       onClose={onClose}
     >
       <TextField label={t.broker} value={broker} spellcheck={false} onValueChange={setBroker} />
-      <Checkbox label={t.hasShake} checked={hasShake} onToggle={setShake} />
+      <BehindMore unless={showsSeismic.value}>
+        <Checkbox label={t.hasShake} checked={hasShake} onToggle={setShake} />
+      </BehindMore>
       <p>{t.runCommand(formatDateTime(Date.parse(added.token_expires_at), userLocale.value, now.value))}</p>
       <div class="gateway-command">
         <CopyableCode text={gatewayCommand({ url: location.origin, token: added.token, broker, hasShake })} />
       </div>
       {broker.trim() !== '' && <p class="small">{t.brokerLogin}</p>}
-      <p class="small">{t.feedHint}</p>
+      {showsSeismic.value && <p class="small">{t.feedHint}</p>}
       {isLoopback(location.hostname) && <p class="small">{t.localOnly}</p>}
     </Dialog>
   );

@@ -30,7 +30,7 @@ import { isInChecklist, SetupChecklist } from './setup-checklist.tsx';
 import { byPendingShaking } from '../../components/earthquake.ts';
 import { byUrgency } from './urgency.ts';
 
-const ICONS = { problem: 'severe', unknown: 'silent', setup: 'plus', warning: 'minor', info: 'clock' } as const;
+const ICONS = { problem: 'severe', unknown: 'silent', setup: 'plus', warning: 'warning', info: 'clock' } as const;
 const ROUTING_CODES = new Set([
   'no-channel',
   'no-route',

@@ -83,7 +83,7 @@ export function AccountListPanel({ accounts, loaded }: AccountPanelProps) {
             </button>
           </EmptyState>
         ) : (
-          <Table class="cards accounts" columns={[t.name, t.roleHead, t.zones, t.twoFactor, [t.lastSeen, 'num seen']]}>
+          <Table class="cards accounts" columns={[t.name, t.roleHead, t.access, t.twoFactor, [t.lastSeen, 'num seen']]}>
             {shown.map((account) => (
               <AccountRow key={account.handle} account={account} loaded={loaded} />
             ))}
@@ -97,7 +97,7 @@ export function AccountListPanel({ accounts, loaded }: AccountPanelProps) {
 const searchTextOf = ({ name, handle, email, pending_email: pending, zones }: Account): string =>
   [name, handle, email, pending, ...(zones ?? []).map((zone) => zone.name)].join(' ');
 
-/** Lists zone names, or the labels for "all zones" and "no zones". */
+/** Lists zone names, or says that the access is unlimited or empty. */
 export function formatZoneAccess(zones: Account['zones']): string {
   const t = texts.value.people;
   if (zones === null) return t.allZones;

@@ -1,7 +1,7 @@
 import type { Report, ReportDevice, ReportExcursion } from '../../../contracts/api/records.ts';
 import { probesOfExcursion } from '../../../core/records/excursion-mkt.ts';
 import { END_REASON_WORDS } from '../../../core/text/end-reason-words.ts';
-import { recordTexts } from '../../i18n/records.ts';
+import { reportTextsFor } from '../../i18n/plain-report.ts';
 import { language, texts, userLocale } from '../../i18n/texts.ts';
 import { MetricRecord } from './metric-record.tsx';
 import {
@@ -17,10 +17,11 @@ interface DeviceRecordProps {
   readonly device: ReportDevice;
   readonly report: Report;
   readonly clock: ReportClock;
+  readonly isColdStore: boolean;
 }
 
-export function DeviceRecord({ device, report, clock }: DeviceRecordProps) {
-  const t = recordTexts.value;
+export function DeviceRecord({ device, report, clock, isColdStore }: DeviceRecordProps) {
+  const t = reportTextsFor(isColdStore);
   const { id, name, site, created_at: createdAt, retired_at: retiredAt, metrics, maintenance } = device;
   const { excursions, silences } = splitSilences(device.excursions);
   const facts = [
@@ -45,18 +46,18 @@ export function DeviceRecord({ device, report, clock }: DeviceRecordProps) {
       <div class="body">
         {metrics.length === 0 && <p class="flagged">{t.noReadings}</p>}
         {metrics.map((metric) => (
-          <MetricRecord key={metric.metric} {...{ metric, device, report, clock }} />
+          <MetricRecord key={metric.metric} {...{ metric, device, report, clock, isColdStore }} />
         ))}
         {heading(t.excursions)}
         {excursions.length === 0 && <p>{t.noExcursions}</p>}
         {excursions.map((excursion) => (
-          <ExcursionRecord key={excursion.alert} {...{ excursion, device, clock }} />
+          <ExcursionRecord key={excursion.alert} {...{ excursion, device, clock, isColdStore }} />
         ))}
         {silences.length > 0 && (
           <>
             {heading(t.silences)}
             {silences.map((silence) => (
-              <ExcursionRecord key={silence.alert} excursion={silence} device={device} clock={clock} />
+              <ExcursionRecord key={silence.alert} excursion={silence} {...{ device, clock, isColdStore }} />
             ))}
             <p class="soft small">{t.silencesHint}</p>
           </>
@@ -113,8 +114,8 @@ export function DeviceRecord({ device, report, clock }: DeviceRecordProps) {
 
 type ExcursionProps = Omit<DeviceRecordProps, 'report'> & { readonly excursion: ReportExcursion };
 
-function ExcursionRecord({ excursion, device, clock }: ExcursionProps) {
-  const t = recordTexts.value;
+function ExcursionRecord({ excursion, device, clock, isColdStore }: ExcursionProps) {
+  const t = reportTextsFor(isColdStore);
   const { locale } = userLocale.value;
   const { status, state, measure, peak, threshold, condition, actions, duration_s: durationS } = excursion;
   const reason = excursion.end_reason && END_REASON_WORDS[language.value][excursion.end_reason];
@@ -130,7 +131,7 @@ function ExcursionRecord({ excursion, device, clock }: ExcursionProps) {
       : texts.value.excursion.atMost(formatExactDuration(seconds < 3600 ? seconds : Math.ceil(seconds / 60) * 60));
   const probes = probesOfExcursion(excursion);
   const metric = device.metrics.find((each) => measure === 'value' && each.metric === probes[0]);
-  const { mkt_24h: mkt } = excursion;
+  const mkt = isColdStore ? excursion.mkt_24h : undefined;
   const limits = [threshold ?? [], excursion.later_thresholds ?? []]
     .flat()
     .map((limit) => `${side} ${formatExcursionValue(limit, excursion, texts.value, locale)}`);

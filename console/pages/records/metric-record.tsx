@@ -3,7 +3,7 @@ import type { Report, ReportDay, ReportDevice, ReportMetric } from '../../../con
 import { probesOfExcursion } from '../../../core/records/excursion-mkt.ts';
 import { describeBand } from '../../components/band-text.ts';
 import { formatNumber } from '../../format/measures.ts';
-import { recordTexts } from '../../i18n/records.ts';
+import { reportTextsFor } from '../../i18n/plain-report.ts';
 import { userLocale } from '../../i18n/texts.ts';
 import { ReportChart } from './report-chart.tsx';
 import {
@@ -33,10 +33,11 @@ interface MetricRecordProps {
   readonly device: ReportDevice;
   readonly report: Report;
   readonly clock: ReportClock;
+  readonly isColdStore: boolean;
 }
 
-export function MetricRecord({ metric, device, report, clock }: MetricRecordProps) {
-  const t = recordTexts.value;
+export function MetricRecord({ metric, device, report, clock, isColdStore }: MetricRecordProps) {
+  const t = reportTextsFor(isColdStore);
   const { locale } = userLocale.value;
   const format = createMetricFormat(metric, locale);
   const deviceName = device.name ?? device.id;
@@ -67,11 +68,12 @@ export function MetricRecord({ metric, device, report, clock }: MetricRecordProp
     if (outsideS && !marked.includes(t.excursion)) marked.push(t.outsideLimits);
     return [t.coverage[coverage], ...new Set(marked), approximate && t.approximate].filter(Boolean).join(', ');
   };
+  const columns = [t.min, t.max, t.mean, ...(isColdStore ? [t.mkt] : []), t.outOfRange, t.readings];
   const row = (label: string, values: ReportDay | ReportMetric | ReportMetric['months'][number]) => (
     <tr key={label} class={'date' in values ? undefined : 'total'}>
       <td class="nowrap">{label}</td>
       {[
-        ...[values.min, values.max, values.mean, values.mkt].map(format.value),
+        ...[values.min, values.max, values.mean, ...(isColdStore ? [values.mkt] : [])].map(format.value),
         ...[formatTimeOutside(values), formatNumber(values.readings, locale)],
       ].map((text, index) => (
         <td key={index} class="num">
@@ -87,7 +89,7 @@ export function MetricRecord({ metric, device, report, clock }: MetricRecordProp
       <ul>
         {successor && <li class="flagged">{t.continuedAs[successor.after](successor.metric)}</li>}
         <VoidRecords metric={metric} clock={clock} />
-        {!metric.watched && <li class="flagged">{t.unwatched}</li>}
+        {!metric.watched && <li>{t.unwatched}</li>}
         {new Set(limits.map(({ min, max }) => `${min} ${max}`)).size > 1 && <li class="flagged">{t.limitsChanged}</li>}
         {limits.map((each) => (
           <li key={each.from}>
@@ -97,7 +99,7 @@ export function MetricRecord({ metric, device, report, clock }: MetricRecordProp
             </UnbrokenDates>
           </li>
         ))}
-        {calibrations.length === 0 && !later && <li>{t.noCalibration}</li>}
+        {isColdStore && calibrations.length === 0 && !later && <li>{t.noCalibration}</li>}
         {later && (
           <li>
             <UnbrokenDates>
@@ -123,13 +125,13 @@ export function MetricRecord({ metric, device, report, clock }: MetricRecordProp
           <thead>
             {/* Part of the table head, so that it is repeated on each printed page. */}
             <tr>
-              <th colSpan={8} class="title">
+              <th colSpan={columns.length + 2} class="title">
                 {title}
               </th>
             </tr>
             <tr>
               <th>{t.date}</th>
-              {[t.min, t.max, t.mean, t.mkt, t.outOfRange, t.readings].map((name) => (
+              {columns.map((name) => (
                 <th key={name} class="num">
                   {name}
                 </th>

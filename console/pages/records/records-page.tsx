@@ -5,9 +5,10 @@ import { DAY_MS } from '../../../core/time/units.ts';
 import { callApi } from '../../api/api.ts';
 import { currentUrl, updateQueryParams } from '../../app/router.ts';
 import { describeError } from '../../app/toast.tsx';
+import { BehindMore } from '../../components/behind-more.tsx';
 import { DevicePicker, MetricPicker } from '../../components/fleet-pickers.tsx';
 import { downloadUrl } from '../../components/files.ts';
-import { Form, SelectField, TextField } from '../../components/form.tsx';
+import { Checkbox, Form, SelectField, TextField } from '../../components/form.tsx';
 import { PageLayout, Panel } from '../../components/layout.tsx';
 import { useAction } from '../../components/use-action.ts';
 import { useZones } from '../../components/use-zones.ts';
@@ -16,6 +17,7 @@ import { listTimeZones, toLocalDate } from '../../format/days.ts';
 import { formatNumber } from '../../format/measures.ts';
 import { recordTexts } from '../../i18n/records.ts';
 import { userLocale } from '../../i18n/texts.ts';
+import { isColdStoreReport } from '../../live/cold-store.ts';
 import { listAllDeviceIds, loadEmptyZoneReport, loadReport, withoutDevicesRetiredEarlier } from './load-report.ts';
 import { ReportActions } from './report-actions.tsx';
 import { ReportDocument } from './report-document.tsx';
@@ -34,6 +36,8 @@ export function RecordsPage() {
   const key = JSON.stringify(selection);
   const [separator, setSeparator] = useState(formatNumber(1.5, locale, 1).includes(',') ? 'semicolon' : 'comma');
   const [report, setReport] = useState<Report>();
+  const [isColdStoreChosen, setColdStoreChosen] = useState<boolean>();
+  const isColdStore = isColdStoreChosen ?? (report !== undefined && isColdStoreReport(report));
   const [status, setStatus] = useState('');
   const loading = useRef(new AbortController());
   const { run, isBusy, error } = useAction((each) =>
@@ -119,12 +123,19 @@ export function RecordsPage() {
               {status}
             </span>
           </div>
+          {report !== undefined && (
+            <div class="whole">
+              <BehindMore unless={isColdStoreReport(report)}>
+                <Checkbox label={t.coldStoreReport} checked={isColdStore} onToggle={setColdStoreChosen} />
+              </BehindMore>
+            </div>
+          )}
           {error !== undefined && <p role="alert">{error}</p>}
         </Form>
       </Panel>
       {report !== undefined && (
-        <ReportDocument report={report} zone={selection.zone}>
-          <ReportActions report={report} selection={selection} onChange={() => void run(showReport)} />
+        <ReportDocument report={report} zone={selection.zone} isColdStore={isColdStore}>
+          <ReportActions {...{ report, selection, isColdStore }} onChange={() => void run(showReport)} />
         </ReportDocument>
       )}
       <SchedulePanel selection={selection} />

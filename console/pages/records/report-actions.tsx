@@ -8,9 +8,15 @@ import { getFormText } from '../../format/form-data.ts';
 import { recordTexts } from '../../i18n/records.ts';
 import type { RecordSelection } from './selection.ts';
 
-export function ReportActions(props: { report: Report; selection: RecordSelection; onChange: () => void }) {
+interface ReportActionsProps {
+  readonly report: Report;
+  readonly selection: RecordSelection;
+  readonly isColdStore: boolean;
+  readonly onChange: () => void;
+}
+
+export function ReportActions({ report, selection, isColdStore, onChange }: ReportActionsProps) {
   const t = recordTexts.value;
-  const { report, selection, onChange } = props;
   const review = async (form: FormData): Promise<void> => {
     const devices = report.devices.map(({ id, digest, metrics }) => ({
       id,
@@ -32,7 +38,7 @@ export function ReportActions(props: { report: Report; selection: RecordSelectio
           <TextField label={t.note} name="note" maxLength={500} />
         </ConfirmButton>
       )}
-      {hasGlobalRole('admin') && (
+      {isColdStore && hasGlobalRole('admin') && (
         <ConfirmButton label={t.editPremises} title={t.premises} submitLabel={t.save} onSubmit={savePremises}>
           <TextField label={t.name} name="name" required maxLength={120} defaultValue={report.premises?.name} />
           <TextField

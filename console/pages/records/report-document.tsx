@@ -1,11 +1,12 @@
 import type { RenderableProps } from 'preact';
 import type { ErasedDevice } from '../../../contracts/api/erasure.ts';
-import type { Report, ReportDevice } from '../../../contracts/api/records.ts';
+import type { Report, ReportDevice, ReportMetric } from '../../../contracts/api/records.ts';
 import { probesOfExcursion } from '../../../core/records/excursion-mkt.ts';
 import { currentUser } from '../../api/session.ts';
 import { Table } from '../../components/layout.tsx';
 import { useZones } from '../../components/use-zones.ts';
 import { erasureTexts } from '../../i18n/erasure.ts';
+import { reportTextsFor } from '../../i18n/plain-report.ts';
 import { recordTexts } from '../../i18n/records.ts';
 import { siteTexts } from '../../i18n/sites.ts';
 import { userLocale } from '../../i18n/texts.ts';
@@ -18,6 +19,8 @@ interface ReportDocumentProps {
   readonly report: Report;
   /** The id of the site or zone that the report is limited to. */
   readonly zone: string | undefined;
+  /** Adds the premises, the MKT, calibrations and a line for a signature. */
+  readonly isColdStore: boolean;
 }
 
 function ZoneFact({ id }: { readonly id: string }) {
@@ -56,8 +59,8 @@ function ErasedDeviceNotice({ erased, clock }: ErasedDeviceNoticeProps) {
 }
 
 /** The report, on screen and on paper. Its children are not printed. */
-export function ReportDocument({ report, zone, children }: RenderableProps<ReportDocumentProps>) {
-  const t = recordTexts.value;
+export function ReportDocument({ report, zone, isColdStore, children }: RenderableProps<ReportDocumentProps>) {
+  const t = reportTextsFor(isColdStore);
   const clock = createReportClock(report.time_zone);
   const { minutes, statistics, alerts } = report.retained_from;
   const notices = [
@@ -93,6 +96,7 @@ export function ReportDocument({ report, zone, children }: RenderableProps<Repor
       .filter(Boolean)
       .join(' · ');
   };
+  const coldStoreColumns = isColdStore ? [t.mkt, t.calibrationDue] : [];
   return (
     <article class="report" aria-labelledby="report-title">
       <section class="panel">
@@ -102,8 +106,12 @@ export function ReportDocument({ report, zone, children }: RenderableProps<Repor
         </header>
         <div class="body">
           <dl class="facts">
-            <dt>{t.premises}</dt>
-            <dd class="flagged">{premises === null ? t.unknown : `${premises.name}, ${premises.address}`}</dd>
+            {isColdStore && (
+              <>
+                <dt>{t.premises}</dt>
+                <dd class="flagged">{premises === null ? t.unknown : `${premises.name}, ${premises.address}`}</dd>
+              </>
+            )}
             {zone !== undefined && <ZoneFact id={zone} />}
             <dt>{t.period}</dt>
             <dd>
@@ -119,14 +127,20 @@ export function ReportDocument({ report, zone, children }: RenderableProps<Repor
                 {t.generatedBy(clock.time(report.generated_at), currentUser.value?.name ?? '')}
               </UnbrokenDates>
             </dd>
-            <dt>{t.reviewed}</dt>
-            <dd class={reviews.some(({ changed }) => changed) ? 'lines flagged' : 'lines'}>
-              <UnbrokenDates>
-                {[...new Set(reviews.map(describeReview))].sort().join('\n') || t.notReviewed}
-              </UnbrokenDates>
-            </dd>
+            {(isColdStore || reviews.length > 0) && (
+              <>
+                <dt>{t.reviewed}</dt>
+                <dd class={reviews.some(({ changed }) => changed) ? 'lines flagged' : 'lines'}>
+                  <UnbrokenDates>
+                    {[...new Set(reviews.map(describeReview))].sort().join('\n') || t.notReviewed}
+                  </UnbrokenDates>
+                </dd>
+              </>
+            )}
           </dl>
-          {!coversAll(reviews.filter(({ changed }) => !changed)) && <p class="signature">{t.signature}</p>}
+          {isColdStore && !coversAll(reviews.filter(({ changed }) => !changed)) && (
+            <p class="signature">{t.signature}</p>
+          )}
           {notices.map((notice) => (
             <p key={notice} class="notice">
               {notice}
@@ -141,30 +155,37 @@ export function ReportDocument({ report, zone, children }: RenderableProps<Repor
             <Table
               columns={[
                 ...[t.device, t.metric],
-                ...[t.excursions, t.gaps, t.outOfRange, t.min, t.max, t.mean, t.mkt, t.calibrationDue].map(
+                ...[t.excursions, t.gaps, t.outOfRange, t.min, t.max, t.mean, ...coldStoreColumns].map(
                   (name) => [name, 'num'] as const,
                 ),
               ]}
             >
               {report.devices.map((device) => (
-                <SummaryRows key={device.id} device={device} end={report.to} />
+                <SummaryRows key={device.id} device={device} end={report.to} isColdStore={isColdStore} />
               ))}
             </Table>
           </ScrollingTable>
-          {devices.some(({ metrics }) => metrics.some(({ mkt }) => mkt !== null)) && <p>{t.mktHint}</p>}
+          {isColdStore && devices.some(({ metrics }) => metrics.some(({ mkt }) => mkt !== null)) && <p>{t.mktHint}</p>}
           <p class="soft small">{t.method}</p>
         </div>
       </section>
       {inService.map((device) => (
-        <DeviceRecord key={device.id} device={device} report={report} clock={clock} />
+        <DeviceRecord key={device.id} {...{ device, report, clock, isColdStore }} />
       ))}
       <footer class="soft">{t.endOfReport(devices.length)}</footer>
     </article>
   );
 }
 
-function SummaryRows({ device, end }: { readonly device: ReportDevice; readonly end: string }) {
+interface SummaryRowsProps {
+  readonly device: ReportDevice;
+  readonly end: string;
+  readonly isColdStore: boolean;
+}
+
+function SummaryRows({ device, end, isColdStore }: SummaryRowsProps) {
   const t = recordTexts.value;
+  const columnsAfterCount = isColdStore ? 7 : 5;
   const metrics = device.before_service ? [] : device.metrics;
   const name = device.name ?? device.id;
   const { excursions, silences } = splitSilences(device.excursions);
@@ -179,9 +200,6 @@ function SummaryRows({ device, end }: { readonly device: ReportDevice; readonly 
     <>
       {metrics.map((metric) => {
         const format = createMetricFormat(metric, userLocale.value.locale);
-        const later = metric.later_calibration;
-        const last = later ?? metric.calibrations.find(({ ended_at: to }) => Date.parse(to ?? end) >= Date.parse(end));
-        const isOverdue = metric.calibrations.some(({ overdue }) => overdue);
         return (
           <tr key={metric.metric}>
             <td>{name}</td>
@@ -192,23 +210,12 @@ function SummaryRows({ device, end }: { readonly device: ReportDevice; readonly 
             {countOf(metric.metric)}
             {count(metric.gaps.length)}
             <td class={metric.out_of_range_s ? 'num flagged nowrap' : 'num'}>{formatTimeOutside(metric)}</td>
-            {[metric.min, metric.max, metric.mean, metric.mkt].map((value, index) => (
+            {[metric.min, metric.max, metric.mean, ...(isColdStore ? [metric.mkt] : [])].map((value, index) => (
               <td key={index} class="num">
                 {format.value(value)}
               </td>
             ))}
-            <td class={isOverdue ? 'num flagged' : 'num'}>
-              {isOverdue ? (
-                t.overdue
-              ) : last ? (
-                <span class="nowrap">{last.due_on}</span>
-              ) : metric.calibrations.length > 0 ? (
-                t.calibrationEnded
-              ) : (
-                t.none
-              )}
-              {later && <div>({t.laterMark})</div>}
-            </td>
+            {isColdStore && <CalibrationCell metric={metric} end={end} />}
           </tr>
         );
       })}
@@ -217,17 +224,32 @@ function SummaryRows({ device, end }: { readonly device: ReportDevice; readonly 
           <td>{name}</td>
           <td>{subject}</td>
           {countOf(subject)}
-          <td colSpan={7} />
+          <td colSpan={columnsAfterCount} />
         </tr>
       ))}
       {notes.some(Boolean) && (
         <tr>
           <td>{name}</td>
-          <td colSpan={9} class={device.before_service ? 'soft' : 'flagged'}>
+          <td colSpan={columnsAfterCount + 2} class={device.before_service ? 'soft' : 'flagged'}>
             {notes.filter(Boolean).join('. ')}
           </td>
         </tr>
       )}
     </>
+  );
+}
+
+function CalibrationCell({ metric, end }: { readonly metric: ReportMetric; readonly end: string }) {
+  const t = recordTexts.value;
+  const { calibrations, later_calibration: later } = metric;
+  const last = later ?? calibrations.find(({ ended_at: to }) => Date.parse(to ?? end) >= Date.parse(end));
+  const isOverdue = calibrations.some(({ overdue }) => overdue);
+  const withoutDate = calibrations.length > 0 ? t.calibrationEnded : t.none;
+  const due = last ? <span class="nowrap">{last.due_on}</span> : withoutDate;
+  return (
+    <td class={isOverdue ? 'num flagged' : 'num'}>
+      {isOverdue ? t.overdue : due}
+      {later && <div>({t.laterMark})</div>}
+    </td>
   );
 }

@@ -85,9 +85,7 @@ export function RuleEditor({ current: loaded }: { readonly current: RuleResponse
   return (
     <main id="main" class="page rule" tabIndex={-1}>
       <header class="page-head">
-        <h1>
-          {current.headline} <span class="mono">{current.id}</span>
-        </h1>
+        <h1>{current.headline}</h1>
         <span class={current.enabled ? 'soft' : 'is-disabled'}>
           {current.enabled ? t.activeVersion(current.version) : t.disabled}
         </span>
@@ -121,7 +119,7 @@ export function RuleEditor({ current: loaded }: { readonly current: RuleResponse
                 disabled={!isValid || !isChanged || isSaving}
                 onClick={() => void draft.save(true)}
               >
-                {t.saveAs(current.version + 1)}
+                {t.saveChanges}
               </button>
             )}
             {!current.enabled && (

@@ -2,12 +2,14 @@ import { useRef, useState } from 'preact/hooks';
 import type { WatchedDevices } from '../../../contracts/api/rule-sets.ts';
 import { capStatusSchema, severitySchema } from '../../../core/alerts/alert.ts';
 import { isRuleKind, kindHas } from '../../../core/detection/rules/rule-kinds.ts';
+import { BehindMore } from '../../components/behind-more.tsx';
 import { MetricPicker, useDeviceScope, type ScopeMetric } from '../../components/fleet-pickers.tsx';
 import { Checkbox, Form } from '../../components/form.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
 import { ruleFormTexts } from '../../i18n/rule-form/texts.ts';
 import { texts } from '../../i18n/texts.ts';
+import { showsSeismic } from '../../live/overview.ts';
 import { adaptLimitsToMetric } from './change-metric.ts';
 import { isBooleanOperator, operatorOf, withOperator, type Operator } from './condition.ts';
 import { getAtPath, withValueAtPath, type RuleDraft } from './definition.ts';
@@ -94,6 +96,7 @@ export function RuleForm({ title, draft, stored, errors, watched, change }: Rule
   if (watched !== undefined || errors.length > 0) lastWatched.current = watched;
 
   const fields = isRuleKind(kind) ? RULE_FIELDS_BY_KIND[kind] : [];
+  const isStoredActual = (stored['status'] ?? 'Actual') === 'Actual';
   const hasLevels = kindHas(kind, 'hasLimit') && !isBoolean;
   const shownPaths = [
     ...(isLimit ? [] : ['scope']),
@@ -163,15 +166,17 @@ export function RuleForm({ title, draft, stored, errors, watched, change }: Rule
         {kind !== 'quorum' && <ScopeFields form={form} summary={summary} watched={lastWatched.current} />}
         {draft['emits'] !== 'trigger' && <SeverityFields form={form} hasLevels={hasLevels} />}
         {kind === 'quorum' && draft['wave'] !== undefined && <EarthquakeFields form={form} />}
-        <div class="field">
-          {t.alertMode}
-          <SegmentedControl
-            label={t.alertMode}
-            value={capStatusSchema.catch('Actual').parse(draft['status'])}
-            choices={capStatusSchema.options.map((value) => ({ value, text: texts.value.status[value] }))}
-            onChange={(value) => change(withValueAtPath(draft, 'status', value))}
-          />
-        </div>
+        <BehindMore unless={showsSeismic.value || !isStoredActual}>
+          <div class="field">
+            {t.alertMode}
+            <SegmentedControl
+              label={t.alertMode}
+              value={capStatusSchema.catch('Actual').parse(draft['status'])}
+              choices={capStatusSchema.options.map((value) => ({ value, text: texts.value.status[value] }))}
+              onChange={(value) => change(withValueAtPath(draft, 'status', value))}
+            />
+          </div>
+        </BehindMore>
         {otherErrors
           .filter((error) => !isErrorAt(error, 'levels') || isFormulaCondition || !hasLevelField(draft, error))
           .map((error) => (

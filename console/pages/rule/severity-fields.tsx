@@ -3,6 +3,7 @@ import { kindHas, type KindWith } from '../../../core/detection/rules/rule-kinds
 import { Checkbox, SelectField } from '../../components/form.tsx';
 import { ruleFormTexts } from '../../i18n/rule-form/texts.ts';
 import { texts } from '../../i18n/texts.ts';
+import { showsSeismic } from '../../live/overview.ts';
 import { withLimit } from './condition.ts';
 import { getAtPath, withValueAtPath, type RuleDraft } from './definition.ts';
 import { intensityThresholdOf, withIntensityThreshold, type RuleFormField } from './fields.ts';
@@ -35,6 +36,8 @@ export function SeverityFields({ form, hasLevels }: { readonly form: RuleFormSta
     const { when: _when, ...level } = withLimit(known, 'limit', limit, { ...draft, unit: undefined });
     change(withValueAtPath(draft, 'levels', limit === undefined ? others : [...others, level]));
   };
+  const offersUnknown = showsSeismic.value || own === 'Unknown' || form.stored['severity'] === 'Unknown';
+  const offered = offersUnknown ? severitySchema.options : SEVERITIES.toReversed();
   const kind = String(draft['kind']);
   const sign = kindHas(kind, 'hasLimit') ? LIMIT_SIGNS[kind](limitUnitSymbol(form)) : undefined;
   return (
@@ -42,7 +45,7 @@ export function SeverityFields({ form, hasLevels }: { readonly form: RuleFormSta
       <SelectField
         label={t.rule.severity}
         value={own}
-        options={severitySchema.options.map((severity) => [severity, t.severity[severity]])}
+        options={offered.map((severity) => [severity, t.severity[severity]])}
         onValueChange={(value) => change(withValueAtPath(draft, 'severity', value))}
       />
       {higher.length > 0 && (

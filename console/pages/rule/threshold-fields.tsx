@@ -1,4 +1,4 @@
-import { compatibleUnits } from '../../../core/telemetry/unit-conversion.ts';
+import { compatibleUnits, isSameScale } from '../../../core/telemetry/unit-conversion.ts';
 import { SelectField, type SelectOption } from '../../components/form.tsx';
 import { unitSymbol } from '../../format/measures.ts';
 import { ruleFormTexts } from '../../i18n/rule-form/texts.ts';
@@ -38,6 +38,14 @@ export function ThresholdFields({ form, operator, setOperator }: Props) {
 /** Offered while the metric's unit is unknown. */
 const COMMON_UNITS = ['Cel', 'degF', '%RH', '/100', 'ppm', 'hPa', 'bar', 'm', 'cm', 'V', 'A', 'W', 'km/h', 'm/s2'];
 
+const TRACE_UNITS: ReadonlySet<string> = new Set(['ppm', 'ppb', 'ppt']);
+
+/** A percentage converts to parts per billion, but nobody writes a limit on it that way. */
+function unitsFor(metricUnit: string): readonly string[] {
+  const units = compatibleUnits(metricUnit);
+  return isSameScale(metricUnit, '%') ? units.filter((unit) => !TRACE_UNITS.has(unit)) : units;
+}
+
 export function RuleUnitSelect({ form }: { readonly form: RuleFormState }) {
   const { draft, metricUnit, errorAt, change } = form;
   return (
@@ -60,7 +68,7 @@ interface UnitSelectProps {
 
 export function UnitSelect({ unit = '', metricUnit, error, isSwitch = false, set }: UnitSelectProps) {
   const t = ruleFormTexts.value;
-  const offered = metricUnit === undefined ? COMMON_UNITS : compatibleUnits(metricUnit);
+  const offered = metricUnit === undefined ? COMMON_UNITS : unitsFor(metricUnit);
   const units = new Set([unit, ...(isSwitch ? [] : offered)]);
   const labelOf = (each: string): string => (each === '/' ? t.ratio : unitSymbol(each) || each);
   // Some units share a symbol. The rule's own unit comes first, and so is the one that is kept.

@@ -6,7 +6,7 @@ import { callApi } from '../../api/api.ts';
 import { currentUser } from '../../api/session.ts';
 import { useApi } from '../../api/use-api.ts';
 import { useResource } from '../../api/use-resource.ts';
-import { currentUrl, navigate } from '../../app/router.ts';
+import { currentUrl } from '../../app/router.ts';
 import { AsyncList, AsyncContent, LoadingPage } from '../../components/async-content.tsx';
 import { SeverityBadge } from '../../components/badges.tsx';
 import { Icon } from '../../components/icon.tsx';
@@ -21,31 +21,9 @@ import { describeLimitTarget } from '../rule/limit-target.tsx';
 import { MuteButtons, MuteStatus } from '../rule/mute-control.tsx';
 import { initialDrafts, NewRulePage } from './new-rule-page.tsx';
 import { findUnmatchedParts, hasOptionalParts } from './template-defaults.ts';
+import { NEW_RULE_HASH, TemplatePicker } from './template-picker.tsx';
 import { withZoneSuffix } from './unique-ids.ts';
 import './rules.css';
-
-const NEW_RULE_HASH = '#new=';
-
-function RuleTemplatePicker({ templates }: { readonly templates: readonly RuleTemplate[] }) {
-  const t = texts.value.rules;
-  return (
-    <section class="panel" aria-label={t.add}>
-      <header>
-        <h2>{t.chooseTemplate}</h2>
-      </header>
-      <ul class="templates">
-        {templates.map(({ id, name, about }) => (
-          <li key={id}>
-            <button class="template" onClick={() => navigate(`/rules${NEW_RULE_HASH}${id}`)}>
-              <b>{t.templates[id]?.[0] ?? name}</b>
-              <span>{t.templates[id]?.[1] ?? about}</span>
-            </button>
-          </li>
-        ))}
-      </ul>
-    </section>
-  );
-}
 
 /**
  * Restricts rule templates to an account's zones. Quorum templates are dropped: a quorum has no scope, so it needs all
@@ -80,8 +58,10 @@ export function RulesPage() {
     );
   const template = offered(loaded.data.value?.items ?? []).find(({ id }) => hash === NEW_RULE_HASH + id);
   if (template !== undefined) return <TemplateForm key={template.id} template={template} />;
-  const picker = (
-    <AsyncContent from={loaded}>{({ items }) => <RuleTemplatePicker templates={offered(items)} />}</AsyncContent>
+  const picker = (existingRules: readonly RuleResource[]) => (
+    <AsyncContent from={loaded}>
+      {({ items }) => <TemplatePicker templates={offered(items)} existingRules={existingRules} />}
+    </AsyncContent>
   );
   return <RuleList mayChange={mayChange} picker={picker} />;
 }
@@ -99,7 +79,12 @@ function TemplateForm({ template }: { readonly template: RuleTemplate }) {
   return <NewRulePage template={template} {...found} />;
 }
 
-function RuleList({ mayChange, picker }: { readonly mayChange: boolean; readonly picker: ComponentChildren }) {
+interface RuleListProps {
+  readonly mayChange: boolean;
+  readonly picker: (existingRules: readonly RuleResource[]) => ComponentChildren;
+}
+
+function RuleList({ mayChange, picker }: RuleListProps) {
   const t = texts.value.rules;
   const rules = useApi(rulesApi.list, { query: { limit: 1000, devices: 'true' }, intervalMs: REFRESH_INTERVAL_MS });
   const found = rules.data.value?.items;
@@ -119,7 +104,7 @@ function RuleList({ mayChange, picker }: { readonly mayChange: boolean; readonly
         </>
       }
     >
-      {isAdding && picker}
+      {isAdding && picker(found ?? [])}
       <AsyncList from={rules} empty={null}>
         {(all) => <RuleTable rules={all} mayChange={mayChange} reload={rules.reload} />}
       </AsyncList>
@@ -145,7 +130,7 @@ function RuleTable({ rules, mayChange, reload }: RuleTableProps) {
               <a class="name" href={`/rules/${encodeURIComponent(rule.id)}`}>
                 {rule.headline}
               </a>{' '}
-              <span class="mono quiet">{rule.id}</span> <MuteStatus rule={rule} />
+              <MuteStatus rule={rule} />
             </td>
             <td>{summariseRule(rule, sites)}</td>
             <td>

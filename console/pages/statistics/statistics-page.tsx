@@ -9,30 +9,33 @@ import { AsyncContent } from '../../components/async-content.tsx';
 import { downloadFile } from '../../components/files.ts';
 import { PageLayout, Panel, Table } from '../../components/layout.tsx';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
+import { useZones } from '../../components/use-zones.ts';
 import { formatCsv } from '../../format/csv.ts';
 import { startOfRange, TIME_RANGES, type TimeRange } from '../../format/days.ts';
 import { formatNumber, formatPercent } from '../../format/measures.ts';
 import { formatLongDate, formatDateTime, roundDuration, roundDurationUp } from '../../format/times.ts';
 import { userLocale, texts, type Texts } from '../../i18n/texts.ts';
+import { delayTexts } from './delay-texts.ts';
 import { hasData, StatisticsTimeline } from './statistics-timeline.tsx';
 import './statistics.css';
 
 function ZoneStatisticsPanel({ statistics: { zones, totals } }: { readonly statistics: StatisticsResponse }) {
   const t = texts.value.statistics;
   const { locale } = userLocale.value;
+  const { words } = useZones();
   const number = (value: number): string => formatNumber(value, locale);
   const unattributed = zones.reduce((rest, { refused }) => rest - refused, totals.refused);
   return (
-    <Panel id="zones" title={t.byZone}>
+    <Panel id="zones" title={words.by}>
       <Table
         class="cards zones"
-        columns={[t.zone, [t.deviceCount, 'num'], [t.uptime, 'num'], [t.alertsLane, 'num'], [t.rejected, 'num']]}
+        columns={[words.one, [t.deviceCount, 'num'], [t.uptime, 'num'], [t.alertsLane, 'num'], [t.rejected, 'num']]}
       >
         {zones.map(({ zone, devices, availability, alerts, refused }) => (
           <tr key={zone?.id ?? ''}>
             <td>
               {zone === null ? (
-                t.noZone
+                words.outside
               ) : (
                 <a class="name" href={`/devices?zone=${encodeURIComponent(zone.id)}`}>
                   {zone.name}
@@ -78,10 +81,7 @@ function RejectionCodesPanel({ statistics: { refusals } }: { readonly statistics
           <tbody>
             {refusals.map(({ code, count }) => (
               <tr key={code}>
-                <td>
-                  {t.rejections[code]?.[0] ?? code}
-                  <small class="mono">{code}</small>
-                </td>
+                <td title={code}>{t.rejections[code]?.[0] ?? code}</td>
                 <td>
                   <svg class="bar" width={BAR} height={6} aria-hidden="true">
                     <rect width={Math.max(2, (count / maxCount) * BAR)} height={6} fill="var(--trace-quiet)" />
@@ -191,7 +191,7 @@ function describeAlerts({ totals, acknowledged }: StatisticsResponse, t: Texts):
 function describeNotificationDelay({ told: { median_s: medianS } }: StatisticsResponse, t: Texts): string {
   if (medianS === null) return '';
   const { locale } = userLocale.value;
-  return t.statistics.medianDelaySummary(
+  return delayTexts.value.summary(
     medianS < 10 ? `${formatNumber(medianS, locale, 1)} s` : t.span(roundDuration(medianS)),
   );
 }

@@ -5,6 +5,7 @@ import { formatNumber, formatSignificant } from '../../format/measures.ts';
 import { formatTimeOfDay, formatShortDate } from '../../format/times.ts';
 import { ResponsiveSvg } from '../../components/plot.tsx';
 import { userLocale, texts, type Texts } from '../../i18n/texts.ts';
+import { delayTexts } from './delay-texts.ts';
 import { SeverityIconStack } from './severity-icon-stack.tsx';
 
 const LANE = 84;
@@ -172,9 +173,9 @@ function lanesOf(statistics: StatisticsResponse, all: Texts, locale: string): re
       ? []
       : [
           {
-            name: t.medianDelay,
+            name: delayTexts.value.name,
             value: told.median_s === null ? '' : seconds(told.median_s),
-            more: t.slowest(seconds(told.slowest_s)),
+            more: delayTexts.value.slowest(seconds(told.slowest_s)),
             scale: seconds(Math.max(told.slowest_s, 1)),
             draw: ({ x, floor }: LaneLayout) => (
               <>

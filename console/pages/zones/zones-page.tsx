@@ -4,6 +4,7 @@ import { callApi } from '../../api/api.ts';
 import { ApiError } from '../../api/api-error.ts';
 import { currentUser } from '../../api/session.ts';
 import { showToast, showErrorToast } from '../../app/toast.tsx';
+import { BehindMore } from '../../components/behind-more.tsx';
 import { FileButton } from '../../components/file-button.tsx';
 import { readFileAsBase64 } from '../../components/files.ts';
 import { AsyncContent, EmptyState } from '../../components/async-content.tsx';
@@ -12,6 +13,7 @@ import { useZones } from '../../components/use-zones.ts';
 import { siteTexts } from '../../i18n/sites.ts';
 import { texts } from '../../i18n/texts.ts';
 import { hasGlobalRole } from '../../api/permissions.ts';
+import { showsSeismic } from '../../live/overview.ts';
 import { SitesPanel } from './sites-panel.tsx';
 
 export function ZonesPage() {
@@ -20,6 +22,7 @@ export function ZonesPage() {
   /** Changes or validation errors reported for the last imported file. */
   const [notes, setNotes] = useState<readonly string[]>([]);
   const mayChange = currentUser.value?.role === 'admin';
+  const showsZones = showsSeismic.value || areas.length > 0;
   const load = async (file: File): Promise<void> => {
     const body = { name: file.name, content: await readFileAsBase64(file) };
     try {
@@ -44,7 +47,7 @@ export function ZonesPage() {
     </span>
   );
   return (
-    <PageLayout class="zones" title={t.title}>
+    <PageLayout class="zones" title={showsZones ? t.title : siteTexts.value.kinds.sites.many}>
       <SitesPanel />
       {notes.length > 0 && (
         <ul class="panel body" role="alert">
@@ -53,29 +56,31 @@ export function ZonesPage() {
           ))}
         </ul>
       )}
-      <Panel title={siteTexts.value.kinds.zones.many} aside={mayChange && actions}>
-        <AsyncContent from={zones}>
-          {() =>
-            areas.length === 0 ? (
-              <EmptyState title={t.none} hint={t.noneHint} />
-            ) : (
-              <Table class="cards" columns={[t.zone, [t.devices, 'num']]}>
-                {areas.map(({ id, name, devices }) => (
-                  <tr key={id}>
-                    <td>
-                      <a class="name" href={`/settings/zones/${id}`}>
-                        {name}
-                      </a>{' '}
-                      <span class="mono quiet">{id}</span>
-                    </td>
-                    <td class="num">{devices}</td>
-                  </tr>
-                ))}
-              </Table>
-            )
-          }
-        </AsyncContent>
-      </Panel>
+      <BehindMore unless={showsZones} label={siteTexts.value.mapAreas}>
+        <Panel title={siteTexts.value.kinds.zones.many} aside={mayChange && actions}>
+          <AsyncContent from={zones}>
+            {() =>
+              areas.length === 0 ? (
+                <EmptyState title={t.none} hint={t.noneHint} />
+              ) : (
+                <Table class="cards" columns={[t.zone, [t.devices, 'num']]}>
+                  {areas.map(({ id, name, devices }) => (
+                    <tr key={id}>
+                      <td>
+                        <a class="name" href={`/settings/zones/${id}`}>
+                          {name}
+                        </a>{' '}
+                        <span class="mono quiet">{id}</span>
+                      </td>
+                      <td class="num">{devices}</td>
+                    </tr>
+                  ))}
+                </Table>
+              )
+            }
+          </AsyncContent>
+        </Panel>
+      </BehindMore>
     </PageLayout>
   );
 }

@@ -294,12 +294,12 @@ export const RULE_TEMPLATES: readonly RuleTemplate[] = [
     id: 'silence',
     name: 'Silence',
     about:
-      'A probe has sent no temperature for ten minutes. Add the metrics of other probes: each is watched separately.',
+      'A sensor has sent no temperature for ten minutes. Add other metrics if you need them: each is watched separately.',
     rules: [
       {
         kind: 'absence',
         id: 'silent',
-        headline: 'A device is silent',
+        headline: 'No readings',
         scope: { metrics: ['temperature'] },
         severity: 'Moderate',
         absent_s: 600,

@@ -9,6 +9,7 @@ import { buildHealthReport } from '../../../control/system/health/report.ts';
 import { HealthSnapshotReader } from '../../../control/system/health/snapshot.ts';
 import { RULE_TEMPLATES } from '../../../core/detection/rules/rule-templates.ts';
 import { ruleSchema } from '../../../core/detection/rules/rule.ts';
+import { RuleCoverageAnalyser } from '../../../core/health/rule-coverage-analyser.ts';
 import { numberReading } from '../../../testbed/readings/packs.ts';
 import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
 import { ADMIN, refusalOf, valueOf } from '../../../testbed/registry/control.ts';
@@ -64,6 +65,21 @@ test('the health status explains that an untrusted gateway is one vote', async (
   assert.match(
     (await findings()).join('\n'),
     /10 devices share one untrusted gateway \(school\): 1 vote of the 4 needed/,
+  );
+});
+
+test('a device in maintenance is one piece of information, whatever rules watch it', async () => {
+  await region.project();
+  const read = await new HealthSnapshotReader(api.stores).read();
+  const rules = ['a', 'b'].map((id) => thresholdRule({ id, scope: { metrics: ['x'], devices: ['north-1'] } }));
+  const model = new RuleCoverageAnalyser({ ...read.model.registry, rules });
+  const states = { ...(read.lastStates ?? assert.fail()), isInMaintenance: (id: string) => id === 'north-1' };
+  const report = await buildHealthReport(api.stores, { ...read, model, states, lastStates: states }, ADMIN);
+  assert.deepEqual(
+    toHealthResponse(report, 'en')
+      .findings.filter(({ cause }) => cause.includes('north-1'))
+      .map(({ level, title }) => `${level}: ${title}`),
+    ['info: 1 device in maintenance'],
   );
 });
 

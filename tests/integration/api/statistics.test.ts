@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { deviceSchema } from '../../../contracts/api/devices.ts';
 import type { StatisticsResponse } from '../../../contracts/api/statistics.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { HOUR_MS } from '../../../core/time/units.ts';
@@ -66,6 +67,19 @@ test('what was accepted is counted once, by zones, whatever is read again', asyn
   assert.deepEqual([north.totals.readings, north.now.devices, north.zones.length], [30, 1, 1]);
   const nobody = await ask(api, await api.grant({ role: 'viewer', zones: [] }), range);
   assert.deepEqual([nobody.totals.readings, nobody.availability, nobody.zones], [0, null, []]);
+});
+
+test('the uptime of a device counts from its first reading', async () => {
+  await using api = await openApi();
+  const region = await ObservedRegion.open(api.stores);
+  await region.sumUp();
+  const next = ObservedRegion.reopen(api.stores);
+  await next.send(packOfNow('north-1', 1));
+  await next.sumUp();
+  const token = await api.grant({ role: 'viewer', zones: null });
+  const uptimeOf = async (id: string) =>
+    deviceSchema.parse((await api.ask({ path: `/v1/devices/${id}`, token })).body).availability;
+  assert.deepEqual([await uptimeOf('north-1'), await uptimeOf('south-1')], [1, null]);
 });
 
 test('the readings of a device are those of the days of a time zone, also where days begin within an hour of UTC', async () => {

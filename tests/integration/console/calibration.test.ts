@@ -1,26 +1,78 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { after, before, test } from 'node:test';
+import type { Page } from 'puppeteer-core';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { visibleTexts, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
 import { numberReading } from '../../../testbed/readings/packs.ts';
-import { fill, openConsoleBrowser, press, shows } from '../../support/console-browser.ts';
+import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
+import { click, clickOn, fill, openConsoleBrowser, press, shows } from '../../support/console-browser.ts';
+import { eventually } from '../../support/eventually.ts';
 import { ObservedRegion } from '../../support/observed-region.ts';
 import { startRegistryWorker } from '../../support/registry-worker.ts';
-import { openApi } from '../../support/running-api.ts';
+import { openApi, type RunningApi } from '../../support/running-api.ts';
+import { startStoringAlerts } from '../../support/storing-alerts.ts';
 import { SHARD_COUNT } from '../../support/worker-stores.ts';
 
-test('a calibration is recorded on the device page, whose chart then shows corrected values and says so', async () => {
-  await using api = await openApi();
+let api: RunningApi;
+let browser: ConsoleBrowser;
+let page: Page;
+
+const temperature = (value: number) => numberReading('temperature', (Date.now() - 5000) * 1000, value, 'Cel');
+
+before(async () => {
+  api = await openApi();
   await api.stores.redis.set(redisKeys.shardCount, SHARD_COUNT);
-  const region = await ObservedRegion.open(api.stores);
-  await region.send({
-    device: 'north-1',
-    readings: [numberReading('temperature', (Date.now() - 5000) * 1000, 7.8, 'Cel')],
-  });
-  await using _worker = startRegistryWorker(api.stores);
-  await api.signInAs({ handle: 'ana', role: 'operator', zones: null });
-  await using browser = await openConsoleBrowser(api.url);
-  const page = await browser.open(await api.createLink('ana').then((code) => `/#welcome=${code}`));
+  const limit = { scope: { metrics: ['temperature'] }, unit: 'Cel', limit: 30, clear_limit: 29 };
+  const region = await ObservedRegion.open(api.stores, [
+    thresholdRule({ ...limit, id: 'room-limit', headline: 'Too warm', status: 'Actual' }),
+  ]);
+  await using _storing = await startStoringAlerts(api.stores);
+  await region.send(
+    { device: 'north-1', readings: [temperature(7.8)] },
+    { device: 'south-1', readings: [temperature(35)] },
+  );
+  await eventually(async () => assert.equal((await api.stores.database.query('SELECT FROM alerts')).rowCount, 1));
+  await api.signInAs({ handle: 'ana', role: 'admin', zones: null });
+  browser = await openConsoleBrowser(api.url);
+  page = await browser.open(`/devices#welcome=${await api.createLink('ana')}`);
+});
+after(async () => {
+  await browser[Symbol.asyncDispose]();
+  await api[Symbol.asyncDispose]();
+});
+
+const SPECIAL_WORDS =
+  /earthquake|Last minute|Clock|Alert mode|CAP message|Unknown|fridge|cold|excursion|probe|calibrat|premises|MKT|inspection|room-limit/i;
+
+async function showsPlainly(expected: string): Promise<void> {
+  await shows(page, expected, 'main');
+  await eventually(async () => assert.doesNotMatch((await visibleTexts(page, 'main')).join(), SPECIAL_WORDS));
+}
+
+test('the pages of room thermometers fold away the words of earthquakes, cold stores and the API', async () => {
+  await showsPlainly('Latest value');
+  await clickOn(page, '.alert-mark');
+  await showsPlainly('Condition started');
   await browser.go(page, '/devices/north-1');
+  await showsPlainly('Too warm');
+  await browser.go(page, '/rules#add');
+  await showsPlainly('More templates');
+  await click(page, 'More templates');
+  await shows(page, /Earthquake.*Cold chain.*Freezer/s, 'details');
+  await browser.go(page, '/rules/room-limit');
+  await showsPlainly('Save changes');
+  await browser.go(page, '/records');
+  await press(page, 'Show report');
+  await showsPlainly('End of report');
+  await click(page, 'More options');
+  await click(page, 'Report for a cold store');
+  await shows(page, /Premises.*Excursions.*MKT/s, '.report');
+});
+
+test('a calibration is recorded on the device page, whose chart then shows corrected values and says so', async () => {
+  await using _worker = startRegistryWorker(api.stores);
+  await browser.go(page, '/devices/north-1');
+  await click(page, 'Diagnostics and keys');
   await press(page, 'Record a calibration');
   await fill(page, 'Offset', '0.5');
   await fill(page, 'Certificate', '<b>C-1</b>');

@@ -8,6 +8,7 @@ import { loadRoutes } from '../../../control/notifications/routes/stored-route.t
 import { says, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
 import {
   assertForEverybody,
+  chooseTemplate,
   clickOn,
   fill,
   openConsoleBrowser,
@@ -58,7 +59,7 @@ async function pick(label: string, text: string, option: string | RegExp = /^(?!
 }
 
 test('a range rule is one form, is stored only on saving, and needs current workers', async () => {
-  await press(page, 'Cold chain');
+  await chooseTemplate(page, 'Cold chain');
   await says(page, 'Watches 3 devices.');
   await pick('Only these tags', 'fri');
   await says(page, 'Watches 2 devices.');

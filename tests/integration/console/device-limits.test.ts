@@ -13,6 +13,7 @@ import { metricName, numberReading } from '../../../testbed/readings/packs.ts';
 import {
   assertForEverybody,
   choose,
+  chooseTemplate,
   click,
   fill,
   openConsoleBrowser,
@@ -65,7 +66,7 @@ const hold = (urls: RegExp) =>
   }`);
 
 test('a template warns of the freezer, and a save finishes after leaving the page', async () => {
-  await press(page, 'Cold chain');
+  await chooseTemplate(page, 'Cold chain');
   await shows(page, /1 device is already outside.* south-1 −19.5 °C outside the limits .* north-1 4 °C/, '.watched');
   await hold(/rule-sets$/);
   await press(page, 'Save and enable');
@@ -108,11 +109,11 @@ test('an edited rule is not left without asking, and keeps a device typed before
   await asked;
   await hold(/devices\?/);
   await fill(page, 'Only these devices', 'south-1');
-  await press(page, 'Save as version');
+  await press(page, 'Save changes');
   await page.keyboard.press('Tab');
   await page.evaluate('release()');
   await shows(page, 'south-1', '.picker-value');
-  await press(page, 'Save as version');
+  await press(page, 'Save changes');
   await shows(page, 'Version 2 is active');
   const { limit, scope } = valueOf(await findVisibleRule(api.stores, ADMIN, 'temperature-range')).definition;
   assert.deepEqual([limit, scope], [7, { metrics: ['temperature'], devices: ['south-1'] }]);

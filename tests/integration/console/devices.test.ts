@@ -240,7 +240,7 @@ test('the device page says why messages are rejected, clears a position, and rep
   await api.stores.redis.hset(redisKeys.rejections, 'north-1', JSON.stringify([rejection]));
   await browser.load(page, '/devices/north-1');
   assert.equal(await textOf(page, '.page-head .state'), 'Rejected');
-  assert.match(await textOf(page, '.device-notice'), /Record 1, t: the reading is older than 7 days/);
+  assert.match(await textOf(page, '.device-notice'), /Reading 1, time: the reading is older than 7 days/);
   await press(page, 'Edit');
   await type(page, 'Owner', 'Ana');
   await press(page, 'Clear position');

@@ -218,12 +218,12 @@ test('the rule form edits the earthquake options and keeps the others', async ()
   await click(page, 'Adapt to the spacing');
   await click(page, 'Also detect sustained strong motion');
   await type(page, 'Severe from intensity', '6');
-  await press(page, 'Save as version 2');
-  await says(page, 'Save as version 3');
+  await press(page, 'Save changes');
+  await says(page, 'Version 2 is active');
   await browser.load(page, '/rules/earthquake');
   await type(page, 'Required stations', '3');
-  await press(page, 'Save as version 3');
-  await says(page, 'Save as version 4');
+  await press(page, 'Save changes');
+  await says(page, 'Version 3 is active');
   await browser.load(page, '/rules/earthquake');
   const saved = JSON.parse(String(await page.evaluate(`document.querySelector('textarea').value`))) as Record<
     string,

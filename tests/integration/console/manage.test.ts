@@ -5,7 +5,7 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { says, untilLoaded, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
 import { numberReading } from '../../../testbed/readings/packs.ts';
 import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
-import { assertForEverybody, openConsoleBrowser, press, type } from '../../support/console-browser.ts';
+import { assertForEverybody, chooseTemplate, openConsoleBrowser, press, type } from '../../support/console-browser.ts';
 import { ObservedRegion } from '../../support/observed-region.ts';
 import { openApi, type RunningApi } from '../../support/running-api.ts';
 import { runJobs } from '../../support/running-jobs.ts';
@@ -67,14 +67,14 @@ test('a limit is dragged over what the devices have measured, and shows what it 
 test('the second of two people who change one rule is told what changed, and loses nothing typed', async () => {
   const typed = await limitOf(ana);
   await type(ben, 'Alert title', 'The tower shakes');
-  await press(ben, 'Save as version 2');
+  await press(ben, 'Save changes');
   await says(ben, 'Version 2 is active');
 
-  await press(ana, 'Save as version 2');
+  await press(ana, 'Save changes');
   await says(ana, 'another user has saved version 2');
   await says(ana, 'The tower shakes');
   assert.equal(await limitOf(ana), typed);
-  await press(ana, 'Save as version 3');
+  await press(ana, 'Save changes');
   await says(ana, 'Version 3 is active');
   const token = await api.signInAs({ handle: 'cleo' });
   const { definition } = (await api.ask('GET', '/v1/rules/shaking', { token })).body as { definition: object };
@@ -84,7 +84,7 @@ test('the second of two people who change one rule is told what changed, and los
 
 test('a rule from a template can be saved disabled, says so, and is enabled later', async () => {
   await browser.go(ana, '/rules#add');
-  await press(ana, 'Cold chain');
+  await chooseTemplate(ana, 'Cold chain');
   await press(ana, 'Save without enabling');
   await says(ana, 'Disabled: raises no alerts');
   await press(ana, 'Enable');

@@ -22,6 +22,7 @@ test('a name that may mean something else reads yes or no', () => {
 
 test('a state names its metric only if that says more', () => {
   assert.equal(describeBooleanState(true, 'leak', en), 'Leak detected');
+  assert.equal(describeBooleanState(true, 'water_leak', en), 'Leak detected');
   assert.equal(describeBooleanState(false, 'back_door', en), 'Door closed (back_door)');
   assert.equal(describeBooleanState(true, 'constructor', en), undefined);
 });

@@ -6,6 +6,7 @@ import { Icon } from '../../../components/icon.tsx';
 import type { Zones } from '../../../components/use-zones.ts';
 import { gatewayTexts } from '../../../i18n/gateways/texts.ts';
 import { TimeAgo } from '../gateway-status.tsx';
+import { nameOfSource } from '../source-name.ts';
 import { needsMapping, takesSite, type Draft, type InboxRow } from './drafts.ts';
 import { LimitSource } from './inherited-limit.tsx';
 import { findMissedLimit } from './missed-limit.ts';
@@ -37,7 +38,9 @@ export function SensorRow({ row, zones, limits, showsGateway, onChange, onSite, 
   const { sensor, draft } = row;
   const id = sensor.sensor;
   const edit = (change: Partial<Draft>): void => onChange({ ...change, isEdited: true, isSelected: true });
-  const origin = [sensor.product, sensor.source, showsGateway && sensor.gateway].filter(Boolean).join(' · ');
+  const origin = [sensor.product, nameOfSource(sensor.source), showsGateway && sensor.gateway]
+    .filter(Boolean)
+    .join(' · ');
   return (
     <tbody>
       <tr>

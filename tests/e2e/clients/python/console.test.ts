@@ -37,8 +37,9 @@ test('one paste from the console leads to an alert, and works again for replaced
   await using browser = await openConsoleBrowser(platform.consoleUrl);
   const page = await browser.open(await platform.createWelcomeLink());
   const copy = async (): Promise<string> => {
-    await shows(page, 'python3 sensor.py');
-    return await textOf(page, '.example-code code');
+    await click(page, 'Or do it all with one paste');
+    await shows(page, 'python3 sensor.py', '.one-paste code');
+    return await textOf(page, '.one-paste code');
   };
 
   await browser.go(page, '/devices#add');
@@ -49,7 +50,7 @@ test('one paste from the console leads to an alert, and works again for replaced
   const folder = join(devices, 'shelf+1');
   {
     await using _script = paste(commands, home);
-    await shows(page, 'First reading received temperature 4.5 °C To try an alert', '.wait');
+    await shows(page, 'First reading received temperature 21.5 °C To try an alert', '.wait');
   }
   await click(page, 'Set limits');
   await choose(page, 'Limits', 'Freezer');
@@ -58,10 +59,10 @@ test('one paste from the console leads to an alert, and works again for replaced
   await page.waitForSelector('dialog[open] .btn.main:enabled');
   await click(page, 'Save');
   await shows(page, 'Limits saved');
-  await shows(page, '4.5 °C Severe Temperature out of range Set limits', '.wait');
+  await shows(page, '21.5 °C Severe Temperature out of range Set limits', '.wait');
   await appendFile(join(folder, 'sensor.py'), '# My edit\n');
   {
-    await using script = paste(commands.replace(', 4.5,', ', 6.5,'), home);
+    await using script = paste(commands.replace(', 21.5,', ', 6.5,'), home);
     await shows(page, '6.5 °C Severe Temperature out of range', '.wait');
     assert.match(script.output(), /Moved your earlier sensor\.py to .*sensor\.py\.old-/);
   }

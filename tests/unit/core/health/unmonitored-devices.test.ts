@@ -176,8 +176,8 @@ test('two thermometers of one device need their own limits, and to be watched se
     assess([both], [each]).join(),
   );
   assert.deepEqual(
-    texts.map((text) => /another probe that leaves the range|hides a dead one/.exec(text)?.[0]),
-    ['another probe that leaves the range', 'hides a dead one', undefined],
+    texts.map((text) => /another sensor that leaves the range|hides a dead one/.exec(text)?.[0]),
+    ['another sensor that leaves the range', 'hides a dead one', undefined],
   );
 });
 
