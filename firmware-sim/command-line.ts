@@ -62,6 +62,7 @@ function createProgram(onDone: (exitCode: number) => void): Command {
     .option('--speed <x>', 'playback speed factor; for load tests, as it defeats detection (default: 1)')
     .option('--skip <s>', 'seconds to skip at the start of the recording (default: 0)')
     .addOption(new Option('--pack <n>', 'readings per message, instead of --samples').conflicts(['samples', 'replay']))
+    .option('--history-since <ms>', 'with --appliances: first upload their readings since this Unix time, up to a day')
     .option('--transport <name>', 'http, mqtt or both (default: http)')
     .option('--mqtt-url <url>', 'MQTT broker URL (default: MQTT_URL, else mqtt://127.0.0.1:1883)')
     .option(
@@ -88,9 +89,7 @@ function createProgram(onDone: (exitCode: number) => void): Command {
       .option('--fleet <dir>', 'folder that stores fleets between runs (default: .telltale/fleets)')
       .option('--seed <n>', 'random seed for locations, noise and quakes (default: 1)')
       .option('--scenario <name>', `scenario to simulate: ${SCENARIO_NAMES.join(', ')} (default: calm)`)
-      .addOption(
-        new Option('--appliances', "add the demo's fridge and tank").conflicts(['replay', 'managed', 'compact']),
-      )
+      .addOption(new Option('--appliances', "add the demo's slow sensors").conflicts(['replay', 'managed', 'compact']))
       .option('--attack <kind>', `attacks to simulate: ${ATTACK_CHOICES.join(', ')} (default: none)`);
   }
   return program;

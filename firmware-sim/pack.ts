@@ -13,13 +13,20 @@ export interface AccelerationSample {
 /** A reading as the ledger writes it: index into the metrics, Unix microseconds, value. */
 export type PackReading = readonly [metricIndex: number, timeUs: number, value: number];
 
+/** How a value is sent: a boolean is 1 or 0, and a text is an index into `texts`. */
+export type MetricFormat =
+  | { readonly kind: 'number'; readonly unit: string }
+  | { readonly kind: 'boolean' }
+  | { readonly kind: 'text'; readonly texts: readonly string[] };
+
 /** The readings that a device sends in one message (a SenML pack). */
 export interface Pack {
   readonly deviceId: string;
-  readonly unit: string;
+  /** The unit of all metrics, unless the pack has `formats`. */
+  readonly unit?: string;
   readonly metrics: readonly string[];
-  /** The metrics whose 1 and 0 are sent as true and false, without a unit. */
-  readonly booleanMetrics?: readonly string[];
+  /** One for each metric. */
+  readonly formats?: readonly MetricFormat[];
   readonly readings: readonly PackReading[];
   /** Whether to send one compact waveform record per metric instead of one record per reading. */
   readonly isCompact?: boolean;

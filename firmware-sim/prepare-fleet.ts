@@ -29,7 +29,7 @@ interface ScenarioFleetOptions {
   readonly seed: number;
   /** Scenario name, which determines the devices' locations and owners. */
   readonly scenario: string;
-  /** Whether to add the fridge and the tank after the accelerometers. */
+  /** Whether to add the demo's slow sensors after the accelerometers. */
   readonly appliances?: boolean | undefined;
   readonly attack: AttackChoice;
 }

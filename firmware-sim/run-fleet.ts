@@ -77,7 +77,7 @@ export async function runFleet(run: FleetRunOptions): Promise<RunSummary> {
   // Every attacker and managed device adds an abort listener.
   setMaxListeners(0, ended.signal, abandon.signal);
   const measuring = setInterval(() => {
-    for (const pack of run.appliances?.measure(Date.now() * 1000) ?? [])
+    for (const pack of run.appliances?.measure(Date.now()) ?? [])
       devices[run.devices.findLastIndex(({ id }) => id === pack.deviceId)]?.post(pack);
   }, APPLIANCE_PERIOD_S * 1000);
   ended.signal.addEventListener('abort', () => clearInterval(measuring));

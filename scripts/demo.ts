@@ -5,6 +5,7 @@ import { requireRedisUrl } from '../cli/stores/find-stores.ts';
 import { HOUR_MS } from '../core/time/units.ts';
 import { createShutdownSignal } from '../platform/lifecycle/shutdown-signal.ts';
 import { DemoControls, demoSimulatorArgs } from '../runtime/demo/demo-simulator.ts';
+import { readHistoryStartMs } from '../runtime/demo/history-start.ts';
 import { waitForExit } from '../runtime/process/exit-status.ts';
 import { runMain } from '../runtime/process/failure.ts';
 
@@ -18,7 +19,8 @@ const { url, fleet } = new Command('demo')
 await runMain(async () => {
   const redisUrl = await requireRedisUrl();
   const shutdown = once(createShutdownSignal(), 'abort');
-  const simulator = spawn(process.execPath, demoSimulatorArgs(url, fleet), { stdio: 'inherit' });
+  const args = demoSimulatorArgs(url, fleet, await readHistoryStartMs(redisUrl));
+  const simulator = spawn(process.execPath, args, { stdio: 'inherit' });
   const exited = waitForExit(simulator);
   let isStopped = false;
   const stop = async () => {

@@ -1169,6 +1169,7 @@ CREATE TABLE public.demo (
     state text NOT NULL,
     state_changed_at timestamp with time zone DEFAULT now() NOT NULL,
     started_at timestamp with time zone,
+    has_sites boolean DEFAULT false NOT NULL,
     CONSTRAINT demo_singleton_check CHECK (singleton),
     CONSTRAINT demo_state_check CHECK ((state = ANY (ARRAY['installed'::text, 'removing'::text, 'removed'::text])))
 );
@@ -1490,6 +1491,16 @@ CREATE TABLE public.gateways (
     revoked_at timestamp with time zone,
     ignored_sensors text[] DEFAULT '{}'::text[] NOT NULL,
     CONSTRAINT gateways_id_check CHECK ((id ~ '^[a-z0-9][a-z0-9-]{0,63}$'::text))
+);
+
+--
+-- Name: installation; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.installation (
+    singleton boolean DEFAULT true NOT NULL,
+    monitors text NOT NULL,
+    CONSTRAINT installation_singleton_check CHECK (singleton)
 );
 
 --
@@ -2460,6 +2471,13 @@ ALTER TABLE ONLY public.gateways
 
 ALTER TABLE ONLY public.gateways
     ADD CONSTRAINT gateways_token_hash_key UNIQUE (token_hash);
+
+--
+-- Name: installation installation_pkey; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.installation
+    ADD CONSTRAINT installation_pkey PRIMARY KEY (singleton);
 
 --
 -- Name: invitations invitations_code_hash_key; Type: CONSTRAINT; Schema: public; Owner: -

@@ -218,6 +218,13 @@ const PAGES: readonly ConsolePage[] = [
     Page: lazy(async () => (await import('../pages/map-settings/map-settings-page.tsx')).MapSettingsPage),
   },
   {
+    path: '/settings/setup',
+    section: 'settings',
+    isAllowed: () => hasGlobalRole('admin'),
+    name: (texts) => texts.frame.setup,
+    Page: lazy(async () => (await import('../pages/setup/setup-page.tsx')).SetupPage),
+  },
+  {
     path: '/settings/jobs',
     section: 'settings',
     name: (texts) => texts.jobs.title,

@@ -76,6 +76,7 @@ export const en = {
     notifications: 'Notifications',
     map: 'Map',
     streetMap: 'Street map',
+    setup: 'Set-up',
     publicPage: 'Public page',
     morePages: 'More pages',
     morePagesHint: 'The navigation does not list these pages at present.',

@@ -84,6 +84,7 @@ export const es: Texts = {
     notifications: 'Notificaciones',
     map: 'Mapa',
     streetMap: 'Mapa de calles',
+    setup: 'Primeros pasos',
     publicPage: 'Página pública',
     morePages: 'Más páginas',
     morePagesHint: 'La navegación no muestra estas páginas por ahora.',

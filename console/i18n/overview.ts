@@ -40,31 +40,6 @@ const en = {
     noisy: 'Noisier than the others',
     none: 'No station has sent ground motion yet',
   },
-  setup: {
-    title: 'Set up Telltale',
-    progress: (done: number, total: number) => `${done} of ${total} done`,
-    dismiss: 'Dismiss',
-    done: 'Done',
-    device: {
-      title: 'Add a device',
-      todo: 'Register a sensor and get its key.',
-      pending: 'Waiting for the first reading.',
-    },
-    rule: { title: 'Enable a rule', todo: 'Choose when to raise an alert.', pending: 'No alert rule is enabled.' },
-    channel: {
-      title: 'Add a channel',
-      todo: 'Choose how people are notified.',
-      pending: 'No enabled route uses an enabled channel yet.',
-    },
-    notices: {
-      title: 'Get health notices',
-      hint: 'Nobody is told if detection fails. Add an email channel, and your email address in your profile.',
-    },
-    test: 'Send a test alert',
-    testNeedsChannel: 'Needs a channel.',
-    testVia: (channels: string) => `Sends a test message via ${channels}.`,
-    town: 'Warn a town of earthquakes',
-  },
   town: {
     titles: {
       town: 'Plan the town',
@@ -137,35 +112,6 @@ const es: typeof en = {
     flat: 'Señal plana',
     noisy: 'Más ruido que las demás',
     none: 'Ninguna estación ha enviado aún movimiento del suelo',
-  },
-  setup: {
-    title: 'Configure Telltale',
-    progress: (done, total) => `${done} de ${total} completados`,
-    dismiss: 'Ocultar',
-    done: 'Hecho',
-    device: {
-      title: 'Añadir un dispositivo',
-      todo: 'Registre un sensor y obtenga su clave.',
-      pending: 'Esperando la primera lectura.',
-    },
-    rule: {
-      title: 'Activar una regla',
-      todo: 'Elija cuándo se genera una alerta.',
-      pending: 'No hay ninguna regla de alerta activa.',
-    },
-    channel: {
-      title: 'Añadir un canal',
-      todo: 'Elija cómo se notifica a las personas.',
-      pending: 'Ninguna ruta activa usa aún un canal activo.',
-    },
-    notices: {
-      title: 'Recibir avisos de estado',
-      hint: 'Nadie se entera si falla la detección. Añada un canal de correo, y su dirección en su perfil.',
-    },
-    test: 'Enviar una alerta de prueba',
-    testNeedsChannel: 'Requiere un canal.',
-    testVia: (channels) => `Envía un mensaje de prueba por ${channels}.`,
-    town: 'Avisar de sismos a una localidad',
   },
   town: {
     titles: {

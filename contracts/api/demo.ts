@@ -8,7 +8,10 @@ export type DemoState = z.infer<typeof demoStateSchema>;
 export const demoRemovalSchema = z.object({
   state: demoStateSchema,
   devices: z.array(z.string()),
+  /** Includes the limits that users have set for the demo's devices and sites. */
   rules: z.array(z.string()),
+  /** The names of the sites that only the demo uses. Present if there are any. */
+  sites: z.array(z.string()).optional(),
   /** Alerts to which only demo devices contributed. */
   alerts: z.int(),
   kept: z.object({

@@ -12,12 +12,14 @@ const setupStepSchema = z.enum(['todo', 'pending', 'done']);
 const setupSchema = z.object({
   /** `pending` until a device has sent a reading. Demo devices and rules do not count. */
   device: setupStepSchema,
-  /** `pending` while no rule that raises alerts is enabled. */
+  /** `pending` while no rule that raises alerts is enabled. The offline switch does not count. */
   rule: setupStepSchema,
   /** `pending` while no enabled route uses an enabled channel. */
   channel: setupStepSchema,
   /** `done` once a test was delivered through one of `channels`. */
   test_alert: setupStepSchema,
+  /** `done` once a report is scheduled. Present if the installation monitors a cold store. */
+  report: setupStepSchema.optional(),
   /** Enabled channels that an enabled route uses. */
   channels: z.array(namedRefSchema),
 });

@@ -8,6 +8,8 @@ export const demoStatusSchema = z.object({
   /** Unix milliseconds. */
   first_quake_ms: z.number(),
   quake_every_ms: z.number().positive(),
+  /** Present while earthquakes are not repeated: see `redisKeys.demoOnRequest`. */
+  on_request: z.literal(true).optional(),
 });
 export type DemoStatus = z.infer<typeof demoStatusSchema>;
 

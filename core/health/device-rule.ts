@@ -53,8 +53,9 @@ export function checkDeviceRuleHealth(rule: DeviceRule, input: DeviceRuleHealthI
     if (disabled.length > 0)
       return [{ code: 'devices-disabled', level: 'problem', facts: truncateDeviceList(disabled) }];
     if (unsent.length > 0) return [...unsent, ...checkUnmonitoredDevices(rule, input.leftOut)];
-    // A limit also waits for future devices, and those of today may all have a nearer one.
-    if (usable.length === 0 && isLimit(rule) && rule.limit_for !== 'device') return [];
+    // A limit also waits for future devices, and those of today may all have a nearer one or be simulated.
+    const isWaiting = usable.every(({ status }) => status === 'Exercise');
+    if (isWaiting && isLimit(rule) && rule.limit_for !== 'device') return [];
     const missing = input.isNewInstallation ? 'setup' : 'problem';
     return [
       usable.length > 0

@@ -9,6 +9,7 @@ import { MIN_WARNING_INTENSITY } from '../seismology/intensity.ts';
 import { maxIntensityInArea, intensityRingsForMagnitude, type ShakingEstimate } from '../seismology/shaking.ts';
 import { RuleDeviceCoverage, type RuleDevicesByEligibility } from './coverage.ts';
 import type { AlertLocation } from './delivery.ts';
+import { withDemoLimitsAsExercises } from './demo-limits.ts';
 import { canDeviceRaiseStatus, checkDeviceRuleHealth, checkDelay } from './device-rule.ts';
 import type { DeviceStates } from './device-states.ts';
 import type { Finding, FleetDevice } from './finding.ts';
@@ -85,7 +86,8 @@ export class RuleCoverageAnalyser {
 
   constructor(registry: RegistrySnapshot) {
     this.registry = registry;
-    this.#coverage = new RuleDeviceCoverage(registry.rules, registry.devices, registry.disabledDevices);
+    const rules = withDemoLimitsAsExercises(registry.rules, [...registry.devices, ...(registry.disabledDevices ?? [])]);
+    this.#coverage = new RuleDeviceCoverage(rules, registry.devices, registry.disabledDevices);
     this.alerting = [...this.#coverage.rules.values()]
       .filter((rule) => rule.enabled && !isExemption(rule) && (rule.kind === 'quorum' || rule.emits === 'alert'))
       .sort((a, b) => a.id.localeCompare(b.id));

@@ -1,4 +1,5 @@
 import { isRecoveryInMaintenance } from '../alerts/continuation.ts';
+import { DEMO_SENSOR_IDS } from '../demo/demo-sensors.ts';
 import { policyOf } from './choose-policy.ts';
 import type { RequiredNotification, DeliveryScope } from './delivery-plan.ts';
 import { deliveryDestinationKey, isDeliverySettled, type Delivery } from './delivery.ts';
@@ -24,7 +25,13 @@ import {
   type RouteEntry,
 } from './routing.ts';
 import { applyAlertStormLimit, isSummaryTooLate } from './storm.ts';
-import { firstChangeAfterMs, toZonedAlert, type TrackedAlertVersion, type TrackedAlert } from './tracked-alert.ts';
+import {
+  firstChangeAfterMs,
+  isFoundLate,
+  toZonedAlert,
+  type TrackedAlertVersion,
+  type TrackedAlert,
+} from './tracked-alert.ts';
 
 export interface DeliveryPlanContext extends PlanningContext {
   readonly handovers: Handovers;
@@ -97,6 +104,10 @@ function match(
   return { version: first.version, sinceMs: nowMs, reach: route.reach };
 }
 
+/** The incidents that the demo's sensors upload with their history are only there to be looked at. */
+const isDemoHistory = (alert: TrackedAlert): boolean =>
+  isFoundLate(alert) && alert.latest.status === 'Exercise' && DEMO_SENSOR_IDS.includes(alert.subject);
+
 class RoutePlanner {
   readonly #context: DeliveryPlanContext;
   readonly #alert: TrackedAlert;
@@ -130,6 +141,7 @@ class RoutePlanner {
     const { routing, plan } = this.#context;
     // A past alert goes to people only: a machine would actuate something for a condition that has ended.
     const isAllowed = (id: string): boolean => {
+      if (isDemoHistory(this.#alert)) return false;
       const { isMachine, followsMaintenance = false } = routing.channels.get(id) ?? {};
       const isWanted = followsMaintenance && isRecoveryInMaintenance(this.#alert.latest);
       return this.#alert.isPast !== true || isMachine === false || isWanted;

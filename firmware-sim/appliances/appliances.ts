@@ -1,48 +1,53 @@
+import { DEMO_SENSORS, type DemoSensorId } from '../../core/demo/demo-sensors.ts';
 import type { DevicePlacement } from '../fleet/create-device.ts';
 import type { Pack } from '../pack.ts';
 import { Fridge } from './fridge.ts';
-import { Tank } from './tank.ts';
+import { createHistory } from './history.ts';
+import { SENSOR_METRICS, type SensorMetric } from './sensor-metrics.ts';
+import { createSensorPack } from './sensor-pack.ts';
 
-/** The ids continue the stations' numbers, so that they are unlikely to be a user's. deploy/demo/rules.json names them. */
-const FRIDGE_ID = 'demo-51-fridge';
-const TANK_ID = 'demo-52-tank';
-const KITCHEN = { site: 'Demo', owner: 'demo-owner-51', lat: 16.87, lon: -99.87 };
+const FRIDGE_ID: DemoSensorId = 'demo-51-fridge';
+const PREMISES = { owner: 'demo-owner-51', lat: 16.87, lon: -99.87 };
 
-export const APPLIANCE_PLACEMENTS: readonly DevicePlacement[] = [
-  { id: FRIDGE_ID, name: 'Demo fridge', ...KITCHEN },
-  { id: TANK_ID, name: 'Demo tank', ...KITCHEN },
-];
+export const APPLIANCE_PLACEMENTS: readonly DevicePlacement[] = DEMO_SENSORS.map((sensor) => ({
+  ...sensor,
+  ...PREMISES,
+}));
+
+/** The fridge reports in every period, so that its door responds at once. */
 export const APPLIANCE_PERIOD_S = 2;
-
-const toTenths = (value: number): number => Math.round(value * 10) / 10;
+/** The other sensors take turns, which keeps a day of their readings small. */
+const PERIODS_PER_TURN = 10;
 
 /** The demo's slow sensors. */
 export class Appliances {
   readonly fridge = new Fridge();
-  readonly #tank = new Tank();
+  readonly #historySinceMs: number | undefined;
+  #period = 0;
 
-  /** Advances by one period, and returns a pack for each appliance. */
-  measure(timeUs: number): readonly Pack[] {
+  /** @param historySinceMs when the sensors last reported; undefined sends no history */
+  constructor(historySinceMs?: number) {
+    this.#historySinceMs = historySinceMs;
+  }
+
+  /** Advances by one period, and returns the packs that are due. In the first, every sensor reports, after its history. */
+  measure(timeMs: number): readonly Pack[] {
+    const isFirst = this.#period === 0;
+    const turn = this.#period % PERIODS_PER_TURN;
+    this.#period += 1;
     this.fridge.advance(APPLIANCE_PERIOD_S);
-    this.#tank.advance(APPLIANCE_PERIOD_S);
-    return [
-      {
-        deviceId: FRIDGE_ID,
-        unit: 'Cel',
-        metrics: ['temperature', 'door'],
-        booleanMetrics: ['door'],
-        readings: [
-          [0, timeUs, toTenths(this.fridge.temperature)],
-          [1, timeUs, Number(this.fridge.isDoorOpen)],
-        ],
-      },
-      {
-        deviceId: TANK_ID,
-        unit: '/100',
-        // Not `level`: a user's rule for a level in metres would be refused while only this device sends one.
-        metrics: ['fill_level'],
-        readings: [[0, timeUs, toTenths(this.#tank.levelPercent)]],
-      },
-    ];
+    const due = DEMO_SENSORS.filter(
+      ({ id }, index) => isFirst || id === FRIDGE_ID || index % PERIODS_PER_TURN === turn,
+    );
+    const live = due.map(({ id }) =>
+      createSensorPack(id, SENSOR_METRICS[id], [timeMs], (metric) => this.#valueOf(id, metric, timeMs)),
+    );
+    if (!isFirst || this.#historySinceMs === undefined) return live;
+    return [...createHistory(this.#historySinceMs, timeMs), ...live];
+  }
+
+  #valueOf(id: DemoSensorId, { name, curve }: SensorMetric, timeMs: number): number {
+    if (id !== FRIDGE_ID) return curve(timeMs);
+    return name === 'door' ? Number(this.fridge.isDoorOpen) : this.fridge.temperature;
   }
 }

@@ -79,6 +79,7 @@ export const runOptionsSchema = z
     /** Readings per pack; overrides `samples`. */
     pack: integer(1, 1000).optional(),
     quakeAfter: number(0, MAX_DURATION_S, ' s').default(15),
+    historySince: integer(0, Number.MAX_SAFE_INTEGER).optional(),
     quakeEvery: number(0, MAX_DURATION_S, ' s').default(0),
     speed: number(0.01, 1000, '').optional(),
     skip: number(0, MAX_DURATION_S, ' s').optional(),

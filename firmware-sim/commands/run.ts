@@ -80,8 +80,8 @@ function createSchedule(options: RunOptions, sites: readonly FleetDevice[], star
   return quakes;
 }
 
-function createAppliances(): Appliances {
-  const appliances = new Appliances();
+function createAppliances({ historySince }: RunOptions): Appliances {
+  const appliances = new Appliances(historySince);
   process.on(OPEN_DOOR_SIGNAL, () => appliances.fridge.openDoor());
   return appliances;
 }
@@ -131,7 +131,7 @@ export async function runSimulation(options: RunOptions): Promise<number> {
       attackers,
       reserved,
       source,
-      appliances: options.appliances === true ? createAppliances() : undefined,
+      appliances: options.appliances === true ? createAppliances(options) : undefined,
       tally,
       attackTally,
       drainS,

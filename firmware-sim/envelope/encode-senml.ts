@@ -1,6 +1,6 @@
 import { powerOfTen } from '../../core/telemetry/decimal.ts';
 import { toCompactRecords } from '../../core/telemetry/senml/compact.ts';
-import type { Pack } from '../pack.ts';
+import type { MetricFormat, Pack } from '../pack.ts';
 
 type SenmlRecord = Readonly<Record<string, unknown>>;
 
@@ -31,19 +31,21 @@ function compactRecordsOf({ deviceId, unit, metrics, readings }: Pack): readonly
   return [{ bn: `${deviceId}:`, bt: baseUs / 1e6, bu: unit, ...first }, ...others];
 }
 
-function plainRecordsOf({ deviceId, unit, metrics, booleanMetrics, readings }: Pack): readonly SenmlRecord[] {
+function plainRecordsOf({ deviceId, unit, metrics, formats, readings }: Pack): readonly SenmlRecord[] {
   const baseUs = readings[0]?.[1] ?? 0;
-  // SenML's base unit applies to every record, so a pack with booleans gives each number its own unit.
-  const [baseUnit, ownUnit] = booleanMetrics === undefined ? [{ bu: unit }, {}] : [{}, { u: unit }];
-  return readings.map(([metricIndex, timeUs, value], index) => {
-    const name = metrics[metricIndex] ?? '';
-    return {
-      ...(index === 0 && { bn: `${deviceId}:`, bt: baseUs / 1e6, ...baseUnit }),
-      n: name,
-      ...(booleanMetrics?.includes(name) === true ? { vb: value === 1 } : { v: value, ...ownUnit }),
-      ...(timeUs !== baseUs && { t: (timeUs - baseUs) / 1e6 }),
-    };
-  });
+  return readings.map(([metricIndex, timeUs, value], index) => ({
+    ...(index === 0 && { bn: `${deviceId}:`, bt: baseUs / 1e6, ...(unit !== undefined && { bu: unit }) }),
+    n: metrics[metricIndex] ?? '',
+    ...valueFieldsOf(value, formats?.[metricIndex]),
+    ...(timeUs !== baseUs && { t: (timeUs - baseUs) / 1e6 }),
+  }));
+}
+
+function valueFieldsOf(value: number, format: MetricFormat | undefined): SenmlRecord {
+  if (format === undefined) return { v: value };
+  if (format.kind === 'boolean') return { vb: value === 1 };
+  if (format.kind === 'text') return { vs: format.texts[value] };
+  return { v: value, u: format.unit };
 }
 
 export function encodeSenml(pack: Pack): Uint8Array {

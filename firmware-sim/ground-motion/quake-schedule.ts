@@ -26,7 +26,7 @@ const MIN_REACH_DEG = 0.05;
 export class QuakeSchedule {
   readonly #options: QuakeScheduleOptions;
   readonly #active = new Map<number, Quake>();
-  /** Origin times of quakes added on request. */
+  /** Origin times of quakes added on request, in order. */
   readonly #extraMs: number[] = [];
   readonly #lat: Range;
   readonly #lon: Range;
@@ -68,7 +68,10 @@ export class QuakeSchedule {
     const last = everyMs === 0 ? 0 : Math.floor((toMs - firstMs) / everyMs);
     const all = [];
     for (let number = first; number <= last; number += 1) all.push({ number, originMs: firstMs + number * everyMs });
-    for (const [index, originMs] of this.#extraMs.entries()) all.push({ number: -1 - index, originMs });
+    // This runs for every sample, and the demo adds a quake every few minutes for as long as it runs.
+    const past = this.#extraMs.findLastIndex((originMs) => originMs < fromMs) + 1;
+    for (const [index, originMs] of this.#extraMs.slice(past).entries())
+      all.push({ number: -1 - past - index, originMs });
     return all.filter(({ originMs }) => originMs >= fromMs && originMs <= toMs);
   }
 

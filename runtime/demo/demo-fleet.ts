@@ -4,6 +4,7 @@ import { startProcess, type RunningProcess } from '../process/running-process.ts
 import { withoutTelltaleSettings, type StackConnections } from '../settings/environment.ts';
 import type { LocalStack } from '../stack.ts';
 import { DemoControls, demoSimulatorArgs } from './demo-simulator.ts';
+import { readHistoryStartMs } from './history-start.ts';
 
 const DRAIN_DEADLINE_MS = 30_000;
 
@@ -51,13 +52,14 @@ export class DemoFleet {
 export async function startDemoFleet(stack: LocalStack, options: DemoFleetOptions): Promise<DemoFleet> {
   const audit = options.counted ? new DataLossChecker(options.stores.databaseUrl) : undefined;
   if (audit !== undefined) stack.onClose(audit);
+  const historySinceMs = await readHistoryStartMs(options.stores.redisUrl);
   const running = await stack.startSupervised((guard) =>
     startProcess(
       {
         name: 'firmware-sim',
         command: process.execPath,
         args: [
-          ...demoSimulatorArgs(options.ingestUrl, options.fleetFolder),
+          ...demoSimulatorArgs(options.ingestUrl, options.fleetFolder, historySinceMs),
           ...(audit === undefined ? [] : ['--ledger', '/dev/fd/3']),
         ],
         env: withoutTelltaleSettings(process.env),

@@ -1,5 +1,6 @@
 import {
   DEMO_STATUS_TTL_S,
+  nextSimulatedQuakeMs,
   OPEN_DEMO_DOOR_COMMAND,
   OPEN_DOOR_SIGNAL,
   START_DEMO_QUAKE_COMMAND,
@@ -22,12 +23,19 @@ const FIRST_QUAKE_S = 15;
 const QUAKE_INTERVAL_S = 180;
 const HEARTBEAT_INTERVAL_MS = (DEMO_STATUS_TTL_S * 1000) / 3;
 
-/** Node's arguments that run the demo's simulator until it is stopped. */
-export const demoSimulatorArgs = (ingestUrl: string, fleetFolder: string): readonly string[] => [
+/**
+ * Node's arguments that run the demo's simulator until it is stopped. `DemoControls` starts every earthquake but the first.
+ * @param historySinceMs when its sensors last reported
+ */
+export const demoSimulatorArgs = (
+  ingestUrl: string,
+  fleetFolder: string,
+  historySinceMs: number,
+): readonly string[] => [
   compiledProgramPath('firmware-sim/main.js'),
   ...['run', '--json', '--url', ingestUrl, '--fleet', fleetFolder],
   ...[...DEMO_FLEET_ARGS, '--rate', '1', '--duration', '0'],
-  ...['--quake-after', String(FIRST_QUAKE_S), '--quake-every', String(QUAKE_INTERVAL_S)],
+  ...['--quake-after', String(FIRST_QUAKE_S), '--history-since', String(historySinceMs)],
 ];
 
 interface Simulator {
@@ -35,11 +43,13 @@ interface Simulator {
   readonly stop: () => Promise<unknown>;
 }
 
-/** Advertises the running simulator in Redis and forwards demo commands (quake, door, stop) to it. */
+/** Advertises the running simulator in Redis, repeats its earthquake, and forwards demo commands (quake, door, stop) to it. */
 export class DemoControls implements AsyncDisposable {
   readonly #redis: Redis;
   readonly #subscriber: RedisConnection;
   readonly #heartbeatTimer: NodeJS.Timeout;
+  #quakeTimer: NodeJS.Timeout | undefined;
+  #isOnRequest = false;
 
   constructor(redisUrl: string, simulator: Simulator) {
     const demo: DemoStatus = {
@@ -59,14 +69,29 @@ export class DemoControls implements AsyncDisposable {
     // The client resubscribes automatically after a reconnect.
     this.#subscriber.subscribe(databaseScopedChannel(this.#subscriber, redisChannels.demo)).catch(() => undefined);
     const heartbeat = (): void => {
-      this.#redis.set(redisKeys.demo, JSON.stringify(demo), 'EX', DEMO_STATUS_TTL_S).catch(() => undefined);
+      const status = JSON.stringify({ ...demo, ...(this.#isOnRequest && { on_request: true }) });
+      this.#redis.set(redisKeys.demo, status, 'EX', DEMO_STATUS_TTL_S).catch(() => undefined);
+      this.#redis.exists(redisKeys.demoOnRequest).then(
+        (count) => (this.#isOnRequest = count === 1),
+        () => undefined,
+      );
     };
     heartbeat();
     this.#heartbeatTimer = setInterval(heartbeat, HEARTBEAT_INTERVAL_MS);
+    this.#repeatQuake(demo, demo.first_quake_ms, simulator);
+  }
+
+  #repeatQuake(demo: DemoStatus, lastMs: number, simulator: Simulator): void {
+    const nextMs = nextSimulatedQuakeMs(demo, Math.max(lastMs + 1, Date.now()));
+    this.#quakeTimer = setTimeout(() => {
+      if (!this.#isOnRequest) simulator.signal('SIGUSR2');
+      this.#repeatQuake(demo, nextMs, simulator);
+    }, nextMs - Date.now());
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     clearInterval(this.#heartbeatTimer);
+    clearTimeout(this.#quakeTimer);
     await this.#redis.del(redisKeys.demo).catch(() => undefined);
     this.#subscriber.disconnect();
     this.#redis.disconnect();

@@ -38,7 +38,7 @@ export function formatReadyMessage(
     `  logs       ${shownFolder}/logs`,
     'skippedBecause' in run.demo
       ? `  demo       off (${run.demo.skippedBecause})`
-      : '  demo       a simulated fridge and tank, and an earthquake in 15 s, then every 3 minutes; "telltale demo remove" deletes the demo',
+      : '  demo       12 simulated sensors, and an earthquake in 15 s; "telltale demo remove" deletes the demo',
     ...(anonymous === 'everything' || tokens !== undefined
       ? []
       : [

@@ -52,7 +52,9 @@ export const workerSettings = {
     ),
   TELLTALE_WORKER_KEEP_DEMO_MINUTES: integerSetting(2, 525_600)
     .default(30)
-    .describe("minutes to keep the readings and alerts of the [demo](get-started.md#the-demo)'s simulated devices"),
+    .describe(
+      "minutes to keep the readings and alerts of the [demo](get-started.md#the-demo)'s stations; its sensors keep at least 25 hours",
+    ),
   TELLTALE_WORKER_BATCH_READINGS: integerSetting(1, 100_000)
     .default(40_000)
     .describe('maximum readings stored in one statement; long strings count as several'),

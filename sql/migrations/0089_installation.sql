@@ -6,6 +6,10 @@ CREATE TABLE installation (
   monitors text NOT NULL
 );
 
+-- Whether the demo has added its sites. It does so once, so that a deleted site stays away.
+ALTER TABLE demo ADD COLUMN has_sites boolean NOT NULL DEFAULT false;
+
 -- Down Migration
 
+ALTER TABLE demo DROP COLUMN has_sites;
 DROP TABLE installation;

@@ -140,8 +140,11 @@ test('a cold store is set up and run from the browser', async (t) => {
     Fridge,
     Fridge,
   ];
-  await shows(page, '0 of 4 done');
-  await click(page, 'Add a device');
+  await click(page, 'A cold store');
+  await click(page, 'Alert when any device goes offline');
+  await click(page, 'Continue');
+  await shows(page, '0 of 5 done');
+  await click(page, 'Add a thermometer');
   for (const [index, fridge] of fridges.entries()) {
     if (index > 0) await click(page, 'Add another');
     await add(fridge);
@@ -157,8 +160,8 @@ test('a cold store is set up and run from the browser', async (t) => {
 
   // Set the range.
   await click(page, 'Home');
-  await shows(page, '1 of 4 done');
-  await click(page, 'Enable a rule');
+  await shows(page, '1 of 5 done');
+  await browser.go(page, '/rules#add');
   await chooseTemplate(page, 'Cold chain');
   await fill(page, 'Lower limit', '2');
   await fill(page, 'Upper limit', '8');
@@ -169,7 +172,7 @@ test('a cold store is set up and run from the browser', async (t) => {
 
   // Email two colleagues.
   await click(page, 'Home');
-  await shows(page, '2 of 4 done');
+  await shows(page, '2 of 5 done');
   await click(page, 'Add a channel');
   await shows(page, 'No channels yet');
   await click(page, 'Add a channel');
@@ -186,7 +189,7 @@ test('a cold store is set up and run from the browser', async (t) => {
   await click(page, 'Save');
   await shows(page, /Alerts to ana.+ben/);
   await click(page, 'Home');
-  await shows(page, '3 of 5 done');
+  await shows(page, '3 of 6 done');
   await click(page, 'Send a test alert');
   await shows(page, 'Test delivered via Email to ana');
   assert.deepEqual(
@@ -208,7 +211,7 @@ test('a cold store is set up and run from the browser', async (t) => {
   await shows(page, 'Email address confirmed');
   await click(page, 'Home');
   await showsTile('Fridge 1');
-  await page.waitForSelector('::-p-text(Set up Telltale)', { hidden: true, timeout: DEADLINE_MS });
+  await shows(page, /4 of 5 done\s+Email a report/, '.setup');
   for (const { name, sent } of fridges) await showsTile(`${name} ${sent[0]?.value} °C`);
   await showsTile('Allowed 2 °C to 8 °C');
 

@@ -78,18 +78,22 @@ test('with a private alert stream and mutual TLS, npm start runs, one button ope
     await press(page, 'Open fridge door');
     await shows(page, /Exercise: (Door left open|Too warm)/, '[data-device="demo-51-fridge"]');
     await shows(page, /%/, '[data-device="demo-52-tank"]');
+    await eventually(
+      async () => assert.equal(await count(`alerts WHERE past AND status = 'Exercise'`), 4),
+      DEADLINE_MS,
+    );
     await press(page, 'Remove demo');
-    await says(page, '52 simulated devices and their readings');
+    await says(page, '62 simulated devices and their readings');
     await shows(page, /Rules: .*Door left open/, '.demo-preview');
     await assertForEverybody(page);
-    assert.equal(await count('devices WHERE NOT disabled'), 52);
+    assert.equal(await count('devices WHERE NOT disabled'), 62);
     await clickOn(page, 'dialog .btn.main');
     await page.waitForSelector('dialog', { hidden: true });
     assert.deepEqual(browser.faults, []);
   }
   await telltale('demo', 'remove', '--yes');
   await eventually(async () => assert.equal(await publicStatus('/v1/public'), 404));
-  for (const table of ['devices', 'rules', 'readings', 'chunks', 'readings_minute', 'alerts'])
+  for (const table of ['devices', 'rules', 'zones', 'readings', 'chunks', 'readings_minute', 'alerts'])
     assert.equal(await count(table), 0, table);
   // The notifier's probe reaches the broadcaster over mutual TLS.
   await eventually(

@@ -128,7 +128,9 @@ test('a town without a sensor plans and connects public stations, warns its resi
 });
 
 async function planTown(page: Page, { fdsn, seedlink }: Centre): Promise<void> {
-  await click(page, 'Warn a town of earthquakes');
+  await click(page, 'Earthquakes');
+  await click(page, 'Alert when any device goes offline');
+  await click(page, 'Continue');
   await shows(page, '0 of 6 done');
   await click(page, 'Plan the town');
   await fill(page, 'Find a town', 'Walnut Creek');

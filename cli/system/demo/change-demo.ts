@@ -50,7 +50,7 @@ export async function runRemoveDemo(options: RemoveDemoOptions): Promise<void> {
   });
 }
 
-function describe({ devices, rules, alerts, kept }: DemoRemoval): readonly string[] {
+function describe({ devices, rules, sites, alerts, kept }: DemoRemoval): readonly string[] {
   const range =
     devices.length === 0 ? '' : ` (${devices[0] ?? ''} to ${devices.at(-1) ?? ''}), with all their readings`;
   const keptLines = [
@@ -63,6 +63,7 @@ function describe({ devices, rules, alerts, kept }: DemoRemoval): readonly strin
     'To be deleted:',
     `  simulated devices: ${devices.length}${range}`,
     `  rules: ${rules.join(', ') || 'none'}`,
+    ...(sites === undefined ? [] : [`  sites: ${sites.join(', ')}`]),
     `  alerts: ${alerts}`,
     ...(keptLines.length === 0 ? [] : ['To be kept:', ...keptLines]),
   ];

@@ -15,6 +15,7 @@ import { connectToDatabase } from '../backup/database.ts';
 import { requireStoppedServices } from '../backup/restore-live-state.ts';
 import { openRunningStores, type BackupStores, type StoreOpener } from '../backup/stores.ts';
 import { planRollback, type RollbackPlan } from './plan-rollback.ts';
+import { ROLLBACK_LOSSES } from './rollback-checks.ts';
 
 export interface RollbackOptions extends OutputOptions {
   readonly to?: string;
@@ -66,12 +67,20 @@ async function attemptRollback(session: pg.Client, redis: Redis): Promise<Rollba
     await session.query('ROLLBACK');
     return plan;
   }
+  await deleteLosses(session, plan);
   await undoMigrations(session, plan.migrations);
   // Makes the next worker rebuild the projection. That is harmless for either release, so it precedes the commit: no
   // crash leaves the old schema with the new projection.
   await redis.del(redisKeys.registryVersion, redisKeys.registryNamedVersion);
   await session.query('COMMIT');
   return plan;
+}
+
+async function deleteLosses(session: pg.Client, { migrations }: RollbackPlan): Promise<void> {
+  for (const { migration, deletion } of ROLLBACK_LOSSES) {
+    const isApplied = migration === undefined || migrations.includes(migration);
+    if (deletion !== undefined && isApplied) await session.query(deletion);
+  }
 }
 
 /** PostgreSQL's connections count only beside an empty Redis, because a pooler keeps those of stopped services. */

@@ -1,3 +1,10 @@
+import {
+  DEMO_ONLY_SITES_SQL,
+  IDLE_OFFLINE_SWITCH_SQL,
+  IS_DEMO_DEVICE_LIMIT_SQL,
+  IS_OFFLINE_SWITCH_SQL,
+} from '../../../control/system/demo/demo-belongings.ts';
+
 export interface RollbackCheck {
   /** The migration that `sql` needs, without `.sql`. The check is skipped on a database that lacks it. */
   readonly migration?: string;
@@ -10,6 +17,9 @@ interface RollbackBlocker extends RollbackCheck {
   /** What the operator must do with each object, such as `delete it with "telltale zones delete"`. */
   readonly remedy: string;
 }
+
+/** The previous release reads such a limit as an ordinary rule for that device, whose alerts are exercises. */
+const IS_HARMLESS_LIMIT = `(${IS_DEMO_DEVICE_LIMIT_SQL} AND NOT ${IS_OFFLINE_SWITCH_SQL} AND NOT definition ? 'exempt')`;
 
 /** These prevent a rollback. See "Change stored data" in CONTRIBUTING.md. */
 export const ROLLBACK_BLOCKERS: readonly RollbackBlocker[] = [
@@ -25,7 +35,8 @@ export const ROLLBACK_BLOCKERS: readonly RollbackBlocker[] = [
   },
   {
     sql: `SELECT 'limit ' || id AS object FROM (SELECT DISTINCT ON (id) id, definition FROM rules ORDER BY id, version DESC) newest
-          WHERE definition ? 'limit_for' OR definition->'scope'->'metrics' ? '*' ORDER BY id`,
+          WHERE (definition ? 'limit_for' OR ${IS_OFFLINE_SWITCH_SQL})
+            AND NOT ${IS_HARMLESS_LIMIT} AND id NOT IN (${IDLE_OFFLINE_SWITCH_SQL}) ORDER BY id`,
     remedy: 'add an ordinary rule that watches its devices, then delete it with "telltale rules delete"',
   },
   {
@@ -40,14 +51,34 @@ export const ROLLBACK_BLOCKERS: readonly RollbackBlocker[] = [
     remedy: 'choose devices or tags instead of its sites, or delete it, under Devices > Records',
   },
   {
-    migration: '0083_sites',
-    sql: `SELECT 'site ' || id AS object FROM zones WHERE is_site ORDER BY id`,
+    // The query also reads the sites of report schedules.
+    migration: '0084_report_schedule_sites',
+    sql: `SELECT 'site ' || id AS object FROM zones
+          WHERE is_site AND id NOT IN (SELECT id FROM (${DEMO_ONLY_SITES_SQL}) demo_sites) ORDER BY id`,
     remedy: 'delete it with "telltale zones delete"; its devices keep its name as a label',
   },
 ];
 
+interface RollbackLoss extends RollbackCheck {
+  /** Deletes the objects, where no down migration does. */
+  readonly deletion?: string;
+}
+
 /** Data that a rollback drops with a warning. */
-export const ROLLBACK_LOSSES: readonly RollbackCheck[] = [
+export const ROLLBACK_LOSSES: readonly RollbackLoss[] = [
+  {
+    migration: '0089_installation',
+    sql: `SELECT 'the sites of the demo' AS object WHERE EXISTS (${DEMO_ONLY_SITES_SQL})`,
+    deletion: `DELETE FROM zones WHERE id IN (SELECT id FROM (${DEMO_ONLY_SITES_SQL}) demo_sites)`,
+  },
+  {
+    sql: `SELECT 'the offline switch ' || id || ', which watches only the demo' AS object FROM (${IDLE_OFFLINE_SWITCH_SQL}) idle`,
+    deletion: `DELETE FROM rules WHERE id IN (${IDLE_OFFLINE_SWITCH_SQL})`,
+  },
+  {
+    migration: '0089_installation',
+    sql: `SELECT 'the choice of what is monitored' AS object FROM installation`,
+  },
   {
     migration: '0088_ignored_sensors',
     sql: `SELECT 'which sensors of the gateway ' || id || ' are ignored' AS object FROM gateways

@@ -1,7 +1,9 @@
 import { signal } from '@preact/signals';
 import type { ComponentChildren } from 'preact';
+import { useState } from 'preact/hooks';
 import { Icon } from '../../components/icon.tsx';
-import { overviewTexts } from '../../i18n/overview.ts';
+import { setupTexts } from '../../i18n/setup.ts';
+import { overview } from '../../live/overview.ts';
 import './setup.css';
 
 interface ChecklistProps {
@@ -12,18 +14,28 @@ interface ChecklistProps {
   readonly children: ComponentChildren;
 }
 
+/** Takes one line while there are sensors to look at, until the user expands it. */
 export function Checklist({ title, done, total, onDismiss, children }: ChecklistProps) {
-  const t = overviewTexts.value.setup;
+  const t = setupTexts.value;
+  const [isExpanded, setExpanded] = useState(false);
+  const isCollapsible = (overview.value?.sensors ?? 0) > 0;
+  const isCollapsed = isCollapsible && !isExpanded;
   return (
-    <section class="setup" aria-labelledby="setup">
-      <header>
-        <h2 id="setup">{title}</h2>
-        <span>{t.progress(done, total)}</span>
-        <button class="link" onClick={onDismiss}>
+    <section class="setup" aria-labelledby="setup" data-collapsed={String(isCollapsed)}>
+      <h2 id="setup">{title}</h2>
+      <span class="progress">{t.progress(done, total)}</span>
+      <ol>{children}</ol>
+      <div class="controls">
+        {!isCollapsed && <a href="/settings/setup">{t.change}</a>}
+        {isCollapsible && (
+          <button class="link" aria-expanded={isExpanded} onClick={() => setExpanded(!isExpanded)}>
+            {isExpanded ? t.nextStep : t.allSteps}
+          </button>
+        )}
+        <button class="link dismiss" onClick={onDismiss}>
           {t.dismiss}
         </button>
-      </header>
-      {children}
+      </div>
     </section>
   );
 }
@@ -31,7 +43,7 @@ export function Checklist({ title, done, total, onDismiss, children }: Checklist
 interface StepProps {
   readonly state: string;
   readonly title: string;
-  readonly href?: string;
+  readonly href?: string | undefined;
   readonly hint?: string | undefined;
   /** Buttons below the hint. */
   readonly children?: ComponentChildren;
@@ -43,7 +55,7 @@ export function Step({ state, href, title, hint, children }: StepProps) {
     <li class="row" data-state="done">
       <Icon name="check" />
       {heading}
-      <span class="aside">{hint ?? overviewTexts.value.setup.done}</span>
+      <span class="aside">{hint ?? setupTexts.value.done}</span>
     </li>
   ) : (
     <li class="row" data-state={state}>
@@ -64,5 +76,17 @@ export function storedFlag(key: string) {
     localStorage.setItem(key, 'true');
     flag.value = true;
   };
-  return [flag, set] as const;
+  const clear = (): void => {
+    localStorage.removeItem(key);
+    flag.value = false;
+  };
+  return { flag, set, clear };
+}
+
+export const generalDismissal = storedFlag('telltale-setup-dismissed');
+export const townDismissal = storedFlag('telltale-town-dismissed');
+
+export function restoreChecklists(): void {
+  generalDismissal.clear();
+  townDismissal.clear();
 }

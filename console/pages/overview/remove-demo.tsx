@@ -52,7 +52,7 @@ export function RemoveDemoButton({ onConfirm }: { readonly onConfirm: () => Prom
   );
 }
 
-function Preview({ removal: { devices, rules, alerts, kept } }: { readonly removal: DemoRemoval }) {
+function Preview({ removal: { devices, rules, sites, alerts, kept } }: { readonly removal: DemoRemoval }) {
   const t = demoTexts.value;
   const titles = distinctRuleTitles(useApi(rulesApi.list, { query: { limit: 1000 } }).data.value?.items ?? []);
   const titleOf = (id: string): string => titles.get(id) ?? id;
@@ -62,6 +62,7 @@ function Preview({ removal: { devices, rules, alerts, kept } }: { readonly remov
       <ul>
         {devices.length > 0 && <li>{t.devices(devices.length)}</li>}
         {rules.length > 0 && <li>{t.rules(rules.map(titleOf))}</li>}
+        {sites !== undefined && <li>{t.sites(sites)}</li>}
         {alerts > 0 && <li>{t.alerts(alerts)}</li>}
       </ul>
       <h3>{t.kept}</h3>

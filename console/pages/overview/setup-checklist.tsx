@@ -9,31 +9,44 @@ import { callApi } from '../../api/api.ts';
 import { describeError, showToast } from '../../app/toast.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { sendChannelTest } from '../../components/send-channel-test.ts';
-import { overviewTexts } from '../../i18n/overview.ts';
+import { setupTexts } from '../../i18n/setup.ts';
 import { texts } from '../../i18n/texts.ts';
 import { health } from '../../live/health.ts';
-import { overview } from '../../live/overview.ts';
-import { Checklist, Step, storedFlag } from './checklist.tsx';
-import { TownChecklist, isTownChosen, isTownOffered, isTownShown, useTownSetup } from './town-checklist.tsx';
+import { monitors, overview } from '../../live/overview.ts';
+import { Checklist, generalDismissal, Step } from './checklist.tsx';
+import { MonitorsQuestion } from './monitors-question.tsx';
+import { TownChecklist, isTownShown, useTownSetup } from './town-checklist.tsx';
 
-const STEPS = ['device', 'rule', 'channel', 'test_alert'] as const;
 const LINKS = {
   device: { todo: '/devices#add', pending: '/devices' },
-  rule: { todo: '/rules#add', pending: '/rules' },
+  // A limit is set on Home itself.
+  rule: { todo: undefined, pending: '/rules' },
   channel: { todo: '/settings/channels', pending: '/settings/channels' },
 } as const;
 
-const [isDismissed, dismiss] = storedFlag('telltale-setup-dismissed');
-
-const countDone = (setup: SetupProgress): number => STEPS.filter((step) => setup[step] === 'done').length;
+const { flag: isDismissed, set: dismiss } = generalDismissal;
 
 /** An extra step, once there is a channel and for as long as health notices reach nobody. */
 const needsNotices = computed(() => health.value?.findings.some(({ code }) => code === 'notices-unreachable') === true);
-const countSteps = (): number => STEPS.length + Number(needsNotices.value);
+
+function countSteps({ device, rule, channel, test_alert: test, report }: SetupProgress) {
+  const states = [device, rule, channel, test, report].filter((state) => state !== undefined);
+  return { done: states.filter((state) => state === 'done').length, total: states.length + Number(needsNotices.value) };
+}
+
+/** An installation that already has devices of its own is not asked. */
+const isAsking = computed(() => monitors.value === undefined && overview.value?.setup?.device === 'todo');
+
+const isComplete = computed(() => {
+  const setup = overview.value?.setup ?? undefined;
+  if (setup === undefined) return false;
+  const { done, total } = countSteps(setup);
+  return done === total;
+});
 
 const isGeneralShown = computed(() => {
-  const setup = overview.value?.setup ?? undefined;
-  return setup !== undefined && countDone(setup) < countSteps() && !isDismissed.value;
+  const isAdmin = (overview.value?.setup ?? undefined) !== undefined;
+  return isAdmin && !isComplete.value && !isDismissed.value;
 });
 
 /** The findings that a checklist on the page already covers. */
@@ -41,41 +54,41 @@ export const isInChecklist = ({ code, level }: HealthFinding): boolean =>
   (!isTownShown.value && isGeneralShown.value && code === 'notices-unreachable') ||
   ((isTownShown.value || isGeneralShown.value) && level === 'setup' && (code === 'no-rule' || code === 'no-channel'));
 
-/** The first steps of a new installation, for global admins. */
+/** The first steps of a new installation, for global admins: what it monitors, and then the checklist for that. */
 export function SetupChecklist({ onChange }: { readonly onChange: () => void }) {
-  const t = overviewTexts.value.setup;
   const setup = overview.value?.setup ?? undefined;
-  const isComplete = setup !== undefined && health.value !== undefined && countDone(setup) === countSteps();
+  const isFinished = isComplete.value && health.value !== undefined;
   // Once complete, it must not return when old deliveries are deleted. Health reports later problems.
   useEffect(() => {
-    if (isComplete) dismiss();
-  }, [isComplete]);
+    if (isFinished) dismiss();
+  }, [isFinished]);
   const town = useTownSetup(setup !== undefined);
   if (setup === undefined) return null;
+  if (isAsking.value) return <MonitorsQuestion onAnswered={onChange} />;
   if (isTownShown.value) return <TownChecklist onChange={town.reload} />;
-  if (!isGeneralShown.value) return null;
+  return isGeneralShown.value ? <GeneralChecklist setup={setup} onChange={onChange} /> : null;
+}
+
+function GeneralChecklist({ setup, onChange }: { readonly setup: SetupProgress; readonly onChange: () => void }) {
+  const t = setupTexts.value;
+  const words = monitors.value === 'cold-store' ? { ...t, ...t.coldStore } : t;
+  const { report } = t.coldStore;
   return (
-    <Checklist title={t.title} done={countDone(setup)} total={countSteps()} onDismiss={dismiss}>
-      <ol>
-        {(['device', 'rule', 'channel'] as const).map((step) => {
-          const state = setup[step];
-          if (state === 'done') return <Step state="done" key={step} title={t[step].title} />;
-          return (
-            <Step key={step} state={state} href={LINKS[step][state]} title={t[step].title} hint={t[step][state]} />
-          );
-        })}
-        {setup.test_alert === 'done' ? (
-          <Step state="done" title={t.test} />
-        ) : (
-          <TestStep setup={setup} onSent={onChange} />
-        )}
-        {needsNotices.value && <Step state="todo" href="/settings/profile" {...t.notices} />}
-      </ol>
-      {isTownOffered.value && (
-        <button class="btn" onClick={() => (isTownChosen.value = true)}>
-          {t.town}
-        </button>
+    <Checklist title={t.title} {...countSteps(setup)} onDismiss={dismiss}>
+      {(['device', 'rule', 'channel'] as const).map((step) => {
+        const state = setup[step];
+        const { title } = words[step];
+        if (state === 'done') return <Step state="done" key={step} title={title} />;
+        return <Step key={step} state={state} href={LINKS[step][state]} title={title} hint={words[step][state]} />;
+      })}
+      {setup.test_alert === 'done' ? (
+        <Step state="done" title={t.test} />
+      ) : (
+        <TestStep setup={setup} onSent={onChange} />
       )}
+      {needsNotices.value && <Step state="todo" href="/settings/profile" {...t.notices} />}
+      {setup.report === 'done' && <Step state="done" title={report.title} />}
+      {setup.report === 'todo' && <Step state="todo" href="/records" {...report} />}
     </Checklist>
   );
 }
@@ -90,7 +103,7 @@ const testUnlessSiren = async (channel: Channel): Promise<string> =>
     : await sendChannelTest(channel);
 
 function TestStep({ setup, onSent }: { readonly setup: SetupProgress; readonly onSent: () => void }) {
-  const t = overviewTexts.value.setup;
+  const t = setupTexts.value;
   const [isSending, setSending] = useState(false);
   const [outcome, setOutcome] = useState<string>();
   const channels = setup.channels.slice(0, MAX_TESTED_CHANNELS);

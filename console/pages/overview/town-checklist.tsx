@@ -10,20 +10,21 @@ import { ConfirmButton } from '../../components/dialog.tsx';
 import { Form, SelectField, TextField } from '../../components/form.tsx';
 import { isPublicAddress, PRINTED_POSTER_KEY } from '../../format/public-address.ts';
 import { overviewTexts } from '../../i18n/overview.ts';
+import { setupTexts } from '../../i18n/setup.ts';
 import { texts } from '../../i18n/texts.ts';
-import { showsSeismic } from '../../live/overview.ts';
-import { Checklist, Step, storedFlag } from './checklist.tsx';
+import { monitors, showsSeismic } from '../../live/overview.ts';
+import { Checklist, Step, storedFlag, townDismissal } from './checklist.tsx';
 
 const progress = signal<TownSetup | undefined>(undefined);
-const [isSirenSkipped, skipSiren] = storedFlag('telltale-no-siren');
-const [isDismissed, dismiss] = storedFlag('telltale-town-dismissed');
-export const isTownChosen = signal(false);
-export const isTownOffered = computed(() => showsSeismic.value && !isDismissed.value);
+const { flag: isSirenSkipped, set: skipSiren } = storedFlag('telltale-no-siren');
+const { flag: isDismissed, set: dismiss } = townDismissal;
+const isTownOffered = computed(() => showsSeismic.value && !isDismissed.value);
 
-/** It replaces the general checklist once a town is planned or earthquakes are detected. */
+/** It replaces the general checklist if earthquakes are monitored, a town is planned or earthquakes are detected. */
 export const isTownShown = computed(() => {
   const { town, stations } = progress.value ?? {};
-  return isTownOffered.value && stations !== undefined && (isTownChosen.value || town !== null || stations !== 'off');
+  if (!isTownOffered.value || stations === undefined) return false;
+  return monitors.value === 'earthquakes' || town !== null || stations !== 'off';
 });
 
 export const useTownSetup = (isAdmin: boolean) =>
@@ -60,52 +61,50 @@ export function TownChecklist({ onChange }: { readonly onChange: () => void }) {
       ? { title: t.titles[name], state: 'done', hint: doneHint }
       : { title: t.titles[name], state: 'todo', hint };
   return (
-    <Checklist title={overviewTexts.value.setup.town} done={count} total={6} onDismiss={dismiss}>
-      <ol>
-        <Step {...step('town', t.town, town?.name)} href="/plan" />
-        <Step
-          {...step('stations', stations === 'done' ? '' : t.stations[stations])}
-          href={stations === 'untrusted' ? '/gateways' : stations === 'stopped' ? '/devices' : '/plan'}
-        >
-          {stations === 'off' && (
-            <Form onSubmit={async () => (await loadDetection()).enableDetection().then(onChange)}>
-              <button class="btn">{t.enable}</button>
-            </Form>
-          )}
-        </Step>
-        <Step {...step('siren', siren === 'failing' ? t.sirenFails : t.siren, isSkipped ? t.skipped : undefined)}>
-          {town?.zone && siren === 'todo' && (
-            <div class="toolbar">
-              <ConfirmButton
-                label={t.addRelay}
-                title={t.addRelay}
-                hint={t.relayHint}
-                submitLabel={texts.value.channels.save}
-                onSubmit={async (form) => (await loadActions()).connectSiren(form, town.zone ?? '').then(onChange)}
-              >
-                <SelectField
-                  label={t.relay}
-                  name="preset"
-                  options={[
-                    ['shelly', 'Shelly'],
-                    ['tasmota', 'Tasmota'],
-                  ]}
-                />
-                <TextField label="URL" hint={texts.value.channels.relayHint} name="url" type="url" required />
-              </ConfirmButton>
-              <button class="link" onClick={skipSiren}>
-                {t.skip}
-              </button>
-            </div>
-          )}
-        </Step>
-        <Step
-          {...step('address', hasAddress ? t.switchOn : t.address)}
-          href={hasAddress ? '/settings/public-page' : '/manual/earthquake-network.html#4-get-a-public-address'}
-        />
-        <Step {...step('poster', t.poster)} href="/settings/public-page" />
-        <Step {...step('drill', page?.mode === 'off' ? `${t.drill} ${t.drillNeedsPage}` : t.drill)} href="/drills" />
-      </ol>
+    <Checklist title={setupTexts.value.town} done={count} total={6} onDismiss={dismiss}>
+      <Step {...step('town', t.town, town?.name)} href="/plan" />
+      <Step
+        {...step('stations', stations === 'done' ? '' : t.stations[stations])}
+        href={stations === 'untrusted' ? '/gateways' : stations === 'stopped' ? '/devices' : '/plan'}
+      >
+        {stations === 'off' && (
+          <Form onSubmit={async () => (await loadDetection()).enableDetection().then(onChange)}>
+            <button class="btn">{t.enable}</button>
+          </Form>
+        )}
+      </Step>
+      <Step {...step('siren', siren === 'failing' ? t.sirenFails : t.siren, isSkipped ? t.skipped : undefined)}>
+        {town?.zone && siren === 'todo' && (
+          <div class="toolbar">
+            <ConfirmButton
+              label={t.addRelay}
+              title={t.addRelay}
+              hint={t.relayHint}
+              submitLabel={texts.value.channels.save}
+              onSubmit={async (form) => (await loadActions()).connectSiren(form, town.zone ?? '').then(onChange)}
+            >
+              <SelectField
+                label={t.relay}
+                name="preset"
+                options={[
+                  ['shelly', 'Shelly'],
+                  ['tasmota', 'Tasmota'],
+                ]}
+              />
+              <TextField label="URL" hint={texts.value.channels.relayHint} name="url" type="url" required />
+            </ConfirmButton>
+            <button class="link" onClick={skipSiren}>
+              {t.skip}
+            </button>
+          </div>
+        )}
+      </Step>
+      <Step
+        {...step('address', hasAddress ? t.switchOn : t.address)}
+        href={hasAddress ? '/settings/public-page' : '/manual/earthquake-network.html#4-get-a-public-address'}
+      />
+      <Step {...step('poster', t.poster)} href="/settings/public-page" />
+      <Step {...step('drill', page?.mode === 'off' ? `${t.drill} ${t.drillNeedsPage}` : t.drill)} href="/drills" />
     </Checklist>
   );
 }

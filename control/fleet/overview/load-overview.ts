@@ -1,8 +1,9 @@
 import type { Pool } from 'pg';
-import type { Overview, SetupProgress } from '../../../contracts/api/overview.ts';
+import type { Monitors, Overview, SetupProgress } from '../../../contracts/api/overview.ts';
 import { isEarthquakeRule } from '../../../core/alerts/is-earthquake.ts';
 import { hasRole, type Actor } from '../../actor.ts';
 import { IS_USED_BY_ROUTE } from '../../notifications/channels/channel-scope.ts';
+import { IS_DEMO_LIMIT_SQL, IS_OFFLINE_SWITCH_SQL } from '../../system/demo/demo-belongings.ts';
 import { hasOnlyDemo, isAllDemo } from '../../system/demo/demo-manifest.ts';
 import type { DeviceDetailStores } from '../devices/load-device-details.ts';
 import type { WaitingSensorCounter } from '../gateways/new-sensors.ts';
@@ -40,7 +41,7 @@ export async function loadOverview(
     ...(hasNetwork && (await isAllDemo(database, stationIds, earthquakeRuleIds)) && { only_demo_network: true }),
     ...(monitors !== undefined && { monitors }),
     ...(newSensors > 0 && { new_sensors: newSensors }),
-    setup: actor.role === 'admin' && actor.zones === null ? await loadSetupProgress(database) : null,
+    setup: actor.role === 'admin' && actor.zones === null ? await loadSetupProgress(database, monitors) : null,
   };
 }
 
@@ -52,7 +53,9 @@ const SELECT_SETUP = `
       SELECT id FROM devices d WHERE retired_at IS NULL AND NOT EXISTS (SELECT FROM demo_devices WHERE device_id = d.id)),
     own_rules AS (
       SELECT DISTINCT ON (id) enabled, definition FROM rules r
-      WHERE NOT EXISTS (SELECT FROM demo_rules WHERE rule_id = r.id) ORDER BY id, version DESC),
+      WHERE NOT EXISTS (SELECT FROM demo_rules WHERE rule_id = r.id)
+        AND NOT ${IS_OFFLINE_SWITCH_SQL} AND NOT ${IS_DEMO_LIMIT_SQL}
+      ORDER BY id, version DESC),
     routed AS (
       SELECT id, name FROM channels c
       WHERE NOT disabled AND EXISTS (SELECT FROM routes r WHERE NOT r.disabled AND ${IS_USED_BY_ROUTE}))
@@ -65,6 +68,9 @@ const SELECT_SETUP = `
         AND channel_id IN (SELECT id FROM routed)) THEN 'done' ELSE 'todo' END AS test_alert,
     (SELECT coalesce(json_agg(routed ORDER BY name), '[]') FROM routed) AS channels`;
 
-async function loadSetupProgress(database: Pool): Promise<SetupProgress | null> {
-  return (await database.query<SetupProgress>(SELECT_SETUP)).rows[0] ?? null;
+async function loadSetupProgress(database: Pool, monitors: Monitors | undefined): Promise<SetupProgress | null> {
+  const [setup = null] = (await database.query<SetupProgress>(SELECT_SETUP)).rows;
+  if (setup === null || monitors !== 'cold-store') return setup;
+  const { rowCount } = await database.query('SELECT FROM report_schedules LIMIT 1');
+  return { ...setup, report: rowCount === 1 ? 'done' : 'todo' };
 }

@@ -76,7 +76,8 @@ async function findSiteToSave(
   return fieldErrorOutcome('id', `${id} is the area of the geofence ${geofence.id}: choose another`);
 }
 
-async function writeSite(
+/** Writes a site whose id and name are free, within the caller's registry transaction. */
+export async function writeSite(
   client: PoolClient,
   before: StoredSite | undefined,
   { id, name, version }: StoredSite,

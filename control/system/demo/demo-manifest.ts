@@ -1,6 +1,7 @@
 import type { Pool, PoolClient } from 'pg';
 import type { DemoState } from '../../../contracts/api/demo.ts';
 import { RULES_WITH_EXTENSIONS_SQL } from '../../alerting/rules/rule-extensions.ts';
+import { IS_DEMO_DEVICE_LIMIT_SQL, IS_OFFLINE_SWITCH_SQL } from './demo-belongings.ts';
 
 type Queryable = Pick<Pool, 'query'>;
 
@@ -18,12 +19,13 @@ export async function loadDemoInstallation(database: Queryable): Promise<DemoIns
   return rows[0];
 }
 
-/** Whether the demo is installed, and the user has no device or rule of their own. */
+/** Whether the demo is installed, and the user has no device or rule of their own. The offline switch does not count. */
 export async function hasOnlyDemo(database: Queryable): Promise<boolean> {
   const { rowCount } = await database.query(
     `SELECT FROM demo WHERE state = 'installed' AND EXISTS (TABLE demo_devices)
        AND NOT EXISTS (SELECT FROM devices WHERE retired_at IS NULL AND id NOT IN (TABLE demo_devices))
-       AND NOT EXISTS (SELECT FROM rules WHERE id NOT IN (SELECT rule_id FROM demo_rules))`,
+       AND NOT EXISTS (SELECT FROM rules WHERE id NOT IN (SELECT rule_id FROM demo_rules)
+         AND NOT ${IS_OFFLINE_SWITCH_SQL} AND NOT ${IS_DEMO_DEVICE_LIMIT_SQL})`,
   );
   return rowCount === 1;
 }

@@ -10,6 +10,7 @@ import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { AuditEvent } from '../../security/audit/audit-entry.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { listDemoRules, loadDemoInstallation, setDemoState } from './demo-manifest.ts';
+import { writeDemoSites } from './install-sites.ts';
 
 /** The demo's rules as release 0.2.0 stored them, without a record. An upgrade recognises them by these values. */
 const RELEASED_DEMO_RULES: readonly Rule[] = [
@@ -59,7 +60,7 @@ export interface DemoManifest {
   readonly rules: readonly Rule[];
 }
 
-/** Registers the demo's devices and rules. Repeating it leaves the user's changes to them alone. */
+/** Registers the demo's devices, sites and rules. Repeating it leaves the user's changes to them alone. */
 export async function installDemo(
   stores: DatabaseStore,
   actor: Actor,
@@ -87,7 +88,9 @@ export async function installDemo(
     await client.query('INSERT INTO demo_devices SELECT unnest($1::text[])', [missing.map(({ id }) => id)]);
     await setDemoState(client, 'installed');
     await client.query('UPDATE demo SET started_at = now()');
-    const audit = [...rekeyed.value.audit, ...added.value.audit];
+    const sites = await writeDemoSites(client, actor, manifest.devices, version);
+    if (!sites.ok) return sites;
+    const audit = [...rekeyed.value.audit, ...added.value.audit, ...sites.value];
     if (missing.length === 0) return successResult({ result: {}, audit });
 
     const own = (await listDemoRules(client)).filter(({ kept }) => kept === null);

@@ -7,18 +7,19 @@ import type { DatabaseStore, Stores } from '../../stores.ts';
 import {
   INVOLVES_DEMO_DEVICE_SQL,
   IS_SIMULATED_ALERT_SQL,
-  listDemoRules,
   loadDemoInstallation,
   setDemoState,
 } from './demo-manifest.ts';
 import { stopDemoFleet } from './demo.ts';
+import { listRulesOfRemoval, listSitesOfRemoval } from './removal-lists.ts';
 
 export async function previewDemoRemoval({ database }: DatabaseStore, actor: Actor): Promise<Outcome<DemoRemoval>> {
   if (actor.role !== 'admin' || actor.zones !== null)
     return errorOutcome('forbidden', 'only a global admin can remove the demo');
   const record = await loadDemoInstallation(database);
   if (record === undefined) return errorOutcome('not-found', 'this installation has no demo');
-  const rules = await listDemoRules(database);
+  const rules = await listRulesOfRemoval({ database });
+  const sites = await listSitesOfRemoval({ database });
   const { rows } = await database.query<{ simulated: number; involved: number }>(
     `SELECT count(*) FILTER (WHERE ${IS_SIMULATED_ALERT_SQL})::int AS simulated, count(*)::int AS involved
      FROM alerts a WHERE EXISTS (TABLE demo_devices) AND ${INVOLVES_DEMO_DEVICE_SQL}`,
@@ -28,6 +29,7 @@ export async function previewDemoRemoval({ database }: DatabaseStore, actor: Act
     state: record.state,
     devices: [...record.devices],
     rules: rules.flatMap(({ rule, kept }) => (kept === null ? [rule] : [])),
+    ...(sites.length > 0 && { sites: sites.map(({ name }) => name) }),
     alerts: simulated,
     kept: {
       rules: rules.flatMap(({ rule, kept }) => (kept === null ? [] : [{ rule, reason: kept }])),

@@ -26,7 +26,7 @@ export function addPlatformRoutes(
       const now = new Date();
       const simulated = demo && {
         devices: demo.devices,
-        next_quake_at: new Date(nextDemoQuakeMs(demo, now.getTime())).toISOString(),
+        next_quake_at: demo.on_request === true ? null : new Date(nextDemoQuakeMs(demo, now.getTime())).toISOString(),
       };
       return successResult({
         now: now.toISOString(),

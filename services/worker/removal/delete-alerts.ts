@@ -11,12 +11,21 @@ const END_WAS_SENT = `
   a.updated_at < $1::timestamptz - interval '3 seconds' AND (a.updated_at < $1::timestamptz - interval '1 minute' OR NOT EXISTS (
     SELECT FROM deliveries d WHERE d.alert_id = a.id AND d.state = 'waiting' AND d.kind IN ('cleared', 'cancelled')))`;
 
-/** Deletes simulated alerts raised after `from` and ended before `to`, unless a user has annotated them. */
-export async function trimDemoAlerts(stores: Stores, from: Date, to: Date, signal: AbortSignal): Promise<void> {
+/**
+ * Deletes simulated alerts raised after `from` and ended before `to`, unless a user has annotated them.
+ * @param condition SQL condition on `alerts a`
+ */
+export async function trimDemoAlerts(
+  stores: Stores,
+  condition: string,
+  from: Date,
+  to: Date,
+  signal: AbortSignal,
+): Promise<void> {
   const isExpired = `a.raised_at >= $1 AND a.updated_at < $2 AND a.cause IS NULL
     AND NOT EXISTS (SELECT FROM alert_comments c WHERE c.alert_id = a.id)
     AND NOT EXISTS (SELECT FROM deliveries d WHERE d.alert_id = a.id AND d.state = 'waiting' AND d.kind IN ('cleared', 'cancelled'))`;
-  await deleteEnded(stores, `${isExpired} AND ${IS_SIMULATED_ALERT_SQL}`, [from, to], signal);
+  await deleteEnded(stores, `${condition} AND ${isExpired} AND ${IS_SIMULATED_ALERT_SQL}`, [from, to], signal);
 }
 
 export interface AlertSelection {

@@ -1,21 +1,31 @@
 import type { PoolClient } from 'pg';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { SYSTEM_ACTOR } from '../../../control/actor.ts';
 import {
   IS_SIMULATED_ALERT_SQL,
-  listDemoRules,
   loadDemoInstallation,
   setDemoState,
   type DemoInstallation,
 } from '../../../control/system/demo/demo-manifest.ts';
 import { deleteRule } from '../../../control/alerting/rules/delete-rule.ts';
+import { loadMonitors } from '../../../control/fleet/overview/monitors.ts';
+import { deleteZone } from '../../../control/fleet/zones/delete-zone.ts';
 import type { Stores } from '../../../control/stores.ts';
+import { listRulesOfRemoval, listSitesOfRemoval } from '../../../control/system/demo/removal-lists.ts';
+import { DEMO_HISTORY_MS, DEMO_SENSOR_IDS } from '../../../core/demo/demo-sensors.ts';
+import { HOUR_MS } from '../../../core/time/units.ts';
 import { trimDemoAlerts } from './delete-alerts.ts';
 import { trimSeries } from './delete-series.ts';
 import type { DeviceRemover, Removal } from './device-remover.ts';
 
 const TRIM_INTERVAL_MS = 30_000;
 /** Each trim goes back this far, for readings that were stored late. The first one after a start covers everything. */
-const TRIM_OVERLAP_MS = 6 * 3_600_000;
+const TRIM_OVERLAP_MS = 6 * HOUR_MS;
+/** The sensors keep what Home shows of them, in whole hours. They send little. */
+const MIN_SENSOR_CAP_MS = DEMO_HISTORY_MS + HOUR_MS;
+const SENSOR_IDS_SQL = DEMO_SENSOR_IDS.map((id) => `'${id}'`).join(', ');
+/** Outlasts a restart of the workers. */
+const ON_REQUEST_TTL_S = 600;
 
 /** Totals name no device, so only the quarter hours in which the demo's devices were the only ones can be deleted. */
 const IN_DEMO_ONLY_QUARTER = `
@@ -39,6 +49,7 @@ async function finishRemoval(client: PoolClient) {
   );
   await client.query('DELETE FROM demo_rules');
   await setDemoState(client, 'removed');
+  await client.query('UPDATE demo SET has_sites = false');
   return [];
 }
 
@@ -47,7 +58,7 @@ export class DemoDataCleaner {
   readonly #stores: Stores;
   readonly #remover: DeviceRemover;
   readonly #capMs: number;
-  #trimmedToMs = 0;
+  #trimmedAtMs = 0;
 
   constructor(stores: Stores, remover: DeviceRemover, capMinutes: number) {
     this.#stores = stores;
@@ -58,23 +69,52 @@ export class DemoDataCleaner {
   /** Returns true if the demo was being uninstalled. */
   async pass(nowMs: number, signal: AbortSignal): Promise<boolean> {
     const demo = await loadDemoInstallation(this.#stores.database);
-    if (demo?.state === 'installed' && demo.devices.length > 0) await this.#trim(demo, nowMs - this.#capMs, signal);
+    if (demo?.state === 'installed' && demo.devices.length > 0) {
+      await this.#publishQuakeMode();
+      await this.#trim(demo, nowMs, signal);
+    }
     if (demo?.state === 'removing') await this.#remove(nowMs, signal);
     return demo?.state === 'removing';
   }
 
-  async #trim({ stateChangedAt: installedAt }: DemoInstallation, toMs: number, signal: AbortSignal): Promise<void> {
-    if (toMs <= installedAt.getTime() || toMs - this.#trimmedToMs < TRIM_INTERVAL_MS) return;
-    const from = new Date(Math.max(installedAt.getTime(), this.#trimmedToMs - TRIM_OVERLAP_MS));
-    await trimDemoAlerts(this.#stores, installedAt, new Date(toMs), signal);
-    await trimSeries(this.#stores.database, 'TABLE demo_devices', from, new Date(toMs), signal);
-    this.#trimmedToMs = toMs;
+  /** The simulator reaches only Redis. */
+  async #publishQuakeMode(): Promise<void> {
+    const { database, redis } = this.#stores;
+    const monitors = await loadMonitors(database);
+    if (monitors === undefined) return;
+    if (monitors === 'earthquakes') await redis.del(redisKeys.demoOnRequest);
+    else await redis.set(redisKeys.demoOnRequest, monitors, 'EX', ON_REQUEST_TTL_S);
+  }
+
+  async #trim({ stateChangedAt }: DemoInstallation, nowMs: number, signal: AbortSignal): Promise<void> {
+    if (nowMs - this.#trimmedAtMs < TRIM_INTERVAL_MS) return;
+    const installedMs = stateChangedAt.getTime();
+    const groups = [
+      { filter: `NOT IN (${SENSOR_IDS_SQL})`, sinceMs: installedMs, capMs: this.#capMs },
+      {
+        filter: `IN (${SENSOR_IDS_SQL})`,
+        sinceMs: installedMs - MIN_SENSOR_CAP_MS,
+        capMs: Math.max(this.#capMs, MIN_SENSOR_CAP_MS),
+      },
+    ];
+    for (const { filter, sinceMs, capMs } of groups) {
+      const to = new Date(nowMs - capMs);
+      if (to.getTime() <= sinceMs) continue;
+      const from = new Date(Math.max(sinceMs, this.#trimmedAtMs - capMs - TRIM_OVERLAP_MS));
+      await trimDemoAlerts(this.#stores, `a.subject ${filter}`, new Date(sinceMs), to, signal);
+      const devicesSql = `SELECT device_id FROM demo_devices WHERE device_id ${filter}`;
+      await trimSeries(this.#stores.database, devicesSql, from, to, signal);
+    }
+    this.#trimmedAtMs = nowMs;
   }
 
   async #remove(nowMs: number, signal: AbortSignal): Promise<void> {
-    for (const { rule, version, kept } of await listDemoRules(this.#stores.database)) {
+    for (const { rule, version, kept } of await listRulesOfRemoval(this.#stores)) {
       // The deletion is rejected if the rule has just been edited; the next pass retries.
       if (kept === null && !(await deleteRule(this.#stores, SYSTEM_ACTOR, rule, version)).ok) return;
+    }
+    for (const { id } of await listSitesOfRemoval(this.#stores)) {
+      if (!(await deleteZone(this.#stores, SYSTEM_ACTOR, id)).ok) return;
     }
     await this.#remover.advance(DEMO_REMOVAL, nowMs, signal);
   }

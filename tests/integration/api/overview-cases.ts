@@ -5,6 +5,12 @@ const RASTER = { kind: 'raster', url: 'https://tiles.example.org/{z}/{x}/{y}.png
 
 export const OVERVIEW_CASES: Readonly<Record<string, RouteCases>> = {
   'GET /v1/overview': { needs: 'viewer', right: { path: '/v1/overview' } },
+  'PUT /v1/overview/monitors': {
+    needs: 'admin',
+    isGlobal: true,
+    right: { path: '/v1/overview/monitors', body: { monitors: 'sensors' } },
+    bad: { path: '/v1/overview/monitors', body: { monitors: 'volcanoes' }, pointer: '/monitors' },
+  },
   'GET /v1/overview/town': { needs: 'admin', isGlobal: true, right: { path: '/v1/overview/town' } },
   'GET /v1/overview/sensors': {
     needs: 'viewer',

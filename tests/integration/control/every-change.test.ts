@@ -118,6 +118,7 @@ import { addPlace, changePlace, deletePlace } from '../../../control/alerting/pl
 import { removePushSubscribers } from '../../../control/residents/push-subscribers.ts';
 import { changePageSettings } from '../../../control/residents/settings.ts';
 import { removeEmailSubscribers } from '../../../control/residents/subscribers.ts';
+import { setMonitors } from '../../../control/fleet/overview/monitors.ts';
 import { setPremises } from '../../../control/fleet/records/premises.ts';
 import { reviewReport } from '../../../control/fleet/records/reviews.ts';
 import { setDataCentres } from '../../../control/seismic/data-centres/data-centres.ts';
@@ -313,6 +314,7 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
   changePlace: async () => resultOf(await changePlace(stores, ADMIN, 'norcia', { name: 'Nursia', lat: 42.8, lon: 13 })),
   deletePlace: async () => resultOf(await deletePlace(stores, ADMIN, 'norcia')),
   changePageSettings: async () => void valueOf(await changePageSettings(stores, ADMIN, { name: 'Norcia' })),
+  setMonitors: async () => void valueOf(await setMonitors(stores, ADMIN, 'sensors')),
   setPremises: async () => void valueOf(await setPremises(stores, ADMIN, { name: 'Farmacia', address: 'Norcia' })),
   reviewReport: async () => {
     const { rows } = await stores.database.query<{ id: string }>('SELECT id FROM devices LIMIT 1');
@@ -635,6 +637,7 @@ const ONLY_READ = [
   'loadArchiveUsage',
   'loadChunksEnabled',
   'loadMinuteDroppingEnabled',
+  'loadMonitors',
   'loadPackingEnabled',
   'loadPushTargets',
   'previewDemoRemoval',

@@ -172,7 +172,7 @@ describe('the image under Docker Compose', { skip }, () => {
   });
 
   test('the admin container removes the demo', async () => {
-    assert.match(await telltale('demo', 'remove', '--yes'), /52 /);
+    assert.match(await telltale('demo', 'remove', '--yes'), /62 /);
   });
 
   test('the first admin signs in with the printed link, gets the console, the manual and live alerts, and adds devices', async () => {

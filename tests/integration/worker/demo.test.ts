@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
 import { readRulesToApply } from '../../../cli/rules-file.ts';
+import { planRollback } from '../../../cli/system/migrations/plan-rollback.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { hasOnlyDemo, loadDemoInstallation } from '../../../control/system/demo/demo-manifest.ts';
 import { adoptDemo, installDemo } from '../../../control/system/demo/install-demo.ts';
@@ -11,9 +12,11 @@ import { applyRules } from '../../../control/alerting/rules/apply-rules.ts';
 import { deleteRule } from '../../../control/alerting/rules/delete-rule.ts';
 import { listRules } from '../../../control/alerting/rules/visible-rules.ts';
 import { parseRules } from '../../../control/alerting/rules/parse-rules.ts';
+import { saveLimit } from '../../../control/alerting/limits/set-limit.ts';
+import { setMonitors } from '../../../control/fleet/overview/monitors.ts';
 import { selectDevices } from '../../../control/notifications/reports/summarise-period.ts';
 import { publishPageSettings } from '../../../control/residents/settings.ts';
-import { DAY_MS, MINUTE_MS } from '../../../core/time/units.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../core/time/units.ts';
 import { APPLIANCE_PLACEMENTS } from '../../../firmware-sim/appliances/appliances.ts';
 import { listPartitions } from '../../../platform/postgres/partitioned-tables.ts';
 import { findReasonToSkipDemo } from '../../../runtime/demo/prepare-demo.ts';
@@ -39,10 +42,20 @@ const DEMO = {
   devices: DEMO_IDS.map((id) => deviceRegistration(id, { status: 'Exercise' })),
   rules: readRulesToApply('deploy/demo/rules.json'),
 };
-const APPLIANCE_IDS = APPLIANCE_PLACEMENTS.map(({ id }) => id);
+/** The demo of release 0.6.0. */
 const WITH_APPLIANCES = {
   ...DEMO,
-  devices: [...DEMO.devices, ...APPLIANCE_IDS.map((id) => deviceRegistration(id, { status: 'Exercise' }))],
+  devices: [
+    ...DEMO.devices,
+    ...APPLIANCE_PLACEMENTS.slice(0, 2).map(({ id }) => deviceRegistration(id, { status: 'Exercise', site: 'Demo' })),
+  ],
+};
+const WITH_SITES = {
+  ...DEMO,
+  devices: [
+    ...WITH_APPLIANCES.devices,
+    ...APPLIANCE_PLACEMENTS.slice(2).map(({ id, site }) => deviceRegistration(id, { status: 'Exercise', site })),
+  ],
 };
 /** The user's own device, with the name and status of a simulated one. */
 const LOOKALIKE = deviceRegistration('sim-0003', { status: 'Exercise' });
@@ -217,7 +230,7 @@ test('an upgrade adds the fridge and the tank with rules for them alone, and lea
   assert.deepEqual(await scopes(), [['demo-earthquake v1', undefined], ...upgraded]);
 });
 
-test("an edited fridge rule is kept, and only an edited seismic rule closes the demo's public page", async () => {
+test("only an edited seismic rule closes the demo's public page", async () => {
   await using stores = await openStores();
   const edit = async (id: string) => {
     valueOf(await applyRules(stores, ADMIN, [{ ...DEMO.rules.find((rule) => rule.id === id)!, headline: 'Mine' }]));
@@ -226,9 +239,71 @@ test("an edited fridge rule is kept, and only an edited seismic rule closes the 
   };
   valueOf(await installDemo(stores, ADMIN, WITH_APPLIANCES));
   assert.equal(await edit('demo-fridge-warm'), 'demo');
-  const { kept } = valueOf(await previewDemoRemoval(stores, ADMIN));
-  assert.deepEqual(kept.rules, [{ rule: 'demo-fridge-warm', reason: 'edited' }]);
   assert.equal(await edit('demo-shaking'), 'off');
+});
+
+test("an upgrade adds the sensors' sites, and removal deletes those and all limits that watch only the demo", async () => {
+  await using stores = await openStores();
+  for (const manifest of [WITH_APPLIANCES, WITH_SITES]) valueOf(await installDemo(stores, ADMIN, manifest));
+  const inSitesForADay = `SELECT d.id FROM devices d JOIN zones z ON z.name = d.site WHERE d.created_at <= now() - interval '1 day'`;
+  assert.deepEqual(
+    await column(stores, inSitesForADay),
+    APPLIANCE_PLACEMENTS.map(({ id }) => id),
+  );
+
+  valueOf(await registerDevices(stores, ADMIN, [deviceRegistration('mine', { site: 'Garden (demo)' })]));
+  const targets = [
+    { device: 'demo-51-fridge' },
+    { device: 'demo-54-office' },
+    { site: 'demo-north' },
+    { site: 'demo-garden' },
+  ];
+  for (const target of targets)
+    valueOf(await saveLimit(stores, ADMIN, { ...target, metric: 'temperature', above: 25, unit: 'Cel' }, {}));
+  const { sites, kept } = valueOf(await removeDemo(stores, ADMIN));
+  assert.deepEqual([sites, kept.rules], [['North building (demo)', 'South building (demo)'], []]);
+  await finishRemoval(stores);
+  assert.deepEqual(await column(stores, 'SELECT id FROM zones UNION SELECT id FROM rules'), [
+    'demo-garden',
+    'limit-temperature-demo-garden',
+  ]);
+});
+
+test("the demo's sites and limits, and the offline switch, block a rollback only once they concern a user's device", async () => {
+  await using stores = await openStores();
+  valueOf(await installDemo(stores, ADMIN, WITH_SITES));
+  valueOf(await saveLimit(stores, ADMIN, { offline: true }, {}));
+  valueOf(await saveLimit(stores, ADMIN, { device: 'demo-54-office', metric: 'humidity', above: 60, unit: '%' }, {}));
+  assert.equal(await hasOnlyDemo(stores.database), true);
+  const plan = await planRollback(stores.database);
+  assert.deepEqual(plan.blockers, []);
+  assert.match(plan.warnings.join('\n'), /the sites of the demo\n.*the offline switch limit-offline/);
+
+  valueOf(await registerDevices(stores, ADMIN, [deviceRegistration('mine', { site: 'Garden (demo)' })]));
+  const { blockers } = await planRollback(stores.database);
+  assert.deepEqual(
+    blockers.map(({ object }) => object),
+    ['limit limit-offline', 'site demo-garden'],
+  );
+});
+
+test('the sensors keep a day of readings, and earthquakes repeat only for those who may want them', async () => {
+  await using stores = await openStores();
+  valueOf(await installDemo(stores, ADMIN, WITH_SITES));
+  const nowMs = Date.now() + 2 * HOUR_MS;
+  await storeReadings(stores, 'demo-54-office', [nowMs - 25.5 * HOUR_MS, nowMs - DAY_MS, nowMs - HOUR_MS]);
+  for (const [monitors, isOnRequest] of [
+    ['cold-store', 1],
+    ['earthquakes', 0],
+  ] as const) {
+    valueOf(await setMonitors(stores, ADMIN, monitors));
+    await new DemoDataCleaner(stores, new DeviceRemover(stores, [0]), 30).pass(nowMs, RUNNING);
+    assert.equal(await stores.redis.exists(redisKeys.demoOnRequest), isOnRequest, monitors);
+  }
+  assert.deepEqual(await column(stores, 'SELECT time FROM readings'), [
+    new Date(nowMs - DAY_MS),
+    new Date(nowMs - HOUR_MS),
+  ]);
 });
 
 test('the demo neither joins an installation that has devices nor takes over a device with one of its ids', async () => {

@@ -32,3 +32,13 @@ test('a flapping alert with a dead receiver keeps the log bounded, and the recei
     ['alert-1 raised 1', 'alert-1 cleared 2', 'alert-202 cleared 2', 'alert-301 raised 1'],
   );
 });
+
+test("the past incidents of the demo's history notify nobody, even on a route for exercises", () => {
+  const world = open({ status: ['Exercise'] });
+  for (const subject of ['demo-57-freezer', 'dev-1']) {
+    world.report('Minor', subject, { status: 'Exercise', past: true });
+    world.report('Minor', subject, { kind: 'cleared' });
+  }
+  world.advance(600);
+  assert.deepEqual(events(world, 'mail'), ['alert-2 cleared 2']);
+});

@@ -84,6 +84,37 @@ function codesOf(changes: Partial<DeviceStates>): string[] {
   return model.alerting.flatMap((rule) => model.check(rule, states, 0)).map(({ code, level }) => `${code} ${level}`);
 }
 
+test("a limit for one of the demo's sensors, or one that still waits for real devices, is not reported", () => {
+  const limit = {
+    kind: 'threshold',
+    version: 1,
+    headline: 'Warm',
+    severity: 'Minor',
+    when: 'above',
+    limit: 8,
+    clear_limit: 7,
+  };
+  const metrics = new Map([['level', null]]);
+  const simulated = {
+    site: null,
+    owner: null,
+    zones: [],
+    tags: [],
+    status: 'Exercise',
+    metrics,
+    position: null,
+  } as const;
+  const ids = ['demo-52-tank', 'mine'];
+  const rules = [
+    { id: 'all', limit_for: 'all', scope: { metrics: ['level'] } },
+    ...ids.map((id) => ({ id, limit_for: 'device', scope: { metrics: ['level'], devices: [id] } })),
+  ].map((rule) => ruleSchema.parse({ ...limit, ...rule }));
+  const devices = [...ids, 'demo-54-office'].map((id) => ({ id, ...simulated }));
+  const model = new RuleCoverageAnalyser({ rules, unreadableRules: [], devices, zones: new Map() });
+  const found = model.alerting.flatMap((rule) => model.check(rule, STATES, 0).map(({ code }) => `${rule.id} ${code}`));
+  assert.deepEqual(found, ['mine only-simulated']);
+});
+
 function findUndelivered(rules: readonly Rule[], route: object, minIntensity: number | null = null): Finding[] {
   const definition: unknown = JSON.parse(
     serialiseRouteDefinition(notificationRouteSchema.parse({ channels: ['hook'], ...route })),
