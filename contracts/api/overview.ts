@@ -84,9 +84,71 @@ const deviceFields = {
   low_battery: lowBatterySchema.optional(),
 };
 
+const groupingSchema = z.enum(['site', 'tag']).default('site');
+const zoneFilterSchema = z.string().max(200).optional().describe('Id of a site or zone');
+
+export const STATUS_HOURS = 24;
+
+/** What a device did in an hour, the most important first: an alert of a severity, an exercise or test, and so on. */
+export const hourStatusSchema = z.enum([
+  'extreme',
+  'severe',
+  'moderate',
+  'minor',
+  'unknown',
+  'exercise',
+  'maintenance',
+  'offline',
+  'ok',
+  'none',
+]);
+export type HourStatus = z.infer<typeof hourStatusSchema>;
+
+export const sensorGroupsQuerySchema = rankedQuery(100, 100).extend({
+  group_by: groupingSchema,
+  zone: zoneFilterSchema,
+});
+export type SensorGroupsQuery = z.infer<typeof sensorGroupsQuerySchema>;
+
+/** A device in maintenance counts only as that. One that is disabled, or has never sent a reading, is only in `devices`. */
+const sensorCountsSchema = z.object({
+  devices: z.int(),
+  online: z.int(),
+  offline: z.int(),
+  maintenance: z.int(),
+  /** Their active alerts. */
+  alerts: z.int(),
+});
+export type SensorCounts = z.infer<typeof sensorCountsSchema>;
+
+const sensorGroupSchema = sensorCountsSchema.extend({
+  /** The `site` or a tag of its devices; null for those that have none. */
+  name: z.string().nullable(),
+  /** The worst alert of each hour, otherwise `ok`; `none` before its first device was added. */
+  hours: z.array(hourStatusSchema),
+});
+export type SensorGroup = z.infer<typeof sensorGroupSchema>;
+
+/** `GET /v1/overview/groups` */
+export const sensorGroupsSchema = z.object({
+  items: z.array(sensorGroupSchema),
+  total: z.int(),
+  /** The counts of all groups, with each device once. */
+  all: sensorCountsSchema,
+  has_tags: z.boolean(),
+  /** Start of the first of the 24 `hours`. The last one is the current hour. */
+  hours_from: timestampSchema,
+});
+export type SensorGroups = z.infer<typeof sensorGroupsSchema>;
+
 export const sensorTilesQuerySchema = rankedQuery(48, 100).extend({
-  /** Sort key among devices in the same condition. */
-  group_by: z.enum(['site', 'tag']).default('site'),
+  /** Sort key among devices in the same condition, and what `group` names. */
+  group_by: groupingSchema,
+  zone: zoneFilterSchema,
+  group: z.string().max(1000).optional().describe('Only devices with this site or tag'),
+  ungrouped: z.stringbool().optional().describe('Only devices without a site, or without a tag'),
+  sort: z.enum(['condition', 'name']).default('condition'),
+  all_metrics: z.stringbool().optional().describe('Lists every metric, in a fixed order, and adds `hours`'),
   ...correctedField,
 });
 export type SensorTilesQuery = z.infer<typeof sensorTilesQuerySchema>;
@@ -107,7 +169,7 @@ const tileMetricSchema = z.object({
   band: z.object({ min: z.number().nullable(), max: z.number().nullable() }).nullable(),
   /** Whether an enabled rule can alert on the metric's values. */
   watched: z.boolean(),
-  /** The last 24 hours, for up to two numeric metrics per device. A bucket without readings is null. */
+  /** The last 24 hours, for up to two numeric metrics per device, or eight with `all_metrics`. A bucket without readings is null. */
   history: z.object({ from: timestampSchema, step_s: z.number(), min: bucketsSchema, max: bucketsSchema }).nullable(),
 });
 export type TileMetric = z.infer<typeof tileMetricSchema>;
@@ -128,8 +190,10 @@ const sensorTileSchema = z.object({
     .nullable(),
   /** Id of the device's last alert, if an operator cancelled it and a value is outside its band. */
   cancelled_alert: z.string().nullable(),
-  /** Up to four: first those outside their band, then watched ones; battery and signal levels last. */
+  /** Up to four: first those outside their band, then watched ones; battery and signal levels last. See also `all_metrics`. */
   metrics: z.array(tileMetricSchema),
+  /** With `all_metrics`: the status of each hour from `hours_from` on. */
+  hours: z.array(hourStatusSchema).optional(),
   metric_count: z.int(),
   /** Whether an enabled rule can alert on any of its metrics, also one that is not shown, or on its position. */
   watched: z.boolean(),
@@ -137,7 +201,11 @@ const sensorTileSchema = z.object({
 export type SensorTile = z.infer<typeof sensorTileSchema>;
 
 /** `GET /v1/overview/sensors`: devices other than stations, worst first. */
-export const sensorTilesSchema = z.object({ items: z.array(sensorTileSchema), total: z.int() });
+export const sensorTilesSchema = z.object({
+  items: z.array(sensorTileSchema),
+  total: z.int(),
+  hours_from: timestampSchema.optional(),
+});
 export type SensorTiles = z.infer<typeof sensorTilesSchema>;
 
 export const TRACE_STEP_MS = 200;

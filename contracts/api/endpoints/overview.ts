@@ -3,6 +3,8 @@ import { declareEndpoints } from '../endpoint.ts';
 import {
   monitorsChoiceSchema,
   overviewSchema,
+  sensorGroupsQuerySchema,
+  sensorGroupsSchema,
   sensorTilesQuerySchema,
   sensorTilesSchema,
   stationTracesQuerySchema,
@@ -36,9 +38,14 @@ export const overviewApi = {
     scope: 'global',
     reply: townSetupSchema,
   }),
+  listGroups: viewer('GET /v1/overview/groups', 'Count the slow sensors of each site or tag, with 24 hours of alerts', {
+    query: sensorGroupsQuerySchema,
+    reply: sensorGroupsSchema,
+    shared: true,
+  }),
   listSensors: viewer(
     'GET /v1/overview/sensors',
-    'List slow sensors with latest values, allowed bands and 24 hours of history, worst first',
+    'List slow sensors with latest values, allowed bands and 24 hours of history, worst first or by name',
     { query: sensorTilesQuerySchema, reply: sensorTilesSchema, shared: true },
   ),
   listTraces: viewer(

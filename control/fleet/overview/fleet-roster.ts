@@ -15,6 +15,7 @@ interface RosterRow {
   readonly site: string | null;
   readonly tags: readonly string[];
   readonly disabled: boolean;
+  readonly created_ms: number;
   readonly maintenance: Maintenance | null;
   readonly is_mobile: boolean;
   /** Name and unit of the metric to draw as a trace; null without a ground-motion metric. */
@@ -29,6 +30,7 @@ export interface RosterDevice extends RosterRow {
 const IS_MOTION = `m.name ~ '^(acc|vel)_[xyz]$'`;
 const SELECT_ROSTER = `
   SELECT d.id, d.name, d.site, d.tags, d.disabled, d.class = 'mobile' AS is_mobile, ${CURRENT_MAINTENANCE_SQL} AS maintenance,
+    date_part('epoch', d.created_at) * 1000 AS created_ms,
     (array_agg(json_build_array(m.name, m.unit) ORDER BY right(m.name, 1) DESC, m.name) FILTER (WHERE ${IS_MOTION}))[1] AS motion,
     coalesce(bool_or(NOT ${IS_MOTION}), false) AS has_other_metrics
   FROM devices d LEFT JOIN metrics m ON m.device_id = d.id
@@ -43,7 +45,7 @@ const PROBLEMS_TTL_MS = 1000;
 /** A device with other metrics is a station from this rate on; below it, motion is incidental, as on a door sensor. */
 const MIN_STATION_READINGS_PER_S = 5;
 
-const byName = new Intl.Collator('en', { numeric: true });
+export const byName = new Intl.Collator('en', { numeric: true });
 
 interface CachedRoster {
   devices?: readonly RosterDevice[];

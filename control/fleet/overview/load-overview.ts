@@ -9,9 +9,11 @@ import type { DeviceDetailStores } from '../devices/load-device-details.ts';
 import type { WaitingSensorCounter } from '../gateways/new-sensors.ts';
 import type { FleetRoster, RosterDevice } from './fleet-roster.ts';
 import { loadMonitors } from './monitors.ts';
+import type { StatusSpanReader } from './status-hours.ts';
 
 export interface OverviewStores extends DeviceDetailStores {
   readonly roster: FleetRoster;
+  readonly spans: StatusSpanReader;
 }
 
 /** What kind of fleet the actor has, and how far the installation is set up. */

@@ -9,7 +9,7 @@ import type { NamedSeries } from '../../../platform/postgres/readings/read-serie
 import type { ActiveRuleCache } from '../../alerting/rules/active-rules.ts';
 import { describeMetricWatch } from '../devices/metric-watch.ts';
 import { listConfiguredSeries, mergeOf, type ConfiguredSeries } from '../metrics/metric-settings.ts';
-import { DIAGNOSTIC } from '../overview/sensor-tiles.ts';
+import { DIAGNOSTIC } from '../overview/tile-metrics.ts';
 import { loadLimitHistory } from './limit-history.ts';
 import type { ReportPeriod } from './report-period.ts';
 

@@ -5,8 +5,10 @@ import { WaitingSensorCounter } from '../../../control/fleet/gateways/new-sensor
 import { FleetRoster } from '../../../control/fleet/overview/fleet-roster.ts';
 import { loadOverview } from '../../../control/fleet/overview/load-overview.ts';
 import { setMonitors } from '../../../control/fleet/overview/monitors.ts';
+import { listSensorGroups } from '../../../control/fleet/overview/sensor-groups.ts';
 import { SensorTileService } from '../../../control/fleet/overview/sensor-tiles.ts';
 import { StationTraceService } from '../../../control/fleet/overview/station-traces.ts';
+import { StatusSpanReader } from '../../../control/fleet/overview/status-hours.ts';
 import { loadTownSetup } from '../../../control/fleet/overview/town-setup.ts';
 import { successResult } from '../../../core/result.ts';
 import type { OperationRouter } from '../http/operation.ts';
@@ -16,7 +18,7 @@ export function addOverviewRoutes(
   given: DeviceDetailStores,
   coverage: CoverageService,
 ): void {
-  const stores = { ...given, roster: new FleetRoster(given) };
+  const stores = { ...given, roster: new FleetRoster(given), spans: new StatusSpanReader(given.database) };
   const tiles = new SensorTileService(stores);
   const traces = new StationTraceService(stores);
   const waiting = new WaitingSensorCounter(stores);
@@ -26,6 +28,7 @@ export function addOverviewRoutes(
     get: async ({ actor }) => successResult(await loadOverview(stores, waiting, actor)),
     setMonitors: ({ actor, body }) => setMonitors(stores, actor, body.monitors),
     getTown: async () => successResult(await loadTownSetup(stores)),
+    listGroups: async ({ actor, query }) => successResult(await listSensorGroups(stores, actor, query)),
     listSensors: async ({ actor, query }) => successResult(await tiles.list(actor, query)),
     listTraces: async ({ actor, query }) => successResult(await traces.list(actor, query)),
   });

@@ -12,6 +12,11 @@ export const OVERVIEW_CASES: Readonly<Record<string, RouteCases>> = {
     bad: { path: '/v1/overview/monitors', body: { monitors: 'volcanoes' }, pointer: '/monitors' },
   },
   'GET /v1/overview/town': { needs: 'admin', isGlobal: true, right: { path: '/v1/overview/town' } },
+  'GET /v1/overview/groups': {
+    needs: 'viewer',
+    right: { path: '/v1/overview/groups?group_by=tag' },
+    bad: { path: '/v1/overview/groups?limit=101', pointer: '/limit' },
+  },
   'GET /v1/overview/sensors': {
     needs: 'viewer',
     right: { path: '/v1/overview/sensors?group_by=tag' },

@@ -1,5 +1,5 @@
 import { WAS_DELETED_SQL } from '../../../../control/fleet/metrics/metric-settings.ts';
-import { DIAGNOSTIC } from '../../../../control/fleet/overview/sensor-tiles.ts';
+import { DIAGNOSTIC } from '../../../../control/fleet/overview/tile-metrics.ts';
 import { MISSED_REPORTS } from '../../../../core/telemetry/expected-interval.ts';
 import { MIN_STALE_AFTER_S } from '../../../../core/telemetry/stale.ts';
 import { isStaleSql } from '../../../../platform/postgres/readings/stale-sql.ts';
