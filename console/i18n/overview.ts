@@ -3,7 +3,7 @@ import { language } from './texts.ts';
 
 const en = {
   view: 'View',
-  views: { map: 'Map', traces: 'Live traces', sensors: 'Sensors' },
+  views: { map: 'Map', traces: 'Live traces' },
   warningTime: 'Warning time',
   search: 'Search',
   searchHint: 'Name, site or tag',
@@ -13,21 +13,12 @@ const en = {
   next: 'Next',
   maintenanceUntil: (time: string) => `Maintenance until ${time}`,
   tiles: {
-    groupBy: 'Group by',
-    groups: { site: 'By site', tag: 'By tag' },
-    ungrouped: { site: 'No site', tag: 'No tag' },
-    noReadings: 'No readings to show',
     between: (min: string, max: string) => `Allowed ${min} to ${max}`,
     atLeast: (min: string) => `Allowed: ${min} or more`,
     atMost: (max: string) => `Allowed up to ${max}`,
     above: 'Above the limit',
     below: 'Below the limit',
-    cancelled: 'Last alert cancelled: the value must recover before a new one is raised',
     alarmState: 'A rule watches for this state',
-    unwatched: 'No enabled rule watches these readings',
-    day: '24 h',
-    history: (min: string, max: string) => `Last 24 hours: ${min} to ${max}`,
-    stale: 'The values cannot be updated right now. These are the last known ones.',
   },
   traces: {
     live: 'Live',
@@ -76,7 +67,7 @@ const en = {
 
 const es: typeof en = {
   view: 'Vista',
-  views: { map: 'Mapa', traces: 'Señales en vivo', sensors: 'Sensores' },
+  views: { map: 'Mapa', traces: 'Señales en vivo' },
   warningTime: 'Tiempo de aviso',
   search: 'Buscar',
   searchHint: 'Nombre, sitio o etiqueta',
@@ -86,21 +77,12 @@ const es: typeof en = {
   next: 'Siguiente',
   maintenanceUntil: (time) => `En mantenimiento hasta: ${time}`,
   tiles: {
-    groupBy: 'Agrupar por',
-    groups: { site: 'Por sitio', tag: 'Por etiqueta' },
-    ungrouped: { site: 'Sin sitio', tag: 'Sin etiqueta' },
-    noReadings: 'No hay lecturas que mostrar',
     between: (min, max) => `Permitido de ${min} a ${max}`,
     atLeast: (min) => `Permitido: ${min} o más`,
     atMost: (max) => `Permitido hasta ${max}`,
     above: 'Por encima del límite',
     below: 'Por debajo del límite',
-    cancelled: 'Última alerta cancelada: el valor debe recuperarse antes de que se emita otra',
     alarmState: 'Una regla vigila este estado',
-    unwatched: 'Ninguna regla activa vigila estas lecturas',
-    day: '24 h',
-    history: (min, max) => `Últimas 24 horas: de ${min} a ${max}`,
-    stale: 'No se pueden actualizar los valores. Estos son los últimos conocidos.',
   },
   traces: {
     live: 'En vivo',

@@ -1,10 +1,13 @@
 import type { Alert } from '../../../contracts/api/alerts.ts';
+import { isEarthquakeAlert } from '../../../core/alerts/is-earthquake.ts';
 import { now } from '../../api/clock.ts';
+import { MAP_PATH } from '../../app/front-page.ts';
 import { AlertActions } from '../../components/alert-actions.tsx';
 import { describeQuorum, describePeakReading, formatAlertTitleWithSite } from '../../components/alert-text.ts';
 import { summariseEarthquake } from '../../components/earthquake.ts';
 import { WarnedPlaces } from '../../components/warned-places.tsx';
 import { AlertBanner } from '../../components/alert-banner.tsx';
+import { overviewTexts } from '../../i18n/overview.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
 import { Icon } from '../../components/icon.tsx';
 import {
@@ -14,6 +17,8 @@ import {
   isDeliveryDue,
 } from '../../components/use-deliveries.ts';
 
+/** Further alerts get no card of their own, so that the rest of the page stays visible. */
+export const MAX_CARDS = 3;
 /** More places would push the buttons off a phone's screen. The alert page lists them all. */
 const MAX_PLACES = 5;
 
@@ -22,10 +27,12 @@ interface AlertCardProps {
   /** Whether to load the delivery summary. Off during an alert storm, to avoid one request per alert. */
   readonly showDeliveries: boolean;
   readonly onAlertChange: (alert: Alert) => void;
+  /** Whether an earthquake's card links to the map. */
+  readonly offersMap?: boolean;
 }
 
-/** A prominent card for an unacknowledged alert: the only solid colour on the page. */
-export function AlertCard({ alert, showDeliveries, onAlertChange }: AlertCardProps) {
+/** A prominent card for an active alert. Until it is acknowledged, it has the only solid colour on the page. */
+export function AlertCard({ alert, showDeliveries, onAlertChange, offersMap = false }: AlertCardProps) {
   const t = texts.value;
   const { locale } = userLocale.value;
   const id = `alarm-${alert.id}`;
@@ -42,16 +49,22 @@ export function AlertCard({ alert, showDeliveries, onAlertChange }: AlertCardPro
         {alert.shaking !== undefined && <p class="summary">{summariseEarthquake(alert, now.value, t, locale)}</p>}
         <WarnedPlaces alert={alert} places={alert.places?.slice(0, MAX_PLACES) ?? []} />
         {evidence.length > 0 && <p>{evidence.join(' ')}</p>}
-        <AlertActions alert={alert} onAlertChange={onAlertChange} />
-        {showDeliveries && <DeliverySummary alert={alert.id} />}
+        <AlertActions alert={alert} onAlertChange={onAlertChange}>
+          {offersMap && isEarthquakeAlert(alert) && (
+            <a class="btn" href={MAP_PATH}>
+              {overviewTexts.value.views.map}
+            </a>
+          )}
+        </AlertActions>
+        {showDeliveries && <DeliverySummary alert={alert} />}
       </div>
     </article>
   );
 }
 
-function DeliverySummary({ alert }: { readonly alert: string }) {
+function DeliverySummary({ alert }: { readonly alert: Alert }) {
   const t = texts.value;
-  const deliveries = useAlertDeliveries(alert)?.filter(isDeliveryDue);
+  const deliveries = useAlertDeliveries(alert.id)?.filter(isDeliveryDue);
   if (deliveries === undefined || deliveries.length === 0) return null;
   const { all, arrived, medianS } = summariseDeliveries(deliveries);
   return (
@@ -59,7 +72,9 @@ function DeliverySummary({ alert }: { readonly alert: string }) {
       <Icon name={arrived > 0 ? 'check' : 'mail'} />
       <span>
         {t.deliveries.title(arrived, all)}
-        {medianS !== undefined && t.deliveries.medianSuffix(formatDelay(medianS, t, userLocale.value.locale))}
+        {medianS !== undefined &&
+          isEarthquakeAlert(alert) &&
+          t.deliveries.medianSuffix(formatDelay(medianS, t, userLocale.value.locale))}
       </span>
     </p>
   );

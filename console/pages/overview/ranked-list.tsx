@@ -1,4 +1,4 @@
-/** Parts shared by the sensor tiles and the live traces. */
+/** Parts shared by Home and the live traces. */
 import { useEffect, useState } from 'preact/hooks';
 import type { SensorTile } from '../../../contracts/api/overview.ts';
 import { allSensorProblems } from '../../../contracts/api/sensor-health.ts';
@@ -26,32 +26,49 @@ export function usePaging(limit: number): Paging {
   return { text, limit, offset, setOffset };
 }
 
-/** Search and page buttons; hidden while everything fits on one page. */
-export function PagingControls({ paging, total }: { readonly paging: Paging; readonly total: number | undefined }) {
+interface PagerProps {
+  readonly paging: Paging;
+  readonly total: number | undefined;
+}
+
+/** Search and page buttons; hidden while everything fits on one page, unless `offersSearch` is set. */
+export function PagingControls({
+  paging,
+  total,
+  offersSearch = false,
+}: PagerProps & { readonly offersSearch?: boolean }) {
   const t = overviewTexts.value;
-  const { text, limit, offset, setOffset } = paging;
-  const [hasSearch, setHasSearch] = useState(text !== '');
-  const isPaged = total !== undefined && total > limit;
+  const [hasSearch, setHasSearch] = useState(paging.text !== '');
+  const needsSearch = offersSearch || (total ?? 0) > paging.limit;
+  // It must not disappear once the search has shortened the list.
   useEffect(() => {
-    if (isPaged) setHasSearch(true);
-    if (total !== undefined && offset >= total) setOffset(0);
-  }, [total, offset]);
-  const number = (value: number): string => formatNumber(value, userLocale.value.locale);
+    if (needsSearch) setHasSearch(true);
+  }, [needsSearch]);
   return (
     <>
-      {hasSearch && <SearchFilter text={text} label={t.search} hint={t.searchHint} />}
-      {isPaged && (
-        <span class="pager end">
-          {t.range(number(offset + 1), number(Math.min(total, offset + limit)), number(total))}
-          <button class="btn" disabled={offset === 0} onClick={() => setOffset(Math.max(0, offset - limit))}>
-            {t.previous}
-          </button>
-          <button class="btn" disabled={offset + limit >= total} onClick={() => setOffset(offset + limit)}>
-            {t.next}
-          </button>
-        </span>
-      )}
+      {(hasSearch || needsSearch) && <SearchFilter text={paging.text} label={t.search} hint={t.searchHint} />}
+      <Pager paging={paging} total={total} />
     </>
+  );
+}
+
+export function Pager({ paging: { limit, offset, setOffset }, total }: PagerProps) {
+  const t = overviewTexts.value;
+  useEffect(() => {
+    if (total !== undefined && offset >= total) setOffset(0);
+  }, [total, offset]);
+  if (total === undefined || total <= limit) return null;
+  const number = (value: number): string => formatNumber(value, userLocale.value.locale);
+  return (
+    <span class="pager end">
+      {t.range(number(offset + 1), number(Math.min(total, offset + limit)), number(total))}
+      <button class="btn" disabled={offset === 0} onClick={() => setOffset(Math.max(0, offset - limit))}>
+        {t.previous}
+      </button>
+      <button class="btn" disabled={offset + limit >= total} onClick={() => setOffset(offset + limit)}>
+        {t.next}
+      </button>
+    </span>
   );
 }
 

@@ -1,12 +1,5 @@
+import { metricTitleOf } from '../../text/metric-title.ts';
 import { ANY_METRIC } from './rule-parts.ts';
-
-const ABBREVIATION_OR_INITIAL = /^(?:(?:co2?|t?voc|pm[\d.]+)\b|.)/i;
-
-const SPANISH_LABELS = new Map([
-  ['Temperature', 'Temperatura'],
-  ['Humidity', 'Humedad'],
-  ['Battery', 'Batería'],
-]);
 
 const HEADLINES = {
   en: (label: string) => ({
@@ -18,7 +11,7 @@ const HEADLINES = {
     offline: 'Sensor silent',
     offlineExempt: 'No alert when offline',
   }),
-  es: (english: string, label = SPANISH_LABELS.get(english) ?? english) => ({
+  es: (label: string) => ({
     high: `${label} por encima del límite`,
     low: `${label} por debajo del límite`,
     range: `${label} fuera de rango`,
@@ -50,9 +43,9 @@ export function limitHeadlineOf(
   inherited: string | undefined,
   language: HeadlineLanguage,
 ): string {
-  const label = condition.metric.replaceAll('_', ' ').replace(ABBREVIATION_OR_INITIAL, (start) => start.toUpperCase());
+  const headlinesIn = (each: HeadlineLanguage) => HEADLINES[each](metricTitleOf(condition.metric, each));
   const kind = kindOf(condition);
-  if (inherited === undefined || condition.exempt === true) return HEADLINES[language](label)[kind];
-  const made = Object.values(HEADLINES).map((headlinesOf) => headlinesOf(label));
+  if (inherited === undefined || condition.exempt === true) return headlinesIn(language)[kind];
+  const made = (Object.keys(HEADLINES) as HeadlineLanguage[]).map(headlinesIn);
   return made.find((each) => Object.values(each).includes(inherited))?.[kind] ?? inherited;
 }

@@ -1,0 +1,56 @@
+import { useState } from 'preact/hooks';
+import type { HealthFinding } from '../../../contracts/api/health.ts';
+import { hasRole } from '../../api/permissions.ts';
+import { Icon } from '../../components/icon.tsx';
+import { gatewayTexts } from '../../i18n/gateways/texts.ts';
+import { healthTexts } from '../../i18n/health.ts';
+import { homeTexts } from '../../i18n/home.ts';
+import { capitalise, health } from '../../live/health.ts';
+import { overview } from '../../live/overview.ts';
+import { FINDING_ICONS, Findings } from '../overview/findings.tsx';
+import { isInChecklist } from '../overview/setup-checklist.tsx';
+
+const LEVELS: readonly HealthFinding['level'][] = ['problem', 'unknown', 'warning', 'setup', 'info'];
+
+/**
+ * One line that names the most important finding, and opens all of them. A viewer can fix nothing, but must still learn
+ * that alerts may not be raised.
+ */
+export function Advice() {
+  const [isOpen, setOpen] = useState(false);
+  const levels = hasRole('operator') ? LEVELS : LEVELS.slice(0, 1);
+  const findings = health.value?.findings.filter((finding) => !isInChecklist(finding)) ?? [];
+  const [first, ...others] = levels.flatMap((level) => findings.filter((finding) => finding.level === level));
+  if (first === undefined) return null;
+  return (
+    <>
+      <button class="pill advice" data-finding={first.level} aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+        <Icon name={FINDING_ICONS[first.level]} />
+        <span>{capitalise(first.title, first.device_names)}</span>
+        {others.length > 0 && <b>{healthTexts.value.andMore(others.length)}</b>}
+        <Icon name="next" />
+      </button>
+      {isOpen && (
+        <div class="panel findings">
+          {levels.map((level) => (
+            <Findings key={level} level={level} />
+          ))}
+        </div>
+      )}
+    </>
+  );
+}
+
+/** The API counts new sensors only for those who can adopt them. */
+export function NewSensors() {
+  const count = overview.value?.new_sensors;
+  if (count === undefined) return null;
+  return (
+    <a class="pill new-sensors" href="/new-sensors">
+      <Icon name="device" />
+      <span>{gatewayTexts.value.inbox.waiting(count)}</span>
+      <b>{homeTexts.value.review}</b>
+      <Icon name="next" />
+    </a>
+  );
+}

@@ -1,0 +1,176 @@
+import { signal } from '@preact/signals';
+import { useState } from 'preact/hooks';
+import type { Alert } from '../../../contracts/api/alerts.ts';
+import { overviewApi } from '../../../contracts/api/endpoints/overview.ts';
+import type { SystemStatus } from '../../../contracts/api/platform.ts';
+import { serverNowMs } from '../../api/clock.ts';
+import { hasRole } from '../../api/permissions.ts';
+import { currentUser } from '../../api/session.ts';
+import { useApi } from '../../api/use-api.ts';
+import { homePath } from '../../app/front-page.ts';
+import { lazy } from '../../app/lazy.tsx';
+import { currentUrl } from '../../app/router.ts';
+import { AsyncContent, EmptyState } from '../../components/async-content.tsx';
+import { SegmentedControl } from '../../components/segmented-control.tsx';
+import { useCurrentAndNextDrill } from '../../components/use-drills.ts';
+import { homeTexts } from '../../i18n/home.ts';
+import { overviewTexts } from '../../i18n/overview.ts';
+import { texts } from '../../i18n/texts.ts';
+import { withoutTakenOver } from '../../live/active-alerts.ts';
+import { alertStreamStatus } from '../../live/live-alerts.ts';
+import { overview, showsSeismic } from '../../live/overview.ts';
+import { AlertCard, MAX_CARDS } from '../overview/alert-card.tsx';
+import { AlertListState, DrillRow } from '../overview/alerts-and-problems-list.tsx';
+import { DemoNotice } from '../overview/demo.tsx';
+import { PagingControls, usePaging } from '../overview/ranked-list.tsx';
+import { SetupChecklist } from '../overview/setup-checklist.tsx';
+import { sortForHome } from '../overview/urgency.ts';
+import { MAX_ACTIVE_ALERTS, type ActiveAlerts } from '../overview/use-active-alerts.ts';
+import { Advice, NewSensors } from './advice.tsx';
+import {
+  FoldedSections,
+  MAX_OPEN_DEVICES,
+  OpenSections,
+  OutdatedNotice,
+  valueEdits,
+  type SensorFilter,
+} from './sensor-sections.tsx';
+import { StatusLine } from './status-line.tsx';
+import { POLL_INTERVAL_MS, useOutdatedSince } from './use-outdated-since.ts';
+import './home.css';
+
+type Grouping = SensorFilter['group_by'];
+
+const GROUPS_PER_PAGE = 100;
+const GROUPING_KEY = 'telltale-group-by';
+
+const grouping = signal<Grouping>(localStorage.getItem(GROUPING_KEY) === 'tag' ? 'tag' : 'site');
+
+function setGrouping(chosen: Grouping): void {
+  localStorage.setItem(GROUPING_KEY, chosen);
+  grouping.value = chosen;
+}
+
+const ValuePanel = lazy(
+  async () => (await import('../../components/value/value-panel.tsx')).ValuePanel,
+  () => <></>,
+);
+
+interface Props {
+  readonly active: ActiveAlerts;
+  readonly platform: SystemStatus | undefined;
+  readonly onSetupChange: () => void;
+}
+
+export function HomePage({ active, platform, onSetupChange }: Props) {
+  const t = homeTexts.value;
+  const paging = usePaging(GROUPS_PER_PAGE);
+  const zone = currentUrl.value.searchParams.get('site') ?? undefined;
+  const filter = { group_by: grouping.value, zone, text: paging.text };
+  const groups = useApi(overviewApi.listGroups, {
+    query: { ...filter, limit: paging.limit, offset: paging.offset },
+    intervalMs: POLL_INTERVAL_MS,
+  });
+  const outdatedSince = useOutdatedSince(groups);
+  const isOutdated = outdatedSince !== undefined;
+  const [opened, setOpened] = useState<{ readonly deviceId: string; readonly metric: string }>();
+  const alerts = active.alerts && sortForHome(withoutTakenOver(active.alerts), serverNowMs());
+  const isCertain = alertStreamStatus.value.state !== 'disconnected' && !active.isStale;
+  const context = {
+    alerts: alerts ?? [],
+    isOutdated,
+    onOpen: (deviceId: string, metric: string) => setOpened({ deviceId, metric }),
+  };
+  const { all, total, has_tags: hasTags = false } = groups.data.value ?? {};
+  const isLarge = (all?.devices ?? 0) > MAX_OPEN_DEVICES;
+  const Sections = isLarge ? FoldedSections : OpenSections;
+  return (
+    <main id="main" class="page home" tabIndex={-1}>
+      <header class="page-head">
+        <StatusLine alerts={alerts} isCertain={isCertain} counts={isOutdated ? undefined : all} />
+        <NewSensors />
+        <Advice />
+      </header>
+      <Lead alerts={context.alerts} onAlertChange={active.onAlertChange} />
+      <AlertListState active={active} />
+      {isOutdated && <OutdatedNotice sinceMs={outdatedSince} />}
+      {/* A real alert must not be taken for part of the demo. */}
+      {!context.alerts.some(({ status }) => status === 'Actual') && <DemoNotice platform={platform} />}
+      <SetupChecklist onChange={onSetupChange} />
+      <div class="toolbar">
+        {zone !== undefined && (
+          <p>
+            {t.oneSite} <a href={homePath.value}>{t.allSites}</a>
+          </p>
+        )}
+        <PagingControls paging={paging} total={total} offersSearch={isLarge} />
+      </div>
+      <div class="sites">
+        <AsyncContent from={groups}>
+          {(loaded) =>
+            loaded.total === 0 ? <NoSensors filter={filter} /> : <Sections groups={loaded} {...{ filter, context }} />
+          }
+        </AsyncContent>
+        {(hasTags || grouping.value === 'tag') && (
+          <SegmentedControl
+            label={t.groupBy}
+            value={grouping.value}
+            choices={(['site', 'tag'] as const).map((value) => ({ value, text: t.groups[value] }))}
+            onChange={setGrouping}
+          />
+        )}
+      </div>
+      {opened && (
+        <ValuePanel {...opened} onClose={() => setOpened(undefined)} onChange={() => (valueEdits.value += 1)} />
+      )}
+    </main>
+  );
+}
+
+function Lead({ alerts, onAlertChange }: { readonly alerts: readonly Alert[] } & Pick<ActiveAlerts, 'onAlertChange'>) {
+  const drills = useCurrentAndNextDrill()?.running ?? [];
+  const unshown = alerts.length - MAX_CARDS;
+  return (
+    <div class="lead">
+      {alerts.slice(0, MAX_CARDS).map((alert) => (
+        <AlertCard key={alert.id} alert={alert} showDeliveries={unshown <= 0} onAlertChange={onAlertChange} offersMap />
+      ))}
+      {unshown > 0 && (
+        <a class="more-alerts" href="/alerts">
+          {alerts.length < MAX_ACTIVE_ALERTS ? homeTexts.value.moreAlerts(unshown) : texts.value.alerts.showAll}
+        </a>
+      )}
+      {drills.length > 0 && (
+        <ul class="panel">
+          {drills.map((drill) => (
+            <DrillRow key={drill.id} drill={drill} />
+          ))}
+        </ul>
+      )}
+    </div>
+  );
+}
+
+function NoSensors({ filter }: { readonly filter: SensorFilter }) {
+  const t = texts.value;
+  if (filter.text) return <EmptyState title={overviewTexts.value.noMatch} />;
+  if (filter.zone !== undefined) return <EmptyState title={homeTexts.value.noSensorsHere} />;
+  return (
+    <EmptyState {...describeEmptyFleet()}>
+      {hasRole('operator') && (
+        <a class="btn main" href="/devices#add">
+          {t.devices.add}
+        </a>
+      )}
+    </EmptyState>
+  );
+}
+
+function describeEmptyFleet(): { readonly title: string; readonly hint?: string } {
+  const t = texts.value.now;
+  if ((overview.value?.stations ?? 0) > 0) return { title: homeTexts.value.onlyStations };
+  if ((currentUser.value?.zones ?? null) === null) {
+    return { title: t.noDevice, ...(hasRole('operator') && { hint: t.noDeviceHint }) };
+  }
+  return { title: t.noDeviceInZones, ...(showsSeismic.value && { hint: t.noDeviceInZonesHint }) };
+}

@@ -1,0 +1,63 @@
+import type { Alert } from '../../../contracts/api/alerts.ts';
+import { alertsApi } from '../../../contracts/api/endpoints/alerts.ts';
+import type { SensorCounts } from '../../../contracts/api/overview.ts';
+import { useApi } from '../../api/use-api.ts';
+import { formatAlertTitle, startedMsOf } from '../../components/alert-text.ts';
+import { DateTime } from '../../components/badges.tsx';
+import { formatNumber } from '../../format/measures.ts';
+import { homeTexts } from '../../i18n/home.ts';
+import { texts, userLocale } from '../../i18n/texts.ts';
+import { health } from '../../live/health.ts';
+import { isPresenceUnknown } from '../overview/devices-online.ts';
+import { MAX_ACTIVE_ALERTS } from '../overview/use-active-alerts.ts';
+
+/** `14 of 15 online · 1 in maintenance` */
+export function describePresence({ devices, online, maintenance }: SensorCounts): string {
+  const t = homeTexts.value;
+  if (online < devices && isPresenceUnknown(health.value?.findings ?? [])) return texts.value.now.deviceStatusUnknown;
+  const number = (count: number): string => formatNumber(count, userLocale.value.locale);
+  const presence = t.online(number(online), number(devices));
+  return maintenance === 0 ? presence : `${presence} · ${t.inMaintenance(maintenance)}`;
+}
+
+interface Props {
+  readonly alerts: readonly Alert[] | undefined;
+  /** Whether the list of alerts is known to be complete. */
+  readonly isCertain: boolean;
+  /** Undefined while unknown. */
+  readonly counts: SensorCounts | undefined;
+}
+
+export function StatusLine({ alerts, isCertain, counts }: Props) {
+  return (
+    <div class="status-line">
+      <h1>{headingOf(alerts, isCertain)}</h1>
+      {counts !== undefined && counts.devices > 0 && <span class="soft">{describePresence(counts)}</span>}
+      {isCertain && alerts?.length === 0 && <LastAlert />}
+    </div>
+  );
+}
+
+/** Exercises are counted only while no actual alert is active, so that they never inflate the number. */
+function headingOf(alerts: readonly Alert[] | undefined, isCertain: boolean): string {
+  const t = homeTexts.value;
+  if (alerts === undefined) return t.title;
+  const actual = alerts.filter(({ status }) => status === 'Actual').length;
+  if (actual > 0) return alerts.length < MAX_ACTIVE_ALERTS ? t.activeAlerts(actual) : t.manyAlerts(actual);
+  if (alerts.length > 0) return t.exercises(alerts.length);
+  return isCertain ? texts.value.now.noActiveAlerts : t.alertsUnknown;
+}
+
+function LastAlert() {
+  const t = texts.value;
+  const last = useApi(alertsApi.list, { query: { group: 'incident', limit: 1 } }).data.value?.items[0];
+  if (last === undefined) return null;
+  return (
+    <span class="soft last-alert">
+      {t.now.lastAlert}:{' '}
+      <a href={`/alerts/${last.id}`} title={formatAlertTitle(last, t)}>
+        <DateTime at={new Date(startedMsOf(last)).toISOString()} />
+      </a>
+    </span>
+  );
+}

@@ -1,0 +1,76 @@
+import { useEffect, useMemo, useState } from 'preact/hooks';
+import type { Alert } from '../../../contracts/api/alerts.ts';
+import type { MapDevice } from '../../../contracts/api/devices.ts';
+import { alertsApi } from '../../../contracts/api/endpoints/alerts.ts';
+import type { Place } from '../../../contracts/api/zones-and-rules.ts';
+import { callApi } from '../../api/api.ts';
+import { useResource } from '../../api/use-resource.ts';
+import { alertChangeCount, latestAlertMessages } from '../../live/live-alerts.ts';
+import { applyAlertMessages } from '../../live/streamed-alerts.ts';
+
+export const MAX_ACTIVE_ALERTS = 200;
+const RELOAD_INTERVAL_MS = 30_000;
+/** If the alert list takes longer than this to reload after a change, it is treated as stale. */
+const MAX_WAIT_MS = 1500;
+/** Stream frames are applied this long after an outage, while the database catches up. */
+const CATCH_UP_MS = 2 * RELOAD_INTERVAL_MS;
+
+async function loadActive(signal: AbortSignal): Promise<readonly Alert[]> {
+  return (await callApi(alertsApi.list, { query: { state: 'active', limit: MAX_ACTIVE_ALERTS }, signal })).items;
+}
+
+export interface ActiveAlerts {
+  readonly alerts: readonly Alert[] | undefined;
+  /** The API's list is out of date, and `alerts` includes what the stream has sent since. */
+  readonly isStale: boolean;
+  readonly error: unknown;
+  readonly reload: () => void;
+  readonly onAlertChange: (alert: Alert) => void;
+}
+
+/** Active alerts from the API, completed from the stream while the API fails or hangs. */
+export function useActiveAlerts(
+  devices: readonly MapDevice[] | undefined,
+  places: readonly Place[] | undefined,
+): ActiveAlerts {
+  const changes = alertChangeCount.value;
+  const [loadedChanges, setLoadedChanges] = useState(changes);
+  const list = useResource(
+    'alerts',
+    async (signal) => {
+      const before = alertChangeCount.peek();
+      const loaded = await loadActive(signal);
+      setLoadedChanges(before);
+      return loaded;
+    },
+    RELOAD_INTERVAL_MS,
+  );
+  useEffect(() => {
+    if (changes > 0) list.refresh();
+  }, [changes]);
+
+  const error = list.error.value;
+  const isOverdue = useDelayed(loadedChanges < changes, MAX_WAIT_MS, 0);
+  const isStale = error !== undefined || isOverdue;
+  const usesFrames = useDelayed(isStale, 0, CATCH_UP_MS) || isStale;
+  const listed = list.data.value;
+  const alerts = useMemo(() => {
+    if (!usesFrames) return listed;
+    const nameOf = (id: string): string => devices?.find((device) => device.id === id)?.name ?? id;
+    const merged = applyAlertMessages(listed ?? [], latestAlertMessages.values(), nameOf, places);
+    return listed === undefined && merged.length === 0 ? undefined : merged;
+  }, [usesFrames, listed, devices, places, changes]);
+  const onAlertChange = (changed: Alert): void =>
+    list.mutate((known) => known.map((alert) => (alert.id === changed.id ? changed : alert)));
+  return { alerts, isStale, error, reload: list.reload, onAlertChange };
+}
+
+/** Returns `flag` once it has been stable for `onMs` (if true) or `offMs` (if false). */
+function useDelayed(flag: boolean, onMs: number, offMs: number): boolean {
+  const [delayed, setDelayed] = useState(false);
+  useEffect(() => {
+    const timer = setTimeout(() => setDelayed(flag), flag ? onMs : offMs);
+    return () => clearTimeout(timer);
+  }, [flag]);
+  return delayed;
+}

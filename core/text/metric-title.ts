@@ -1,0 +1,24 @@
+const ABBREVIATION_OR_INITIAL = /^(?:(?:co2?|t?voc|pm[\d.]+|rssi|snr|ups|uv)\b|.)/i;
+
+const SPANISH_TITLES = new Map([
+  ['Temperature', 'Temperatura'],
+  ['Humidity', 'Humedad'],
+  ['Battery', 'Batería'],
+  ['Door', 'Puerta'],
+  ['Window', 'Ventana'],
+  ['Level', 'Nivel'],
+  ['Power', 'Potencia'],
+  ['Pressure', 'Presión'],
+  ['Voltage', 'Tensión'],
+  ['Flow', 'Caudal'],
+  ['Light', 'Luz'],
+  ['Status', 'Estado'],
+  ['Soil moisture', 'Humedad del suelo'],
+  ['Water leak', 'Fuga de agua'],
+]);
+
+/** A metric's name as people write it: `Soil moisture`, `CO2`. Only common names are translated. */
+export function metricTitleOf(metric: string, language: string): string {
+  const english = metric.replaceAll('_', ' ').replace(ABBREVIATION_OR_INITIAL, (start) => start.toUpperCase());
+  return language === 'es' ? (SPANISH_TITLES.get(english) ?? english) : english;
+}
