@@ -5,7 +5,7 @@ const VIEWS = ['map', 'traces'] as const;
 
 export function ViewTabs({ view }: { readonly view: (typeof VIEWS)[number] }) {
   const t = overviewTexts.value;
-  if (fleetViews.value?.includes('traces') !== true) return null;
+  if (view === 'map' && fleetViews.value?.includes('traces') !== true) return null;
   return (
     <nav class="views" aria-label={t.view}>
       {VIEWS.map((each) => (

@@ -33,10 +33,11 @@ const SELECT_ALERTS = `
 
 /** Samples from before a device's first reading count it as offline, so that hour is never marked. */
 const SELECT_PRESENCE = `
-  SELECT h.device_id AS device, hour AS first, hour AS last,
+  SELECT h.device_id AS device, bar.place AS first, bar.place AS last,
     CASE WHEN h.heard < h.samples AND h.time > born.at THEN 'offline' WHEN h.heard > 0 THEN 'ok' ELSE 'none' END AS status
   FROM (SELECT device_id, min(created_at) AS at FROM metrics WHERE device_id = ANY($1) GROUP BY device_id) born
-  JOIN device_hours h ON h.device_id = born.device_id AND h.time >= $2, ${hourSql(unixMsSql('h.time'))} AS hour
+  JOIN device_hours h ON h.device_id = born.device_id AND h.time >= $2,
+    LATERAL (SELECT ${hourSql(unixMsSql('h.time'))} AS place) bar
   UNION ALL
   SELECT device_id, ${hourSql(unixMsSql('starts_at'))}, ${hourSql(unixMsSql('least(ends_at, now())'))}, 'maintenance'
   FROM device_maintenance WHERE device_id = ANY($1) AND ends_at > $2 AND starts_at <= now()`;

@@ -58,6 +58,7 @@ test('without PostgreSQL an open console keeps its stream past the expiry of its
   await says(page, 'Status unknown');
   await platform.tell('cleared', { headline: 'Too warm' });
   await page.waitForSelector('.alert-card', { hidden: true });
-  assert.match(await textOf(page, '.attention .list'), /^The server cannot list alerts[^.]+\.[^.]+\.$/);
+  assert.equal(await textOf(page, 'h1'), 'Alerts may be missing');
+  assert.match(await textOf(page, 'main .stale'), /^The server cannot list alerts[^.]+\.[^.]+\.$/);
   assert.doesNotMatch(frames.join(), /token-expired/);
 });

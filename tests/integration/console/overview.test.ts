@@ -6,13 +6,15 @@ import { after, before, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
 import {
   overviewSchema,
+  sensorGroupsSchema,
   sensorTilesSchema,
   stationTracesSchema,
   townSetupSchema,
   type TownSetup,
 } from '../../../contracts/api/overview.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { says, untilLoaded, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
+import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
+import { DRAFT, says, untilLoaded, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
 import { metricName, numberReading } from '../../../testbed/readings/packs.ts';
 import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
 import { appendPack } from '../../support/admitted-packs.ts';
@@ -24,6 +26,7 @@ import {
   openConsoleBrowser,
   PHONE,
   press,
+  shows,
   textOf,
   type,
 } from '../../support/console-browser.ts';
@@ -73,7 +76,7 @@ test('a new installation shows the checklist, and no map', async () => {
   await says(page, 'Coverage');
 });
 
-test('a cold store gets tiles with values, bands and alerts, worst first', async () => {
+test('a cold store gets rows with all values and alerts, which the API also lists worst first', async () => {
   const common = { scope: { metrics: ['temperature'] }, status: 'Actual' };
   const range = { when: 'above', limit: 8, clear_limit: 7.5, or_below: { limit: 2, clear_limit: 2.5 } };
   region = await ObservedRegion.open(api.stores, [
@@ -121,12 +124,10 @@ test('a cold store gets tiles with values, bands and alerts, worst first', async
 
   await browser.load(page, '/');
   await says(page, 'Kitchen');
-  assert.match(
-    await textOf(page, '[data-device=south-1]'),
-    /−5\.1\s°C\d+\s\w+ agoAllowed 2\s°C to 8\s°C 24 hSevere: Out of range$/,
-  );
-  assert.match(await textOf(page, '[data-device=north-1]'), /41\s°F.*35\.6\s°F to 44\.6\s°F 24 h/);
-  assert.match(await textOf(page, '[data-device=nowhere-1]'), /No readings to show/);
+  await shows(page, /^south-1 Temperature −5\.1 °C below 2 °C for \d/, '[data-device=south-1]');
+  await shows(page, /^north-1 Temperature 41 °F Door Open/, '[data-device=north-1]');
+  await shows(page, 'Waiting for the first reading', '[data-device=nowhere-1]');
+  assert.deepEqual(await attributes('.device', 'data-device'), ['north-1', 'south-1', 'nowhere-1']);
   assert.equal(await page.$('.map'), null);
   assert.doesNotMatch(await textOf(page, 'main'), /earthquake|station|warning time/i);
   await press(page, 'By tag');
@@ -203,7 +204,7 @@ test('a mixed fleet also gets the map, and live traces that label a stuck and a 
   await eventually(async () => assert.equal((await get('/v1/overview'))['stations'], 6));
   await browser.load(page, '/#traces');
   await says(page, 'Noisier than the others');
-  assert.deepEqual(await attributes('.views a', 'href'), ['/#map', '/#traces', '/#sensors']);
+  assert.deepEqual(await attributes('.views a', 'href'), ['/#map', '/#traces']);
   assert.match(await textOf(page, '[data-device=stuck]'), /Flat signal|Stuck sensor/);
   assert.match(await textOf(page, '[data-device=velocity]'), /vel_z, peak 0\.000001\sm\/s(?!²)/);
   assert.equal(((await attributes('[data-faulty=true]', 'data-device')) as string[]).sort().join(), 'noisy,stuck');
@@ -383,4 +384,112 @@ test('live traces can list an offline station after those that send data', async
       assert.equal(items.flatMap(({ id }) => (id === 'offline' || id === 'velocity' ? id : [])).join(), expected);
     }
   });
+});
+
+const SITES = ['Garden', 'North building', 'South building'];
+const ROOMS = Array.from({ length: 15 }, (_, index) => `room-${index + 1}`);
+const HOUR_MS = 3_600_000;
+
+test("Home's bars show alerts, outages and maintenance in their hours, and its counts keep to the caller's zones", async () => {
+  const { database } = api.stores;
+  await database.query(`UPDATE devices SET retired_at = now(), disabled = true`);
+  await new Registry(database).registerDevices(ROOMS.map((id) => deviceRegistration(id)));
+  await database.query(
+    `UPDATE devices SET site = ($1::text[])[1 + substr(id, 6)::int % 3], created_at = now() - interval '2 days'
+     WHERE id LIKE 'room-%'`,
+    [SITES],
+  );
+  await region.project();
+  await using _storing = await startStoringAlerts(api.stores);
+  const nowUs = Date.now() * 1000;
+  await region.send(
+    ...ROOMS.map((device) => ({
+      device,
+      readings: [
+        numberReading('battery', nowUs, 81, '%'),
+        numberReading('humidity', nowUs, 64, '%RH'),
+        ...(device === 'room-2' ? [numberReading('soil_temperature', nowUs, 12, 'Cel')] : []),
+        temperature(device === 'room-3' ? 9.4 : 4.1, 0),
+      ],
+    })),
+  );
+  await region.sumUp();
+  const list = async (query = '') =>
+    sensorTilesSchema.parse(await get(`/v1/overview/sensors?sort=name&all_metrics=true${query}`));
+  const fromMs = Math.floor(Date.now() / HOUR_MS) * HOUR_MS - 23 * HOUR_MS;
+  const at = (hour: number) => new Date(fromMs + hour * HOUR_MS);
+  await eventually(async () => {
+    const sql = `UPDATE alerts SET raised_at = $1 WHERE subject = 'room-3'`;
+    assert.equal((await database.query(sql, [at(20.5)])).rowCount, 1);
+  });
+  await new PartitionCreator(database).ensureFor('device_hours', [fromMs * 1000]);
+  await database.query(`UPDATE metrics SET created_at = $1 WHERE device_id = 'room-3'`, [at(10.5)]);
+  await database.query(
+    `INSERT INTO device_hours (device_id, time, samples, heard, packs)
+     SELECT 'room-3', time, 4, heard, 1 FROM unnest($1::timestamptz[], $2::int[]) AS h (time, heard)`,
+    [[9, 10, 11, 12, 13].map(at), [0, 2, 4, 3, 0]],
+  );
+  await database.query(
+    `INSERT INTO device_maintenance (device_id, starts_at, ends_at, started_by) VALUES ('room-3', $1, $2, 'ana')`,
+    [at(13.1), at(14.5)],
+  );
+  await eventually(async () => {
+    const { items, total, hours_from: hoursFrom = '' } = await list();
+    assert.deepEqual([total, items.map(({ id }) => id)], [15, ROOMS]);
+    assert.deepEqual(
+      items[1]?.metrics.map(({ name }) => name),
+      ['temperature', 'humidity', 'soil_temperature', 'battery'],
+    );
+    // The hour may have turned since the rows were written.
+    const turned = (Date.parse(hoursFrom) - fromMs) / HOUR_MS;
+    assert.equal(
+      items[2]?.hours?.slice(9 - turned, 24 - turned).join(' '),
+      'none ok ok offline maintenance maintenance none none none none none severe severe severe severe',
+    );
+  });
+  assert.equal((await list('&group=Garden')).total, 5);
+  assert.equal((await list('&ungrouped=true')).total, 0);
+
+  await api.ask('PUT', '/v1/sites/garden', { token, body: { name: 'Garden' } });
+  const gardener = await api.signInAs({ handle: 'gus', zones: ['garden'] });
+  const count = async (query: string, as: string) =>
+    sensorGroupsSchema
+      .parse(await get(`/v1/overview/groups${query}`, as))
+      .items.map(({ name, online, alerts, hours }) => [name, online, alerts, hours.at(-1)].join());
+  assert.deepEqual(await count('', token), ['Garden,5,1,severe', 'North building,5,0,ok', 'South building,5,0,ok']);
+  assert.deepEqual(await count('?zone=garden', token), ['Garden,5,1,severe']);
+  assert.match((await count('', gardener)).join(' '), /^Garden,5,\d,\w+$/);
+  assert.deepEqual(await count('?zone=garden', northToken), []);
+});
+
+test('Home fits 15 devices and an alert on a laptop, starts its sensors on a phone, and shows that it has lost the server', async () => {
+  await api.signInAs({ handle: 'vera', role: 'viewer' });
+  const viewer = await browser.open(`/#welcome=${await api.createLink('vera')}`);
+  await browser.load(viewer, '/#sensors');
+  // No broadcaster runs here.
+  await viewer.waitForSelector('.home > .empty');
+  await viewer.evaluate(`document.querySelector('.home > .empty').style.display = 'none'`);
+  await shows(viewer, '1 active alert 15 of 15 online', '.status-line');
+  await viewer.waitForSelector('.device');
+  const namesOf = (device: string) =>
+    viewer.evaluate(`[...document.querySelectorAll('[data-device=${device}] .label')].map((each) => each.textContent)`);
+  assert.deepEqual(await namesOf('room-1'), []);
+  assert.deepEqual(await namesOf('room-2'), ['Temperature', 'Soil temperature']);
+  assert.doesNotMatch(await textOf(viewer, 'main'), /Acknowledge|Fix:/);
+  const boxOf = async (selector: string) => (await (await viewer.$(selector))?.boundingBox()) ?? assert.fail(selector);
+  await viewer.setViewport({ ...DRAFT, width: 1280, height: 860 });
+  const last = await boxOf('.site:last-of-type .device:last-child');
+  assert.ok(last.y + last.height <= 860, `the last row ends at ${last.y + last.height} px`);
+  await viewer.setViewport({ ...DRAFT, ...PHONE });
+  const first = await boxOf('.device');
+  assert.ok(first.y + first.height <= (await boxOf('.tabs')).y, `the first row ends at ${first.y + first.height} px`);
+  await assertForEverybody(viewer);
+
+  await region.send({ device: 'room-1', readings: [numberReading('humidity', Date.now() * 1000, 65, '%RH')] });
+  await shows(viewer, 'Humidity 65', '[data-device=room-1]');
+  await viewer.setOfflineMode(true);
+  await says(viewer, 'No answer from the server');
+  assert.equal(await viewer.$('.chip:not([data-stale]), .device[data-state]'), null);
+  assert.doesNotMatch(await textOf(viewer, 'main'), /online/);
+  await assertForEverybody(viewer);
 });

@@ -28,7 +28,7 @@ test('an admin from elsewhere is led to a password and a second factor, and from
   await type(page, 'Code', new Authenticator(secret).code());
   await press(page, 'Verify');
   await press(page, 'Continue');
-  await page.waitForSelector('main.now');
+  await page.waitForSelector('main.home');
 
   const { body } = await api.ask('POST', '/v1/sessions', {
     body: { method: 'password', email: 'ana', password: 'a long walk by the sea' },

@@ -244,7 +244,7 @@ describe('the image under Docker Compose', { skip }, () => {
     await type(admin, 'Code', new Authenticator(await textOf(admin, '.form code')).code());
     await press(admin, 'Verify');
     await press(admin, 'Continue');
-    await admin.waitForSelector('main.now');
+    await admin.waitForSelector('main.home');
     const resident = await browser.open('/public');
     // Push needs a service worker, which a browser accepts only from a secure origin.
     assert.equal(await resident.evaluate('navigator.serviceWorker.ready.then(() => isSecureContext)'), true);
