@@ -150,7 +150,7 @@ function labelsOf(problems: readonly SensorProblemView[], { sensorHealth: t }: T
 }
 
 /** A device's clock offset; positive if its clock is ahead. */
-export function ClockOffset({ behindMs }: { readonly behindMs: number | null }) {
+function ClockOffset({ behindMs }: { readonly behindMs: number | null }) {
   const t = texts.value;
   if (behindMs === null) return <span class="quiet">–</span>;
   const seconds = Math.abs(behindMs) / 1000;

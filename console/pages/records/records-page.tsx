@@ -124,7 +124,7 @@ export function RecordsPage() {
             </span>
           </div>
           {report !== undefined && (
-            <div class="whole">
+            <div class="toolbar">
               <BehindMore unless={isColdStoreReport(report)}>
                 <Checkbox label={t.coldStoreReport} checked={isColdStore} onToggle={setColdStoreChosen} />
               </BehindMore>

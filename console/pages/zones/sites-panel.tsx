@@ -47,8 +47,7 @@ export function SitesPanel() {
                 <td>
                   <a class="name" href={`/devices?zone=${id}`}>
                     {name}
-                  </a>{' '}
-                  <span class="mono quiet">{id}</span>
+                  </a>
                 </td>
                 <td class="num" data-label={texts.value.zones.devices}>
                   {devices}
