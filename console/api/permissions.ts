@@ -1,3 +1,4 @@
+import type { AccessPolicy, Endpoint } from '../../contracts/api/endpoint.ts';
 import { roleSchema, type Role } from '../../contracts/api/sessions.ts';
 import { currentUser } from './session.ts';
 
@@ -10,3 +11,8 @@ export const hasRole = (role: Role): boolean =>
 
 /** Whether the signed-in account has at least this role and is not limited to zones. */
 export const hasGlobalRole = (role: Role): boolean => hasRole(role) && currentUser.value?.zones === null;
+
+/** Whether the API lets the signed-in account call this endpoint. An operation can still refuse a particular object. */
+export function mayCall({ access }: Endpoint<AccessPolicy>): boolean {
+  return access.scope === 'global' ? hasGlobalRole(access.needs) : hasRole(access.needs);
+}

@@ -58,7 +58,7 @@ function Preferences() {
       {isAlertSoundOn.value && <p class="small soft">{activeAlertTexts.value.soundHint}</p>}
       <a href="/settings/profile">{texts.value.profile.title}</a>
       <a href={findManualUrl(currentUrl.value.pathname)}>{t.manual}</a>
-      <button class="btn phone-only" onClick={toggleTheme}>
+      <button class="btn menu-theme" onClick={toggleTheme}>
         <Icon name="theme" />
         {t.theme}
       </button>

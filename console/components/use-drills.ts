@@ -1,6 +1,6 @@
 import type { Drill } from '../../contracts/api/drills.ts';
 import { drillsApi } from '../../contracts/api/endpoints/drills.ts';
-import { currentUser } from '../api/session.ts';
+import { mayCall } from '../api/permissions.ts';
 import { useApi } from '../api/use-api.ts';
 
 const REFRESH_INTERVAL_MS = 15_000;
@@ -12,9 +12,7 @@ interface Drills {
 
 /** Polls the running and next drills; undefined while loading, and for viewers, who may not list drills. */
 export function useCurrentAndNextDrill(): Drills | undefined {
-  const role = currentUser.value?.role;
-  const mayList = role !== undefined && role !== 'viewer';
-  const drills = useApi(drillsApi.list, { enabled: mayList, intervalMs: REFRESH_INTERVAL_MS });
+  const drills = useApi(drillsApi.list, { enabled: mayCall(drillsApi.list), intervalMs: REFRESH_INTERVAL_MS });
   const items = drills.data.value?.items;
   if (items === undefined) return undefined;
   return {

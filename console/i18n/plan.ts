@@ -6,6 +6,7 @@ const en = {
   intro:
     'Choosing a town saves it as a place and, for admins, as a zone of 10 km. The plan is kept in this page’s link.',
   place: 'Put on the map',
+  noSavedTown: 'A plan needs a town. Ask an operator with access to all zones to choose one.',
   tools: { town: 'Town', station: 'Station', epicentre: 'Epicentre' },
   put: 'Put here',
   clickHint: 'Or click the map. Click a planned station to remove it.',
@@ -67,6 +68,7 @@ const es: typeof en = {
   intro:
     'Al elegir una localidad se guarda como lugar y, para administradores, como zona de 10 km. El plan queda en el enlace de esta página.',
   place: 'Poner en el mapa',
+  noSavedTown: 'Un plan necesita una localidad. Pida a un operador con acceso a todas las zonas que elija una.',
   tools: { town: 'Localidad', station: 'Estación', epicentre: 'Epicentro' },
   put: 'Poner aquí',
   clickHint: 'O pulse el mapa. Pulse una estación prevista para quitarla.',

@@ -4,6 +4,9 @@ import { timestampSchema } from '../api/common.ts';
 /** API token scopes, each including the previous one. A token never has more permissions than its account. */
 export const API_TOKEN_SCOPES = ['read', 'operate', 'administer'] as const;
 
+/** The role that an account needs for a token of each scope. */
+export const ROLE_OF_TOKEN_SCOPE = { read: 'viewer', operate: 'operator', administer: 'admin' } as const;
+
 export const newApiTokenSchema = z.strictObject({
   name: z
     .string()

@@ -78,7 +78,7 @@ function useDeviceResults(text: string): SearchResults {
     href: `/devices/${encodeURIComponent(id)}`,
     icon: 'device',
     name: name ?? id,
-    detail: `${t.device} · ${site ?? id}`,
+    detail: site === null ? t.device : `${t.device} · ${site}`,
   }));
   const deviceList: SearchResult = {
     href: `/devices?text=${encodeURIComponent(text)}`,

@@ -4,7 +4,7 @@ import { alertsApi } from '../../../contracts/api/endpoints/alerts.ts';
 import { HOUR_MS } from '../../../core/time/units.ts';
 import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
-import { hasGlobalRole } from '../../api/permissions.ts';
+import { hasGlobalRole, mayCall } from '../../api/permissions.ts';
 import { currentUser } from '../../api/session.ts';
 import { isAcknowledgeLink } from '../../app/acknowledge-link.ts';
 import { navigate } from '../../app/router.ts';
@@ -70,8 +70,9 @@ export function AlertHeader({ alert, incident, hasAllStations, onAlertChange }: 
   const delayS = findDetectionDelayS(alert);
   const late = delayS === undefined ? undefined : t.earthquake.raisedLate(formatExactDuration(delayS));
   const [first, ...rest] = [summary, evidence, late, describeWarningTime(alert, t)].filter(Boolean);
-  const isViewer = currentUser.value?.role === 'viewer';
+  const isViewer = !mayCall(alertsApi.acknowledge);
   const mayAct = alert.state === 'active' && !isViewer && !alert.warned_only;
+  const isOwnAcknowledgement = alert.acknowledged !== null && alert.acknowledged.by === currentUser.value?.handle;
   const wantsAcknowledge = isAcknowledgeLink() && alert.state === 'active' && alert.acknowledged === null;
   return (
     <header class="lead">
@@ -101,7 +102,7 @@ export function AlertHeader({ alert, incident, hasAllStations, onAlertChange }: 
       </div>
       {mayAct && (
         <div class="actions">
-          {alert.acknowledged === null ? (
+          {alert.acknowledged === null && (
             <span class="take">
               <button
                 class="btn main"
@@ -115,7 +116,8 @@ export function AlertHeader({ alert, incident, hasAllStations, onAlertChange }: 
                 <option value="">{t.alertPage.acknowledgeUntilResolved}</option>
               </select>
             </span>
-          ) : (
+          )}
+          {isOwnAcknowledgement && (
             <button class="btn" onClick={() => void unacknowledgeAlert(alert, onAlertChange)}>
               {t.alert.unacknowledge}
             </button>

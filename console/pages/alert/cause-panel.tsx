@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks';
 import type { Alert, AlertDetails } from '../../../contracts/api/alerts.ts';
 import { alertsApi } from '../../../contracts/api/endpoints/alerts.ts';
 import { callApi } from '../../api/api.ts';
-import { currentUser } from '../../api/session.ts';
+import { mayCall } from '../../api/permissions.ts';
 import { showToast } from '../../app/toast.tsx';
 import { Form } from '../../components/form.tsx';
 import { Panel } from '../../components/layout.tsx';
@@ -21,7 +21,7 @@ export function CausePanel({ alert, onAlertChange }: CauseProps) {
   const { id, cause } = alert;
   const [text, setText] = useState<string | undefined>(undefined);
   const saved = cause?.text ?? '';
-  const mayWrite = currentUser.value?.role !== 'viewer' && !alert.warned_only;
+  const mayWrite = mayCall(alertsApi.setCause) && !alert.warned_only;
   if (!mayWrite && cause === null) return null;
   const save = async (): Promise<void> => {
     const trimmed = (text ?? saved).trim();

@@ -4,7 +4,7 @@ import { alertsApi } from '../../../contracts/api/endpoints/alerts.ts';
 import { DAY_MS } from '../../../core/time/units.ts';
 import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
-import { currentUser } from '../../api/session.ts';
+import { mayCall } from '../../api/permissions.ts';
 import { withErrorToast } from '../../app/toast.tsx';
 import { Form } from '../../components/form.tsx';
 import { Panel } from '../../components/layout.tsx';
@@ -29,7 +29,7 @@ export function CommentsPanel({ alert, reload }: { readonly alert: AlertDetails;
       ? formatTimeOfDay(ms, userLocale.value)
       : formatDateTime(ms, userLocale.value, now.value);
   };
-  const mayWrite = currentUser.value?.role !== 'viewer' && !alert.warned_only;
+  const mayWrite = mayCall(alertsApi.comment) && !alert.warned_only;
   if (!mayWrite && alert.comments.length === 0) return null;
   return (
     <Panel id="talk" title={t.comments}>

@@ -1,4 +1,5 @@
 import type { Delivery } from '../../../contracts/api/notifications.ts';
+import { hasRole } from '../../api/permissions.ts';
 import { Panel, Table, ListRow } from '../../components/layout.tsx';
 import { serverNowMs } from '../../api/clock.ts';
 import { formatDateTime } from '../../format/times.ts';
@@ -47,7 +48,7 @@ export function DeliveriesPanel({ deliveries: known, isHandedOver }: Props) {
     <Panel id="told" title={all.length === 0 ? t.none : t.title(summariseDeliveries(all).arrived, all.length)}>
       {known.length === 0 && (
         <p class="body small soft">
-          {t.noneHint} <a href="/settings/channels">{t.viewRoutes}</a>
+          {t.noneHint} {hasRole('operator') && <a href="/settings/channels">{t.viewRoutes}</a>}
         </p>
       )}
       {all.length > 0 && <ByChannel deliveries={all} />}

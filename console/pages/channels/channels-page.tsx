@@ -4,7 +4,7 @@ import { channelsApi } from '../../../contracts/api/endpoints/channels.ts';
 import { routesApi } from '../../../contracts/api/endpoints/routes.ts';
 import { rulesApi } from '../../../contracts/api/endpoints/rules.ts';
 import type { Channel } from '../../../contracts/api/notifications.ts';
-import { currentUser } from '../../api/session.ts';
+import { mayCall } from '../../api/permissions.ts';
 import { showSaved } from '../../api/show-saved.ts';
 import { useApi } from '../../api/use-api.ts';
 import { CopyableCode } from '../../components/copyable-code.tsx';
@@ -33,7 +33,7 @@ function summariseChannels(channels: readonly Channel[]): string {
 
 export function ChannelsPage() {
   const t = texts.value.channels;
-  const isAdmin = currentUser.value?.role === 'admin';
+  const isAdmin = mayCall(channelsApi.add);
   const channels = useApi(channelsApi.list, { query: { limit: 2000 }, intervalMs: REFRESH_INTERVAL_MS });
   const routes = useApi(routesApi.list, { query: { limit: 2000 } });
   const zones = useZones();

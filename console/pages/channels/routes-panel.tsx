@@ -4,6 +4,7 @@ import type { NotificationRouteListItem } from '../../../contracts/api/notificat
 import { notificationRouteSchema, type NotificationRoute } from '../../../contracts/operations/routes.ts';
 import { slugifyName } from '../../../core/text/slugify-name.ts';
 import { callApi } from '../../api/api.ts';
+import { mayCall } from '../../api/permissions.ts';
 import { currentUser } from '../../api/session.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { showToast, showErrorToast, withErrorToast } from '../../app/toast.tsx';
@@ -39,7 +40,7 @@ interface RoutesProps {
 
 export function RoutesPanel({ routes, isLoadingPeople, choices, reload }: RoutesProps) {
   const t = texts.value.routes;
-  const isAdmin = currentUser.value?.role === 'admin';
+  const isAdmin = mayCall(routesApi.add);
   const [isAdding, setAdding] = useState(false);
   return (
     <Panel
@@ -161,7 +162,7 @@ function RouteRow({ route: listed, choices, reload }: RowProps) {
     read_only: isShared,
     ...saved
   } = listed;
-  const mayChange = currentUser.value?.role === 'admin' && !isShared;
+  const mayChange = mayCall(routesApi.update) && !isShared;
   const [route, setRoute] = useState<NotificationRoute>(saved);
   const [isEditing, setEditing] = useState(false);
   const isChanged = !isJsonEqual(route, saved);

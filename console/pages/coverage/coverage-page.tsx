@@ -36,9 +36,11 @@ export function CoveragePage() {
         <div class="empty">
           <h1>{t.title}</h1>
           <p>{t.noRule}</p>
-          <a class="btn main" href="/rules#add">
-            {texts.value.rules.add}
-          </a>
+          {hasGlobalRole('operator') && (
+            <a class="btn main" href="/rules#add">
+              {texts.value.rules.add}
+            </a>
+          )}
           <a class="link" href="/plan">
             {t.plan}
           </a>
@@ -239,7 +241,7 @@ function WarningTimes({ places }: { readonly places: NonNullable<CoverageReport[
       ))}
       <p class="nothing">
         {places.length === 0 ? t.noPlaces : t.warningHint(ASSUMED_LATENCY_S)}{' '}
-        <a href="/settings/places">{t.managePlaces}</a>
+        {hasGlobalRole('operator') && <a href="/settings/places">{t.managePlaces}</a>}
       </p>
     </>
   );

@@ -6,8 +6,7 @@ import { devicePathParam } from '../../../core/identity/derive-device-id.ts';
 import { gatewayOfOwner } from '../../../core/identity/gateway-owner.ts';
 import { callApi, callApiWithEtag } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
-import { hasRole } from '../../api/permissions.ts';
-import { currentUser } from '../../api/session.ts';
+import { hasRole, mayCall } from '../../api/permissions.ts';
 import { useResource, type AsyncResource } from '../../api/use-resource.ts';
 import { showToast } from '../../app/toast.tsx';
 import { formatAreaNames } from '../../components/area-names.ts';
@@ -66,7 +65,7 @@ export function DevicePage({ id: segment }: { readonly id: string }) {
   const calibrations = useCalibrations(current?.data);
   if (current === undefined) return <LoadingPage error={loaded.error.value} reload={loaded.reload} />;
   const device = current.data;
-  const mayChange = currentUser.value?.role !== 'viewer' && device.retired_at === null;
+  const mayChange = mayCall(devicesApi.update) && device.retired_at === null;
   const onChanged = (): void => {
     loaded.reload();
     setRevision((count) => count + 1);
@@ -86,7 +85,7 @@ export function DevicePage({ id: segment }: { readonly id: string }) {
               ? t.neverSeen
               : t.lastSeen(texts.value.ago(roundDuration((now.value - lastSeenMs) / 1000)))}
         </span>
-        {currentUser.value?.role !== 'viewer' && (
+        {mayCall(devicesApi.update) && (
           <div class="end">
             <Actions current={current} loaded={loaded} dialog={dialog} open={open} />
             {hasRole('admin') && <EraseButton device={device} />}

@@ -4,7 +4,7 @@ import { deviceFilesApi } from '../../../contracts/api/endpoints/device-files.ts
 import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
 import { MAX_DEVICES_PER_ACTION } from '../../../contracts/operations/device-action.ts';
 import { callApi, fetchApiText } from '../../api/api.ts';
-import { currentUser } from '../../api/session.ts';
+import { mayCall } from '../../api/permissions.ts';
 import type { QueryOf } from '../../api/url.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { currentUrl, updateQueryParams } from '../../app/router.ts';
@@ -73,7 +73,7 @@ export function DevicesPage() {
     );
   useDocumentTitle(t.title);
   const inService = maintenance ? 'maintenance' : state;
-  const mayAdd = currentUser.value?.role !== 'viewer';
+  const mayAdd = mayCall(devicesApi.add);
   const isAdding = mayAdd && hash === '#add';
   const found = devices.data.value;
   const matching =
@@ -241,7 +241,7 @@ function NoDevices({ devices, isRetired, isSearch }: NoDevicesProps) {
   if (total === 0 && !isSearch) {
     return (
       <EmptyState title={t.empty} hint={t.emptyHint}>
-        {currentUser.value?.role !== 'viewer' && (
+        {mayCall(devicesApi.add) && (
           <a class="btn main" href="/devices#add">
             {t.add}
           </a>
@@ -264,7 +264,7 @@ function DeviceImportExport() {
     downloadFile('devices.csv', 'text/csv', await fetchApiText(deviceFilesApi.export, {}));
   return (
     <span class="end">
-      {currentUser.value?.role !== 'viewer' && <DeviceImportButton />}{' '}
+      {mayCall(devicesApi.add) && <DeviceImportButton />}{' '}
       <button class="btn" onClick={() => void save().catch(showErrorToast)}>
         {t.export}
       </button>

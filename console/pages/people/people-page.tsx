@@ -1,7 +1,7 @@
 import { accountsApi } from '../../../contracts/api/endpoints/accounts.ts';
 import type { Account } from '../../../contracts/api/sessions.ts';
 import { callApi } from '../../api/api.ts';
-import { currentUser } from '../../api/session.ts';
+import { mayCall } from '../../api/permissions.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { AsyncContent } from '../../components/async-content.tsx';
 import { PageLayout } from '../../components/layout.tsx';
@@ -17,7 +17,7 @@ const PAGE_SIZE = 1000;
 /** Accounts, invitations and API tokens. Users other than admins see only their own tokens. */
 export function PeoplePage() {
   const t = texts.value.people;
-  const isAdmin = currentUser.value?.role === 'admin';
+  const isAdmin = mayCall(accountsApi.list);
   const accounts = useResource(isAdmin ? 'accounts' : undefined, loadAccounts, REFRESH_INTERVAL_MS);
   const found = accounts.data.value;
   const writing = found?.filter(({ role, disabled }) => role !== 'viewer' && !disabled).length ?? 0;

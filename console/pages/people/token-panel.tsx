@@ -1,12 +1,13 @@
 import { tokensApi } from '../../../contracts/api/endpoints/tokens.ts';
 import { DAY_MS } from '../../../core/time/units.ts';
+import { hasRole } from '../../api/permissions.ts';
 import { useApi } from '../../api/use-api.ts';
 import { Form, FormActions, TextField, SelectField, type SelectOption } from '../../components/form.tsx';
 import { Panel, Table } from '../../components/layout.tsx';
 import { getFormText } from '../../format/form-data.ts';
 import { useState } from 'preact/hooks';
 import type { ApiToken } from '../../../contracts/api/tokens.ts';
-import { API_TOKEN_SCOPES } from '../../../contracts/operations/tokens.ts';
+import { API_TOKEN_SCOPES, ROLE_OF_TOKEN_SCOPE } from '../../../contracts/operations/tokens.ts';
 import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { showToast, showErrorToast } from '../../app/toast.tsx';
@@ -106,6 +107,7 @@ function NewToken({ close }: { readonly close: () => void }) {
   const [secret, setSecret] = useState<string | undefined>(undefined);
   const zones = useZones();
   const [chosen, setChosen] = useState<readonly string[]>([]);
+  const allowedScopes = API_TOKEN_SCOPES.filter((scope) => hasRole(ROLE_OF_TOKEN_SCOPE[scope]));
   const add = async (form: FormData): Promise<void> => {
     const days = Number(form.get('days'));
     const body = {
@@ -132,11 +134,7 @@ function NewToken({ close }: { readonly close: () => void }) {
   return (
     <Form class="form" onSubmit={add}>
       <TextField label={t.tokenName} name="name" maxLength={100} required autofocus />
-      <SelectField
-        label={t.tokenScope}
-        name="scope"
-        options={API_TOKEN_SCOPES.map((scope) => [scope, t.scope[scope]])}
-      />
+      <SelectField label={t.tokenScope} name="scope" options={allowedScopes.map((scope) => [scope, t.scope[scope]])} />
       <ZonePicker zones={zones} placeholder={zones.words.all} values={chosen} onChange={setChosen} />
       <SelectField
         label={t.expires}

@@ -11,7 +11,7 @@ import { assessPlan, suggestSite } from '../../../core/places/plan-warning.ts';
 import { findPoorGeometry } from '../../../core/places/station-geometry.ts';
 import { ASSUMED_LATENCY_S } from '../../../core/places/warning-times.ts';
 import { callApi } from '../../api/api.ts';
-import { hasGlobalRole } from '../../api/permissions.ts';
+import { hasGlobalRole, mayCall } from '../../api/permissions.ts';
 import { useApi } from '../../api/use-api.ts';
 import { currentUrl, navigate, updateQueryParams } from '../../app/router.ts';
 import { showToast, withErrorToast } from '../../app/toast.tsx';
@@ -39,6 +39,7 @@ import { PlaceDialog } from '../places/places-page.tsx';
 import { findPastEpicentre, labelEpicentre, PastEpicentreField } from './past-epicentres.tsx';
 import { formatPositions, isInReach, LIMITS, parsePosition } from './plan-text.ts';
 import { PublicData } from './public-data.tsx';
+import { SavedTowns } from './saved-towns.tsx';
 import { ICONS, usePlan } from './use-plan.ts';
 import './plan.css';
 
@@ -101,6 +102,9 @@ function Planner({ basis }: { readonly basis: PlanBasis }) {
   const pastEpicentres = past.current()?.items ?? [];
   const selectedPast = findPastEpicentre(pastEpicentres, epicentre);
   const tool = town ? wanted : 'town';
+  const mayAddTown = mayCall(placesApi.add);
+  const tools = TOOLS.filter((each) => each !== 'town' || mayAddTown);
+  const canPick = tools.includes(tool);
   const plan = town && epicentre && { rule: basis.rule, town, epicentre, stations };
   const [result, site, geometry] = [plan && assessPlan(plan), plan && suggestSite(plan), findPoorGeometry(stations)];
   const limits = t.limits(LIMITS.stations, LIMITS.km);
@@ -146,8 +150,14 @@ function Planner({ basis }: { readonly basis: PlanBasis }) {
           {t.title}
           {place && `: ${place.name}`}
         </h1>
-        <p>{t.intro}</p>
-        <TownSearch onChoose={(found) => void chooseTown(found)} />
+        {mayAddTown ? (
+          <>
+            <p>{t.intro}</p>
+            <TownSearch onChoose={(found) => void chooseTown(found)} />
+          </>
+        ) : (
+          <SavedTowns places={named} chosen={place} />
+        )}
         {place && (
           <>
             <div class="result" role="status">
@@ -174,8 +184,10 @@ function Planner({ basis }: { readonly basis: PlanBasis }) {
             )}
           </>
         )}
-        {town && <PublicData centres={centres} search={search} past={past} onSearch={findPublicData} />}
-        <h2>{t.place}</h2>
+        {town && mayCall(dataCentresApi.findStations) && (
+          <PublicData centres={centres} search={search} past={past} onSearch={findPublicData} />
+        )}
+        {canPick && <h2>{t.place}</h2>}
         {town && (
           <PastEpicentreField
             items={pastEpicentres}
@@ -187,18 +199,22 @@ function Planner({ basis }: { readonly basis: PlanBasis }) {
           <SegmentedControl
             label={t.place}
             value={tool}
-            choices={TOOLS.map((value) => ({ value, text: t.tools[value] }))}
+            choices={tools.map((value) => ({ value, text: t.tools[value] }))}
             onChange={setTool}
           />
         )}
-        <Form onSubmit={(form) => pick(parsePosition(getFormText(form, 'lat'), getFormText(form, 'lon')))}>
-          <TextField label={words.latitude} name="lat" required />
-          <TextField label={words.longitude} name="lon" required />
-          <button class="btn">{t.put}</button>
-        </Form>
-        <p>
-          {t.clickHint} {limits}
-        </p>
+        {canPick && (
+          <>
+            <Form onSubmit={(form) => pick(parsePosition(getFormText(form, 'lat'), getFormText(form, 'lon')))}>
+              <TextField label={words.latitude} name="lat" required />
+              <TextField label={words.longitude} name="lon" required />
+              <button class="btn">{t.put}</button>
+            </Form>
+            <p>
+              {t.clickHint} {limits}
+            </p>
+          </>
+        )}
         {place && (
           <>
             {plan && <p>{site ? `${t.site}: ${where(site)}, ${t.orLand}.` : t.noSite}</p>}
@@ -236,28 +252,32 @@ function Planner({ basis }: { readonly basis: PlanBasis }) {
                 </li>
               ))}
             </ul>
-            <h2>{t.next}</h2>
-            <a class="link" href={`/plan/earthquakes?${planQuery().toString()}`}>
-              {t.past}
-            </a>
-            {connected > 0 && (
-              <a class="link" href={`/plan/connect?${withFeeds(planQuery(), []).toString()}`}>
-                {t.connected(connected)}
-              </a>
+            {mayCall(gatewaysApi.add) && (
+              <>
+                <h2>{t.next}</h2>
+                <a class="link" href={`/plan/earthquakes?${planQuery().toString()}`}>
+                  {t.past}
+                </a>
+                {connected > 0 && (
+                  <a class="link" href={`/plan/connect?${withFeeds(planQuery(), []).toString()}`}>
+                    {t.connected(connected)}
+                  </a>
+                )}
+                <div class={chosen.length > 0 ? 'connect-action pinned' : 'connect-action'}>
+                  {(chosen.length > 0 || connected === 0) && (
+                    <button
+                      class="btn main"
+                      disabled={chosen.length === 0 || isConnecting}
+                      onClick={() => void run(connect)}
+                    >
+                      {t.connect}
+                    </button>
+                  )}
+                  <p>{chosen.length > 0 ? t.connectHint(chosen.length) : t.noneChosen}</p>
+                  {connectError && <p role="alert">{connectError}</p>}
+                </div>
+              </>
             )}
-            <div class={chosen.length > 0 ? 'connect-action pinned' : 'connect-action'}>
-              {(chosen.length > 0 || connected === 0) && (
-                <button
-                  class="btn main"
-                  disabled={chosen.length === 0 || isConnecting}
-                  onClick={() => void run(connect)}
-                >
-                  {t.connect}
-                </button>
-              )}
-              <p>{chosen.length > 0 ? t.connectHint(chosen.length) : t.noneChosen}</p>
-              {connectError && <p role="alert">{connectError}</p>}
-            </div>
           </>
         )}
         <PlaceAttribution />
@@ -276,7 +296,7 @@ function Planner({ basis }: { readonly basis: PlanBasis }) {
             .flatMap((each) => marker(pointToPosition(each.position), labelEpicentre(each), 'wave')),
         ]}
         areas={shaded(epicentre && result && disc(epicentre, result.blindM))}
-        onPick={pick}
+        {...(canPick && { onPick: pick })}
       />
       {newTown && (
         <PlaceDialog

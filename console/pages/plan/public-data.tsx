@@ -1,5 +1,4 @@
 import type { DataCentre, PastEpicentres, PublicStations } from '../../../contracts/api/data-centres.ts';
-import { hasGlobalRole } from '../../api/permissions.ts';
 import type { AsyncResource } from '../../api/use-resource.ts';
 import { currentUrl } from '../../app/router.ts';
 import { AsyncContent } from '../../components/async-content.tsx';
@@ -28,7 +27,7 @@ export function PublicData({ centres, search, past, onSearch }: PublicDataProps)
       <p>{t.terms}</p>
       <DataCentres from={centres} onSaved={onSearch} />
       {chosen.length > 0 && (
-        <button class="btn" disabled={!hasGlobalRole('operator')} onClick={onSearch}>
+        <button class="btn" onClick={onSearch}>
           {hasSearched ? t.findAgain : t.find}
         </button>
       )}

@@ -2,6 +2,7 @@ import type { PlanBasis } from '../../../contracts/api/coverage.ts';
 import { dataCentresApi } from '../../../contracts/api/endpoints/data-centres.ts';
 import type { EligibleStation } from '../../../core/detection/quorum/detection-time.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
+import { mayCall } from '../../api/permissions.ts';
 import { useApi } from '../../api/use-api.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { currentUrl } from '../../app/router.ts';
@@ -25,9 +26,10 @@ export function usePlan(basis: PlanBasis, town: Position | undefined) {
   const query = currentUrl.value.searchParams;
   const centre = town ?? { lat: 0, lon: 0 };
   const plan = readPlan(query, centre);
-  const search = useApi(dataCentresApi.findStations, { query: centre, enabled: query.has('public') && !!town });
+  const isSearching = query.has('public') && town !== undefined && mayCall(dataCentresApi.findStations);
+  const search = useApi(dataCentresApi.findStations, { query: centre, enabled: isSearching });
   const found = search.current()?.items ?? [];
-  const past = useApi(dataCentresApi.findEpicentres, { query: centre, enabled: query.has('public') && !!town });
+  const past = useApi(dataCentresApi.findEpicentres, { query: centre, enabled: isSearching });
   const retired = useResource(query.has('public') ? 'retired' : undefined, loadRetiredStations);
   const strongest = past.current()?.items[0];
   const listed: Station[] = [

@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
 import { rulesApi } from '../../../contracts/api/endpoints/rules.ts';
 import { callApi } from '../../api/api.ts';
-import { currentUser } from '../../api/session.ts';
+import { mayCall } from '../../api/permissions.ts';
 import { useApi } from '../../api/use-api.ts';
 import { currentUrl, navigate } from '../../app/router.ts';
 import { showToast, withErrorToast } from '../../app/toast.tsx';
@@ -53,7 +53,7 @@ export function RuleEditor({ current: loaded }: { readonly current: RuleResponse
     const [from, to] = ['from', 'to'].map((name) => currentUrl.value.searchParams.get(name));
     return from && to ? { from, to } : 'day';
   });
-  const mayChange = currentUser.value?.role !== 'viewer';
+  const mayChange = mayCall(rulesApi.update);
   const isExemption = isExemptionDraft(current.definition);
   const allRules = useApi(rulesApi.list, { query: { limit: 1000 }, enabled: current.kind === 'quorum' });
   const isDisabledTrigger = ({ id, enabled }: { readonly id: string; readonly enabled: boolean }): boolean =>

@@ -3,6 +3,7 @@ import type { NamedRef } from '../../../contracts/api/common.ts';
 import { rulesApi } from '../../../contracts/api/endpoints/rules.ts';
 import type { RuleResource, RuleTemplate } from '../../../contracts/api/zones-and-rules.ts';
 import { callApi } from '../../api/api.ts';
+import { mayCall } from '../../api/permissions.ts';
 import { currentUser } from '../../api/session.ts';
 import { useApi } from '../../api/use-api.ts';
 import { useResource } from '../../api/use-resource.ts';
@@ -49,7 +50,7 @@ const REFRESH_INTERVAL_MS = 30_000;
 /** `/rules#new=<template>` opens a template's form. It has no path of its own, because any path could be a rule's id. */
 export function RulesPage() {
   const { hash } = currentUrl.value;
-  const mayChange = currentUser.value?.role !== 'viewer';
+  const mayChange = mayCall(rulesApi.addSet);
   const loaded = useApi(rulesApi.listTemplates, { enabled: mayChange });
   const offered = (items: readonly RuleTemplate[]) =>
     restrictTemplatesToZones(

@@ -5,7 +5,9 @@ import { placesApi } from '../../../contracts/api/endpoints/places.ts';
 import { zonesApi } from '../../../contracts/api/endpoints/zones.ts';
 import type { Place, ZoneWithArea } from '../../../contracts/api/zones-and-rules.ts';
 import { slugifyZoneId } from '../../../core/geo/zone-name.ts';
+import type { Position } from '../../../core/geo/position.ts';
 import { callApi, callApiWithEtag } from '../../api/api.ts';
+import { hasGlobalRole, mayCall } from '../../api/permissions.ts';
 import type { ApiResponse } from '../../api/request.ts';
 import { useApi } from '../../api/use-api.ts';
 import { useResource } from '../../api/use-resource.ts';
@@ -71,6 +73,8 @@ interface ZoneEditorProps {
 
 function ZoneEditor({ current, devices }: ZoneEditorProps) {
   const t = texts.value.zones;
+  // An admin of some zones cannot add another.
+  const mayChange = current === undefined ? hasGlobalRole('admin') : mayCall(zonesApi.save);
   const before = useMemo(() => cornersOf(current?.data), [current]);
   const [name, setName] = useState(current?.data.name ?? '');
   const [corners, setCorners] = useState<readonly Vertex[]>(before ?? []);
@@ -83,7 +87,7 @@ function ZoneEditor({ current, devices }: ZoneEditorProps) {
   const view = useMemo(() => boundingBox(pointsOf(current?.data, [...devices, ...(places ?? [])])), [places]);
   const id = current?.data.id ?? slugifyZoneId(name.trim());
   const save = async (): Promise<void> => {
-    if (area === undefined || id === undefined) return;
+    if (!mayChange || area === undefined || id === undefined) return;
     const precondition = current === undefined ? { 'if-none-match': '*' } : { 'if-match': current.etag ?? '*' };
     const body = { name: name.trim(), area };
     const saved = await callApiWithEtag(zonesApi.save, { params: { id }, body, headers: precondition });
@@ -94,6 +98,9 @@ function ZoneEditor({ current, devices }: ZoneEditorProps) {
     await callApi(zonesApi.delete, { params: { id: current?.data.id ?? '' } });
     navigate('/settings/zones');
   });
+  const hasManyParts = current !== undefined && before === undefined && corners.length === 0;
+  const editingHint = hasManyParts ? t.manyParts : t.verticesHint;
+  const addCorner = ({ lon, lat }: Position): void => setCorners((drawn) => [...drawn, [lon, lat]]);
   const isReady =
     id !== undefined && name.trim() !== '' && (corners.length >= 3 || (corners.length === 0 && current !== undefined));
   return (
@@ -103,14 +110,12 @@ function ZoneEditor({ current, devices }: ZoneEditorProps) {
           <a href="/settings/zones">{t.title}</a>
         </p>
         <h1>{current?.data.name ?? t.draw}</h1>
-        <TextField label={t.name} value={name} maxLength={200} onValueChange={setName} />
-        <Field
-          label={t.vertices}
-          hint={current !== undefined && before === undefined && corners.length === 0 ? t.manyParts : t.verticesHint}
-        >
+        <TextField label={t.name} value={name} maxLength={200} readOnly={!mayChange} onValueChange={setName} />
+        <Field label={t.vertices} hint={mayChange ? editingHint : undefined}>
           <textarea
             class="input mono"
             rows={8}
+            readOnly={!mayChange}
             spellcheck={false}
             ref={(area_) => {
               if (area_ !== null && document.activeElement !== area_) area_.value = formatVertices(corners);
@@ -118,24 +123,26 @@ function ZoneEditor({ current, devices }: ZoneEditorProps) {
             onInput={(event) => setCorners(parseVertices(event.currentTarget.value) ?? corners)}
           />
         </Field>
-        <div class="toolbar">
-          <button class="btn main" disabled={!isReady}>
-            {t.save}
-          </button>
-          <button
-            type="button"
-            class="btn"
-            disabled={corners.length === 0}
-            onClick={() => setCorners(corners.slice(0, -1))}
-          >
-            {t.undoVertex}
-          </button>
-          {current !== undefined && (
-            <button type="button" class="btn" onClick={() => void remove()}>
-              {t.delete}
+        {mayChange && (
+          <div class="toolbar">
+            <button class="btn main" disabled={!isReady}>
+              {t.save}
             </button>
-          )}
-        </div>
+            <button
+              type="button"
+              class="btn"
+              disabled={corners.length === 0}
+              onClick={() => setCorners(corners.slice(0, -1))}
+            >
+              {t.undoVertex}
+            </button>
+            {current !== undefined && (
+              <button type="button" class="btn" onClick={() => void remove()}>
+                {t.delete}
+              </button>
+            )}
+          </div>
+        )}
       </Form>
       <AreaMap
         label={t.mapLabel}
@@ -143,7 +150,7 @@ function ZoneEditor({ current, devices }: ZoneEditorProps) {
         areas={shaded(area)}
         places={places}
         devices={devices}
-        onPick={({ lon, lat }) => setCorners((drawn) => [...drawn, [lon, lat]])}
+        {...(mayChange && { onPick: addCorner })}
       />
     </main>
   );

@@ -2,7 +2,6 @@ import { useState } from 'preact/hooks';
 import { zonesApi } from '../../../contracts/api/endpoints/zones.ts';
 import { callApi } from '../../api/api.ts';
 import { ApiError } from '../../api/api-error.ts';
-import { currentUser } from '../../api/session.ts';
 import { showToast, showErrorToast } from '../../app/toast.tsx';
 import { BehindMore } from '../../components/behind-more.tsx';
 import { FileButton } from '../../components/file-button.tsx';
@@ -12,7 +11,7 @@ import { PageLayout, Panel, Table } from '../../components/layout.tsx';
 import { useZones } from '../../components/use-zones.ts';
 import { siteTexts } from '../../i18n/sites.ts';
 import { texts } from '../../i18n/texts.ts';
-import { hasGlobalRole } from '../../api/permissions.ts';
+import { hasGlobalRole, mayCall } from '../../api/permissions.ts';
 import { showsSeismic } from '../../live/overview.ts';
 import { SitesPanel } from './sites-panel.tsx';
 
@@ -21,7 +20,8 @@ export function ZonesPage() {
   const { resource: zones, areas } = useZones();
   /** Changes or validation errors reported for the last imported file. */
   const [notes, setNotes] = useState<readonly string[]>([]);
-  const mayChange = currentUser.value?.role === 'admin';
+  // An admin of some zones can only replace those.
+  const mayChange = mayCall(zonesApi.import) && (hasGlobalRole('admin') || areas.length > 0);
   const showsZones = showsSeismic.value || areas.length > 0;
   const load = async (file: File): Promise<void> => {
     const body = { name: file.name, content: await readFileAsBase64(file) };

@@ -1,5 +1,6 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import type { Pool } from 'pg';
+import { ROLE_OF_TOKEN_SCOPE } from '../../../contracts/operations/tokens.ts';
 import { ROLES } from '../../../core/roles.ts';
 import { inTransaction } from '../../../platform/postgres/transaction.ts';
 import type { Actor, Role } from '../../actor.ts';
@@ -104,7 +105,7 @@ async function recordTokenUse(database: Pool, id: string): Promise<void> {
   });
 }
 
-const SCOPES: Readonly<Record<string, Role>> = { read: 'viewer', operate: 'operator', administer: 'admin' };
+const SCOPES: Readonly<Record<string, Role>> = ROLE_OF_TOKEN_SCOPE;
 
 const lowerOf = (a: Role, b: Role): Role => ROLES[Math.min(ROLES.indexOf(a), ROLES.indexOf(b))] ?? 'viewer';
 

@@ -360,3 +360,21 @@ test('the search finds pages, sites and devices, and opens them by keyboard', as
   await shows(page, 'south-1', '[aria-selected=true]');
   await opens('/devices/south-1');
 });
+
+test('a viewer is offered nothing that needs a higher role', async () => {
+  await api.signInAs({ handle: 'vera', role: 'viewer' });
+  const viewer = await browser.open(`/settings/people#welcome=${await api.createLink('vera')}`);
+  await press(viewer, 'New token');
+  await viewer.waitForSelector('[name=scope]');
+  assert.equal(await viewer.evaluate(`document.querySelector('[name=scope]').length`), 1);
+  assert.deepEqual(await visibleTexts(viewer, '.nav a'), ['Home', 'Alerts', 'Devices', 'Settings']);
+  await press(viewer, 'Search');
+  await fill(viewer, 'Search devices', 'ntfy');
+  await shows(viewer, 'No results', '.search-panel');
+  await click(viewer, 'Close');
+  for (const path of ['/settings/zones/north', '/plan']) {
+    await browser.go(viewer, path);
+    assert.deepEqual(await visibleTexts(viewer, '.sidebar :is(button, input:read-write)'), [], path);
+  }
+  await viewer.close();
+});
