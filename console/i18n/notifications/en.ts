@@ -77,7 +77,7 @@ export const notifications = {
     relayHint: 'The relay’s address, with its login if it has one: http://admin:password@192.168.1.50',
     soundTest: 'Sound for 3 s',
     sendEarthquakeTest: 'Test earthquake',
-    sirenNotTested: (name: string) => `${name} is a siren: test it under Settings, Channels and routes.`,
+    sirenNotTested: (name: string) => `${name} is a siren: test it under Notifications.`,
     secret: 'Signing secret. It is shown only once:',
     done: 'Done',
     save: 'Save',

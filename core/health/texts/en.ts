@@ -323,7 +323,7 @@ export const englishFindingTexts: FindingTranslations = {
   'no-rule': () => [
     'no rule for real alerts yet',
     'readings are stored, but no limit or rule raises a real alert',
-    'to be alerted, open a value and set a limit, or add a rule under Rules or with "telltale rules apply"',
+    'to be alerted, open a value and set a limit, or add a rule under Alerts, Rules or with "telltale rules apply"',
   ],
   'rule-unreadable': (_, context) => [
     fires(context),
@@ -719,7 +719,7 @@ export const englishFindingTexts: FindingTranslations = {
   'no-channel': () => [
     'no notification channel yet',
     'nobody would be notified of an alert',
-    'add a channel and a route under Settings, or set TELLTALE_NOTIFIER_STREAM_ONLY=true if only apps and programs read the alert stream',
+    'add a channel and a route under Notifications, or set TELLTALE_NOTIFIER_STREAM_ONLY=true if only apps and programs read the alert stream',
   ],
   'no-route': ({ severity, zones, untagged, exclusion }, context) => [
     notifies(context),
@@ -821,6 +821,6 @@ export const englishFindingTexts: FindingTranslations = {
     `the channel ${subject} delivers nothing: ${failure}`,
     isDisabled
       ? `${repair(failure)}, then enable the channel in the console or with "telltale channels enable ${subject}"`
-      : `${repair(failure)}, or correct the channel under Settings or with "telltale channels set ${subject} <file>"`,
+      : `${repair(failure)}, or correct the channel under Notifications or with "telltale channels set ${subject} <file>"`,
   ],
 };

@@ -332,7 +332,7 @@ export const spanishFindingTexts: FindingTranslations = {
   'no-rule': () => [
     'aún no hay reglas para alertas reales',
     'las lecturas se guardan, pero ningún límite ni regla emite alertas reales',
-    'para recibir alertas, abra un valor y fije un límite, o añada una regla en Reglas o con "telltale rules apply"',
+    'para recibir alertas, abra un valor y fije un límite, o añada una regla en Alertas, Reglas o con "telltale rules apply"',
   ],
   'rule-unreadable': (_, context) => [
     fires(context),
@@ -728,7 +728,7 @@ export const spanishFindingTexts: FindingTranslations = {
   'no-channel': () => [
     'aún no hay ningún canal de notificación',
     'no se notificaría a nadie de una alerta',
-    'añada un canal y una ruta en Ajustes, o defina TELLTALE_NOTIFIER_STREAM_ONLY=true si solo apps y programas leen el flujo de alertas',
+    'añada un canal y una ruta en Notificaciones, o defina TELLTALE_NOTIFIER_STREAM_ONLY=true si solo apps y programas leen el flujo de alertas',
   ],
   'no-route': ({ severity, zones, untagged, exclusion }, context) => [
     notifies(context),
@@ -830,6 +830,6 @@ export const spanishFindingTexts: FindingTranslations = {
     `el canal ${subject} no entrega nada: ${failure}`,
     isDisabled
       ? `${repair(failure)} y active el canal en la consola o con "telltale channels enable ${subject}"`
-      : `${repair(failure)}, o corrija el canal en Ajustes o con "telltale channels set ${subject} <file>"`,
+      : `${repair(failure)}, o corrija el canal en Notificaciones o con "telltale channels set ${subject} <file>"`,
   ],
 };

@@ -137,6 +137,7 @@ test('every page shows the active alert once, and an admin starts and ends a pub
   // The drill's title starts like the earthquake's, and stays in the strip until the stream reports its end.
   const earthquakeLink = `.alert-strip a[href="${earthquakePath}"]`;
   await shows(page, HEADLINE, earthquakeLink);
+  await browser.go(page, '/alerts');
   await clickOn(page, earthquakeLink);
   await page.waitForSelector('.alert-strip', { hidden: true });
 });
