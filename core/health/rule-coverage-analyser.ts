@@ -85,8 +85,8 @@ export class RuleCoverageAnalyser {
   #lockedOut: { states: DeviceStates; nowMs: number; devices: ReadonlySet<FleetDevice> } | undefined;
 
   constructor(registry: RegistrySnapshot) {
-    this.registry = registry;
     const rules = withDemoLimitsAsExercises(registry.rules, [...registry.devices, ...(registry.disabledDevices ?? [])]);
+    this.registry = { ...registry, rules };
     this.#coverage = new RuleDeviceCoverage(rules, registry.devices, registry.disabledDevices);
     this.alerting = [...this.#coverage.rules.values()]
       .filter((rule) => rule.enabled && !isExemption(rule) && (rule.kind === 'quorum' || rule.emits === 'alert'))

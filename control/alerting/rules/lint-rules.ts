@@ -12,6 +12,7 @@ import {
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { DatabaseStore } from '../../stores.ts';
+import { IS_DEMO_DEVICE_LIMIT_SQL } from '../../system/demo/demo-belongings.ts';
 import type { ZoneScope } from '../../zone-scope.ts';
 import { loadRegistryNames, readMetricsInScope } from './rule-references.ts';
 import { ruleVisibleSql } from './stored-rule.ts';
@@ -52,7 +53,8 @@ async function findLimitsBeside(database: Pool, rule: Rule, actorZones: ZoneScop
   const { rows } = await database.query<{ metric: string }>(
     `SELECT DISTINCT definition->'scope'->'metrics'->>0 AS metric
      FROM (SELECT DISTINCT ON (id) * FROM rules WHERE definition->'scope'->'metrics' ?| $2 ORDER BY id, version DESC) r
-     WHERE enabled AND definition ? 'limit_for' AND id <> $3 AND ${ruleVisibleSql('$1')} ORDER BY 1`,
+     WHERE enabled AND definition ? 'limit_for' AND NOT ${IS_DEMO_DEVICE_LIMIT_SQL}
+       AND id <> $3 AND ${ruleVisibleSql('$1')} ORDER BY 1`,
     [actorZones, rule.scope.metrics, rule.id],
   );
   return rows.map(

@@ -111,6 +111,7 @@ test("a limit for one of the demo's sensors, or one that still waits for real de
   ].map((rule) => ruleSchema.parse({ ...limit, ...rule }));
   const devices = [...ids, 'demo-54-office'].map((id) => ({ id, ...simulated }));
   const model = new RuleCoverageAnalyser({ rules, unreadableRules: [], devices, zones: new Map() });
+  assert.deepEqual(model.possibleSwitches, ['demo-52-tank']);
   const found = model.alerting.flatMap((rule) => model.check(rule, STATES, 0).map(({ code }) => `${rule.id} ${code}`));
   assert.deepEqual(found, ['mine only-simulated']);
 });
