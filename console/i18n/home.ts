@@ -3,7 +3,6 @@ import { plural } from './plural.ts';
 import { language } from './texts.ts';
 
 const en = {
-  title: 'Home',
   activeAlerts: (count: number) => `${count} active ${plural(count, 'alert', 'alerts')}`,
   manyAlerts: (count: number) => `${count} or more active alerts`,
   exercises: (count: number) => `${count} active ${plural(count, 'exercise', 'exercises')}`,
@@ -36,7 +35,6 @@ const en = {
 };
 
 const es: typeof en = {
-  title: 'Inicio',
   activeAlerts: (count) => `${count} ${plural(count, 'alerta activa', 'alertas activas')}`,
   manyAlerts: (count) => `${count} o más alertas activas`,
   exercises: (count) => `${count} ${plural(count, 'ejercicio activo', 'ejercicios activos')}`,

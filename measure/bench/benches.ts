@@ -183,7 +183,7 @@ const BENCH_BY_NAME: Readonly<Record<string, Omit<Bench, 'name'>>> = {
     run: runGrowthBench,
   },
   console: {
-    description: `the first page with ${DEVICES} devices, and what ${ALERTS_PER_S} alerts a second do to its frames, in Chromium`,
+    description: `Home and the map with ${DEVICES} devices, the cost of ten open consoles, and what ${ALERTS_PER_S} alerts a second do to the map's frames, in Chromium`,
     run: runConsole,
   },
   api: {

@@ -41,7 +41,7 @@ export function StatusLine({ alerts, isCertain, counts }: Props) {
 /** Exercises are counted only while no actual alert is active, so that they never inflate the number. */
 function headingOf(alerts: readonly Alert[] | undefined, isCertain: boolean): string {
   const t = homeTexts.value;
-  if (alerts === undefined) return t.title;
+  if (alerts === undefined) return texts.value.frame.home;
   const actual = alerts.filter(({ status }) => status === 'Actual').length;
   if (actual > 0) return alerts.length < MAX_ACTIVE_ALERTS ? t.activeAlerts(actual) : t.manyAlerts(actual);
   if (alerts.length > 0) return t.exercises(alerts.length);

@@ -10,8 +10,8 @@ import { needsAcknowledgement } from '../../components/alert-banner.tsx';
 import { LoadingPage } from '../../components/async-content.tsx';
 import { useDocumentTitle } from '../../components/layout.tsx';
 import { loadLandmarks } from '../../components/load-landmarks.ts';
-import { homeTexts } from '../../i18n/home.ts';
 import { overviewTexts } from '../../i18n/overview.ts';
+import { texts } from '../../i18n/texts.ts';
 import { refreshHealth } from '../../live/health.ts';
 import { fleetViews, loadOverview } from '../../live/overview.ts';
 import { MIN_DEVICES_TO_CLUSTER } from '../../map/clustering.ts';
@@ -83,7 +83,7 @@ export function OverviewPage() {
   useMapOnEarthquake(located);
 
   const open = alerts.filter(needsAcknowledgement).length;
-  const title = page === 'map' ? overviewTexts.value.views.map : homeTexts.value.title;
+  const title = page === 'map' ? overviewTexts.value.views.map : texts.value.frame.home;
   useDocumentTitle(open > 0 ? `(${open}) ${title}` : title);
 
   const shared = { active, platform: platform.data.value, onSetupChange: fleet.reload };

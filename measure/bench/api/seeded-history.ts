@@ -54,7 +54,7 @@ export async function seedReadingHistory(
   return { readings: await queryNumber(database, 'SELECT sum(readings) FROM readings_hour'), fromMs, toMs };
 }
 
-async function writeRollups(database: Pool, devices: readonly string[]): Promise<void> {
+export async function writeRollups(database: Pool, devices: readonly string[]): Promise<void> {
   const sums = 'count(*), count(value), sum(value), min(value), max(value)';
   for (const [table, unit] of [
     ['readings_minute', 'minute'],
@@ -70,7 +70,7 @@ async function writeRollups(database: Pool, devices: readonly string[]): Promise
   await database.query(
     `INSERT INTO device_hours (device_id, time, samples, heard, packs)
      SELECT device_id, time, 60, 60, sum(readings) OVER (PARTITION BY device_id ORDER BY time) FROM readings_hour
-     WHERE device_id = ANY($1)`,
+     WHERE device_id = ANY($1) ON CONFLICT DO NOTHING`,
     [devices],
   );
 }

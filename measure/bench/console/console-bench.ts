@@ -11,10 +11,12 @@ import { AlertGenerator } from '../../../testbed/load/alert-source.ts';
 import { pace } from '../../../testbed/load/timing.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { median, percentile } from '../../../testbed/report/statistics.ts';
+import type { Stack } from '../../../testbed/stack/stack.ts';
 import { openBenchStack } from '../bench-stack.ts';
 import type { BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
 import { reportFields } from '../report-fields.ts';
+import { measureHome } from './home.ts';
 import { measureTraceAge } from './trace-age.ts';
 
 /** Reporting period longer than the bench, so that devices stay online without sending. */
@@ -74,17 +76,33 @@ const MAX_PAINT_SIGNATURES = referenceSignatures(2000);
 const MAX_FRAME_SIGNATURES = referenceSignatures(200);
 /** Maximum age of the newest sample on screen, not counting the interval between a station's messages. */
 const MAX_TRACE_SIGNATURES = referenceSignatures(1000);
+/** What ten open consoles may cost the server. */
+const MAX_CORE_SHARE = 0.1;
 const MESSAGE_INTERVAL_MS = 1000;
 const TIMES = 3;
+
+/** Starts what the console needs, and returns its origin. */
+async function startConsoleServices(stack: Stack): Promise<string> {
+  const { tokensFolder } = stack.auth;
+  await loadOrCreateSigningKeys(tokensFolder, false);
+  await stack.start('broadcaster', { settings: { TELLTALE_BROADCASTER_JWKS_PATH: join(tokensFolder, 'jwks.json') } });
+  return (await stack.start('api')).url;
+}
+
+async function runHome(context: BenchContext) {
+  await using stack = await openBenchStack(context, { services: ['worker'] });
+  const origin = await startConsoleServices(stack);
+  await using browser = new ConsoleBrowser(await openChromium(), origin, 'full');
+  return { ...(await measureHome(stack, browser, DEVICES, context.stop)), faults: browser.faults };
+}
 
 export async function runConsole(context: BenchContext): Promise<Report> {
   const { stop, progress } = context;
   const calibration = Calibration.measure();
+  const home = await runHome(context);
+  progress(`Home after ${home.home_paint_ms} ms; ten consoles take ${home.ten_consoles_core_share} of a core`);
   await using stack = await openBenchStack(context, { services: ['worker'] });
-  const { tokensFolder } = stack.auth;
-  await loadOrCreateSigningKeys(tokensFolder, false);
-  await stack.start('broadcaster', { settings: { TELLTALE_BROADCASTER_JWKS_PATH: join(tokensFolder, 'jwks.json') } });
-  const { url: origin } = await stack.start('api');
+  const origin = await startConsoleServices(stack);
   await registerConsoleFleet(stack.database, stack.redis, DEVICES);
 
   await using browser = new ConsoleBrowser(await openChromium(), origin, 'full');
@@ -115,26 +133,29 @@ export async function runConsole(context: BenchContext): Promise<Report> {
   await page.goto(`${origin}/?text=${idOf(0).slice(0, -2)}#traces`);
   const stations = Array.from({ length: 100 }, (_, device) => idOf(device));
   const traceAgeMs = await measureTraceAge(page, stack.redis, stations, stop);
+  const faults = [...home.faults, ...browser.faults];
   const fields = {
     devices: DEVICES,
+    ...home,
     first_useful_paint_ms: paintMs,
     alerts: storm.raisedAtMs.size,
     alerts_per_s: ALERTS_PER_S,
     longest_frame_ms: longestMs,
     median_frame_ms: medianMs,
     trace_age_ms: traceAgeMs,
-    faults: browser.faults,
+    faults,
     first_useful_paint_signatures: calibration.toSignatures(paintMs),
     longest_frame_signatures: calibration.toSignatures(longestMs),
     ...calibration.fields,
   };
   const information = {
+    ten_consoles_core_share: { atMost: MAX_CORE_SHARE },
     first_useful_paint_signatures: { atMost: MAX_PAINT_SIGNATURES },
     longest_frame_signatures: { atMost: MAX_FRAME_SIGNATURES },
     'trace_age_ms.max': { atMost: MESSAGE_INTERVAL_MS + Math.floor(calibration.toMs(MAX_TRACE_SIGNATURES)) },
   };
   const regression = { first_useful_paint_ms: {}, 'trace_age_ms.median': {} };
-  return reportFields({ fields, problems: browser.faults }, { regression, information });
+  return reportFields({ fields, problems: faults }, { regression, information });
 }
 
 /**
