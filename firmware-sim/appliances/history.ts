@@ -5,7 +5,7 @@ import type { Pack } from '../pack.ts';
 import { SENSOR_METRICS, type SensorMetric } from './sensor-metrics.ts';
 import { createSensorPack } from './sensor-pack.ts';
 
-/** Lets a day of five metrics fit into one pack. From several, the platform would learn a reporting interval of hours. */
+/** Lets a day of a sensor fit into one pack. From several, the platform would learn a reporting interval of hours. */
 const STEP_MS = 10 * MINUTE_MS;
 
 /**

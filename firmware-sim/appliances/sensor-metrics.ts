@@ -55,7 +55,6 @@ export const SENSOR_METRICS: Readonly<Record<DemoSensorId, readonly SensorMetric
     temperature(daily(19, 23, 15)),
     humidity(daily(40, 50, 6)),
     measured('co2', 'ppm', 0, daily(430, 920, 14)),
-    measured('illuminance', 'lx', 0, daily(5, 520, 12)),
     battery(530),
   ],
   'demo-55-front-door': [onOff('door', pulse(1, 2, 47)), battery(610)],
@@ -87,7 +86,7 @@ export const SENSOR_METRICS: Readonly<Record<DemoSensorId, readonly SensorMetric
     measured('soil_moisture', '/100', 0, draining(56, 42, 8)),
   ],
   'demo-62-pump': [
-    onOff('pump', whileWatering(1)),
+    onOff('running', whileWatering(1)),
     measured('power', 'W', 0, whileWatering(370)),
     worded('program', ['Waiting', 'Watering'], whileWatering(1)),
   ],

@@ -20,6 +20,7 @@ import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
 import { appendPack } from '../../support/admitted-packs.ts';
 import {
   assertForEverybody,
+  click,
   countColoursOfMap,
   enableMaps,
   fill,
@@ -65,15 +66,30 @@ const attributes = (selector: string, name: string) =>
 const temperature = (value: number, ageS: number) =>
   numberReading('temperature', (Date.now() - ageS * 1000) * 1000, value, 'Cel');
 
-test('a new installation shows the checklist, and no map', async () => {
-  await says(page, '0 of 4 done');
-  assert.deepEqual(await attributes('.setup a', 'href'), ['/devices#add', '/rules#add', '/settings/channels']);
+test('a new installation asks what is monitored, which picks the checklist, and has no map', async () => {
+  await says(page, 'What do you monitor?');
   assert.equal(await page.$('.map'), null);
   await assertForEverybody(page);
-  await press(page, 'Warn a town of earthquakes');
-  await says(page, '0 of 6 done');
+  await press(page, 'Continue');
+  await says(page, '0 of 4 done');
+  assert.deepEqual(await attributes('.setup li a', 'href'), ['/devices#add', '/settings/channels']);
+  assert.equal((await api.stores.database.query(`DELETE FROM rules WHERE id = 'limit-offline'`)).rowCount, 1);
+  await browser.go(page, '/devices');
+  await untilLoaded(page);
+  assert.doesNotMatch(await textOf(page, 'body'), /Coverage/);
+
+  const choose = async (answer: string, firstStep: string) => {
+    await browser.go(page, '/settings/setup');
+    await click(page, answer);
+    await press(page, 'Save');
+    await shows(page, firstStep, '.setup');
+  };
+  await choose('A cold store', 'Add a thermometer');
+  await choose('Earthquakes', '0 of 6 done');
   await browser.go(page, '/devices');
   await says(page, 'Coverage');
+  // The following tests are those of an installation that was never asked.
+  await api.stores.database.query('DELETE FROM installation');
 });
 
 test('a cold store gets rows with all values and alerts, which the API also lists worst first', async () => {
@@ -252,6 +268,7 @@ test("a town's checklist takes over, and ticks only what would warn the town", a
   );
   await browser.load(page, '/');
   await says(page, '1 of 6 done');
+  await press(page, 'All steps');
   assert.doesNotMatch(await textOf(page, '.setup'), /quorum|vertices|route/i);
   await press(page, 'Add a relay');
   await fill(page, 'URL', 'http://relay.example.org');

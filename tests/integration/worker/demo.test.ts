@@ -255,13 +255,13 @@ test("an upgrade adds the sensors' sites, and removal deletes those and all limi
   const targets = [
     { device: 'demo-51-fridge' },
     { device: 'demo-54-office' },
-    { site: 'demo-north' },
+    { site: 'demo-offices' },
     { site: 'demo-garden' },
   ];
   for (const target of targets)
     valueOf(await saveLimit(stores, ADMIN, { ...target, metric: 'temperature', above: 25, unit: 'Cel' }, {}));
   const { sites, kept } = valueOf(await removeDemo(stores, ADMIN));
-  assert.deepEqual([sites, kept.rules], [['North building (demo)', 'South building (demo)'], []]);
+  assert.deepEqual([sites, kept.rules], [['Offices (demo)', 'Warehouse (demo)'], []]);
   await finishRemoval(stores);
   assert.deepEqual(await column(stores, 'SELECT id FROM zones UNION SELECT id FROM rules'), [
     'demo-garden',
