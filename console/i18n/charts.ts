@@ -2,6 +2,9 @@ import { computed } from '@preact/signals';
 import { language, type Language } from './texts.ts';
 
 const en = {
+  moreTexts: 'For the history of another text, select its value above.',
+  states: 'Texts, newest first',
+  olderStates: 'This period has too many readings, so the oldest are left out.',
   between: (low: string, high: string) => `${low} to ${high}`,
   thresholdOf: (value: string) => `Threshold ${value}`,
   rateOf: (metric: string) => `Rate of change of ${metric}`,
@@ -23,6 +26,9 @@ const en = {
 };
 
 const es: typeof en = {
+  moreTexts: 'Para ver el historial de otro texto, seleccione su valor arriba.',
+  states: 'Textos, primero el más reciente',
+  olderStates: 'Este periodo tiene demasiadas lecturas, así que se omiten las más antiguas.',
   between: (low, high) => `de ${low} a ${high}`,
   thresholdOf: (value) => `Umbral ${value}`,
   rateOf: (metric) => `Tasa de cambio de ${metric}`,

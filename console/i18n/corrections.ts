@@ -2,7 +2,6 @@ import { computed } from '@preact/signals';
 import { language } from './texts.ts';
 
 const en = {
-  actionsFor: (metric: string) => `Actions for ${metric}`,
   rename: 'Rename',
   renameTitle: (metric: string) => `Rename ${metric}`,
   renameHint: (name: string) =>
@@ -58,7 +57,6 @@ const en = {
 };
 
 const es: typeof en = {
-  actionsFor: (metric) => `Acciones para ${metric}`,
   rename: 'Renombrar',
   renameTitle: (metric) => `Renombrar ${metric}`,
   renameHint: (name) =>

@@ -78,9 +78,9 @@ export async function textOf(page: Page, selector: string): Promise<string> {
   return String(await page.evaluate(`document.querySelector(${JSON.stringify(selector)})?.textContent ?? ''`));
 }
 
-/** Browser code: the visible elements that a user can reach, which an open modal dialog limits to its own. */
+/** Browser code: the visible elements that a user can reach, which the innermost modal dialog limits to its own. */
 const reachable = (selector: string): string =>
-  `[...(document.querySelector('dialog:modal') ?? document).querySelectorAll(${JSON.stringify(selector)})]
+  `[...([...document.querySelectorAll('dialog:modal')].at(-1) ?? document).querySelectorAll(${JSON.stringify(selector)})]
     .filter((each) => each.checkVisibility() && !each.disabled)`;
 
 /** Browser code: the element with exactly this text or ARIA label, or else the first whose text starts with it. */

@@ -11,7 +11,7 @@ import type { TimeRange } from './chart-model.ts';
 import { spanOfAlert } from './load-chart-data.ts';
 
 /** Longer ranges change less visibly, so they are refreshed less often. */
-const RANGES = {
+export const RANGES = {
   minutes: { lengthMs: 600_000, refreshMs: 5000 },
   hour: { lengthMs: 3_600_000, refreshMs: 15_000 },
   day: { lengthMs: 86_400_000, refreshMs: 30_000 },
@@ -24,6 +24,11 @@ const RANGE_NAMES = Object.keys(RANGES) as RangeName[];
 /** The shortest range that reaches back to a time. */
 export const rangeCovering = (ageMs: number): RangeName =>
   RANGE_NAMES.find((name) => RANGES[name].lengthMs > ageMs) ?? 'month';
+
+export function rangeUntilNow(name: RangeName): TimeRange {
+  const nowMs = Math.ceil(serverNowMs());
+  return [nowMs - RANGES[name].lengthMs, nowMs];
+}
 
 /** A chart's time range: a preset, which is in the URL and follows the clock, or a fixed period after zooming. */
 export function useChartRange(initial: RangeName) {
@@ -54,10 +59,7 @@ export function useChartRange(initial: RangeName) {
     setZoom,
     key: zoom?.join() ?? name,
     refreshMs: zoom === undefined ? RANGES[name].refreshMs : undefined,
-    resolve: (): TimeRange => {
-      const nowMs = Math.ceil(serverNowMs());
-      return zoom ?? [nowMs - RANGES[name].lengthMs, nowMs];
-    },
+    resolve: (): TimeRange => zoom ?? rangeUntilNow(name),
   };
 }
 

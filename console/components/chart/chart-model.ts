@@ -36,6 +36,8 @@ export interface ChartLane {
   readonly isBoolean: boolean;
   readonly lines: readonly ChartLine[];
   readonly thresholds: readonly number[];
+  /** Further values that the axis must reach. */
+  readonly covered?: readonly number[];
   /** The calibration offsets that the values include. */
   readonly offsets?: readonly number[];
   /** Lower bound of the axis span, so that the axes of one sensor share a scale. */
@@ -160,10 +162,14 @@ export interface ValueScale {
 }
 
 /** Covers the values and the thresholds with about `count` round ticks. */
-export function valueScaleOf({ isBoolean, lines, thresholds, minSpan = 0 }: ChartLane, count: number): ValueScale {
+export function valueScaleOf(
+  { isBoolean, lines, thresholds, covered = [], minSpan = 0 }: ChartLane,
+  count: number,
+): ValueScale {
   if (isBoolean) return { low: -0.2, high: 1.2, ticks: [0, 1], decimals: 0 };
   const extent = extentOf(lines);
-  const [min, max] = [Math.min(extent[0], ...thresholds), Math.max(extent[1], ...thresholds)];
+  const min = Math.min(extent[0], ...thresholds, ...covered);
+  const max = Math.max(extent[1], ...thresholds, ...covered);
   const middle = Number.isFinite(min) ? min / 2 + max / 2 : 0;
   const spread = Math.max(max - min, minSpan);
   // A constant value, or one that differs only by rounding errors, gets a span in proportion to its size.

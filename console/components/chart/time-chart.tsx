@@ -1,3 +1,4 @@
+import type { ComponentChildren } from 'preact';
 import { useMemo, useRef, useState } from 'preact/hooks';
 import { DAY_MS } from '../../../core/time/units.ts';
 import { serverNowMs } from '../../api/clock.ts';
@@ -17,6 +18,7 @@ import {
   type ChartLine,
   type ChartPoint,
   type TimeRange,
+  type ValueScale,
 } from './chart-model.ts';
 import { formatValueTick, LanePlot, lineColour, type ChartSpan, type LaneGeometry } from './lane-plot.tsx';
 import './chart.css';
@@ -28,6 +30,10 @@ interface TimeChartProps {
   readonly range: TimeRange;
   /** Called when the user drags across a period, with the metric of the lane in which the drag began. */
   readonly onZoom?: (range: TimeRange, metric: string | undefined) => void;
+  /** Defaults to a height that suits the number of lanes. */
+  readonly laneHeightPx?: number;
+  /** Rendered in a box that covers the last lane. Unlike the chart, which is an image, it can hold controls. */
+  readonly overlay?: (scale: ValueScale) => ComponentChildren;
 }
 
 const MIN_ZOOM_MS = 500;
@@ -41,13 +47,16 @@ const laneHeight = ({ isBoolean }: ChartLane, lanes: number): number =>
   isBoolean ? 56 : lanes === 1 ? 260 : lanes === 2 ? 140 : 88;
 
 /** Lanes with a value axis each, over one time axis. */
-export function TimeChart({ lanes, spans, range, onZoom }: TimeChartProps) {
+export function TimeChart({ lanes, spans, range, onZoom, laneHeightPx, overlay }: TimeChartProps) {
   const locale = userLocale.value;
   const [host, width] = useElementWidth();
   const [pointer, setPointer] = useState<{ readonly x: number; readonly y: number }>();
   const [dragFromX, setDragFromX] = useState<number>();
   const draggedMetric = useRef<string>();
-  const layout = useMemo(() => layOut(lanes, spans, range, width, locale), [lanes, spans, range, width, locale]);
+  const layout = useMemo(
+    () => layOut(lanes, spans, range, { width, laneHeightPx }, locale),
+    [lanes, spans, range, width, laneHeightPx, locale],
+  );
   const { left, right, rows } = layout;
   const msPerPx = (range[1] - range[0]) / (right - left);
   const timeAt = (x: number): number => range[0] + (x - left) * msPerPx;
@@ -70,7 +79,8 @@ export function TimeChart({ lanes, spans, range, onZoom }: TimeChartProps) {
     onZoom?.([fromMs, toMs], draggedMetric.current);
     draggedMetric.current = undefined;
   };
-  return (
+  const last = rows.at(-1);
+  const chart = (
     <div
       ref={host}
       class="chart"
@@ -92,7 +102,7 @@ export function TimeChart({ lanes, spans, range, onZoom }: TimeChartProps) {
     >
       {rows.map(({ lane, geometry, plot }, index) => (
         <div key={index} class="chart-lane" onPointerDown={() => (draggedMetric.current = lane.metric)}>
-          <p>
+          <p data-calibrated={lane.offsets && ''}>
             <b>{lane.label ?? lane.metric}</b> {unitSymbol(lane.unit)}
             {lane.offsets && ` · ${describeOffsets(lane, locale.locale)}`}
           </p>
@@ -136,6 +146,21 @@ export function TimeChart({ lanes, spans, range, onZoom }: TimeChartProps) {
       )}
     </div>
   );
+  if (overlay === undefined || last === undefined) return chart;
+  const box = {
+    left: `${left}px`,
+    width: `${right - left}px`,
+    bottom: `${TIME_AXIS_PX}px`,
+    height: `${last.geometry.height}px`,
+  };
+  return (
+    <div class="chart-stack">
+      {chart}
+      <div class="chart-overlay" style={box}>
+        {overlay(last.scale)}
+      </div>
+    </div>
+  );
 }
 
 /** Beside the pointer, or across the chart where there is no room for that. */
@@ -150,11 +175,11 @@ function layOut(
   lanes: readonly ChartLane[],
   spans: readonly ChartSpan[],
   range: TimeRange,
-  width: number,
+  { width, laneHeightPx }: { readonly width: number; readonly laneHeightPx: number | undefined },
   locale: LocaleSettings,
 ) {
   const scaled = lanes.map((lane) => {
-    const height = laneHeight(lane, lanes.length);
+    const height = laneHeightPx ?? laneHeight(lane, lanes.length);
     return { lane, height, scale: valueScaleOf(lane, Math.max(3, Math.round(height / 44))) };
   });
   const labels = scaled.flatMap(({ lane, scale }) => scale.ticks.map((tick) => formatValueTick(lane, scale, tick)));
@@ -173,6 +198,7 @@ function layOut(
     const geometry: LaneGeometry = { left, right, height, x, y };
     return {
       lane,
+      scale,
       geometry,
       lines: lane.lines.map((line) => ({ line, segments: lane.isBoolean ? [line.points] : segmentsOf(line) })),
       plot: width > 0 && <LanePlot {...{ lane, scale, geometry, range, spans }} timeTicks={ticks} />,

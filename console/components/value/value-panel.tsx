@@ -1,9 +1,23 @@
-import { useEffect, useRef } from 'preact/hooks';
+import { useEffect, useId, useRef, useState } from 'preact/hooks';
+import type { Device } from '../../../contracts/api/devices.ts';
 import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
-import { devicePathParam } from '../../../core/identity/derive-device-id.ts';
+import { limitsApi } from '../../../contracts/api/endpoints/rules.ts';
+import { devicePathParam, devicePathSegment } from '../../../core/identity/derive-device-id.ts';
 import { useApi } from '../../api/use-api.ts';
-import { formatValue } from '../../pages/gateways/gateway-status.tsx';
-import { findMetric } from '../metric/metric-actions.ts';
+import { Toasts } from '../../app/toast.tsx';
+import { valueTexts } from '../../i18n/value.ts';
+import { AsyncContent } from '../async-content.tsx';
+import { Icon } from '../icon.tsx';
+import { findMetric, mayChangeMetrics } from '../metric/metric-actions.ts';
+import { MetricCorrections } from '../metric/metric-corrections.tsx';
+import { LimitEditor } from './limit-editor.tsx';
+import { LimitSummary } from './limit-summary.tsx';
+import { canHaveLimits } from './probe.ts';
+import type { ShownValue } from './shown-value.ts';
+import './value.css';
+
+const VALUE_REFRESH_MS = 5000;
+const ALERTING_REFRESH_MS = 30_000;
 
 interface ValuePanelProps {
   readonly deviceId: string;
@@ -14,16 +28,75 @@ interface ValuePanelProps {
   readonly onChange: () => void;
 }
 
-/** A modal side sheet about one value of a device. */
-export function ValuePanel({ deviceId, metric, onClose }: ValuePanelProps) {
+/** A modal side sheet about one value of a device: its history, its limit and its corrections. */
+export function ValuePanel({ deviceId, metric, onClose, onChange }: ValuePanelProps) {
+  const t = valueTexts.value;
+  const titleId = useId();
   const element = useRef<HTMLDialogElement>(null);
+  const [revision, setRevision] = useState(0);
+  const params = { id: devicePathParam(deviceId) };
+  const loaded = useApi(devicesApi.get, { params, intervalMs: VALUE_REFRESH_MS });
+  const alerting = useApi(limitsApi.describeAlerting, {
+    params: { ...params, metric },
+    intervalMs: ALERTING_REFRESH_MS,
+  });
+  const device = loaded.current();
+  const latest = device && findMetric(device, metric);
+  const close = (): void => element.current?.close();
   useEffect(() => element.current?.showModal(), []);
-  const device = useApi(devicesApi.get, { params: { id: devicePathParam(deviceId) }, intervalMs: 5000 }).current();
-  const { label = metric, value = null, unit = null } = (device && findMetric(device, metric)) ?? {};
+  // Merging or deleting the metric leaves nothing to show.
+  const isGone = device !== undefined && (latest?.value ?? null) === null;
+  useEffect(() => {
+    if (isGone) close();
+  }, [isGone]);
+  const onChanged = (): void => {
+    loaded.reload();
+    alerting.reload();
+    setRevision((count) => count + 1);
+    onChange();
+  };
+  const showValue = (found: Device) => {
+    if (latest === undefined || latest.value === null) return null;
+    const shown: ShownValue = {
+      device: found,
+      probe: { metric, unit: latest.unit, value: latest.value },
+      at: latest.at,
+      isStale: Boolean(latest.stale),
+      isUnreachable: loaded.error.value !== undefined,
+      revision,
+    };
+    const corrections = <MetricCorrections device={found} {...{ metric, onChanged }} />;
+    const isEditable = mayChangeMetrics(found) && canHaveLimits(shown.probe);
+    return (
+      <AsyncContent from={alerting}>
+        {(watching) =>
+          isEditable ? (
+            <LimitEditor {...{ shown, corrections, onChanged, close }} alerting={watching} />
+          ) : (
+            <LimitSummary {...{ shown, corrections }} alerting={watching} />
+          )
+        }
+      </AsyncContent>
+    );
+  };
   return (
-    <dialog ref={element} class="dialog" aria-label={label} onClose={onClose}>
-      <h2>{label}</h2>
-      {value !== null && <p>{formatValue(value, unit, metric)}</p>}
+    <dialog ref={element} class="value-panel" aria-labelledby={titleId} closedby="any" onClose={onClose}>
+      <div class="value-head">
+        <h2 id={titleId}>{latest?.label ?? metric}</h2>
+        {device && <DeviceName device={device} />}
+        <button type="button" class="btn bare square" aria-label={t.close} onClick={close}>
+          <Icon name="cross" />
+        </button>
+      </div>
+      <AsyncContent from={loaded}>{showValue}</AsyncContent>
+      {/* The page's own toast is inert behind a modal dialog, and corrections offer Undo there. */}
+      <Toasts />
     </dialog>
   );
+}
+
+function DeviceName({ device }: { readonly device: Device }) {
+  const path = `/devices/${devicePathSegment(device.id)}`;
+  const name = [device.name ?? device.id, device.site].filter(Boolean).join(' · ');
+  return location.pathname === path ? <span class="soft">{name}</span> : <a href={path}>{name}</a>;
 }

@@ -3,11 +3,10 @@ import type { RouteRecipients, NotificationRoute } from '../../../contracts/oper
 import { RULE_KINDS } from '../../../core/detection/rules/rule-kinds.ts';
 import { routeKindOf } from '../../../core/notifications/route-match.ts';
 import { ROLES } from '../../../core/roles.ts';
+import { formatSchedule } from '../../format/schedule.ts';
 import type { Texts } from '../../i18n/en.ts';
 import { hasFixedRecipients, isIntegrationChannel } from './channel-traits.ts';
 import type { RouteEditorChoices } from './route-editor-choices.ts';
-
-const DAYS = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'] as const;
 
 const nameOf = (id: string, all: readonly { readonly id: string; readonly name: string }[]): string =>
   all.find((each) => each.id === id)?.name ?? id;
@@ -48,16 +47,7 @@ export class RouteFormatter {
   }
 
   schedule(): string {
-    const { and, routes: t } = this.#t;
-    const windows = (this.#route.schedule?.windows ?? []).map(({ days, from, to }) => {
-      const sorted = DAYS.filter((day) => days.includes(day));
-      const names = sorted.map((day) => t.days[day]);
-      const isRange = sorted.length > 2 && DAYS.join().includes(sorted.join());
-      const listed = isRange ? t.dayRange(names[0] ?? '', names.at(-1) ?? '') : names.join(', ');
-      const hours = from === '00:00' && to === '24:00' ? t.allDay : t.hours(from, to);
-      return `${sorted.length === DAYS.length ? t.everyDay : listed} ${hours}`;
-    });
-    return and(windows);
+    return formatSchedule(this.#route.schedule, this.#t);
   }
 
   /** A route to a role also notifies more privileged roles, so only the least privileged one is shown. */

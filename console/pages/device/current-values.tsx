@@ -1,4 +1,3 @@
-import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import type { DeviceLimits } from '../../../contracts/api/device-limits.ts';
 import type { Device } from '../../../contracts/api/devices.ts';
@@ -9,18 +8,17 @@ import { useApi } from '../../api/use-api.ts';
 import { Age } from '../../components/age.tsx';
 import { describeBand } from '../../components/band-text.ts';
 import { Icon } from '../../components/icon.tsx';
-import { MetricMenu } from '../../components/metric/metric-menu.tsx';
+import { isTemperature, type Probe } from '../../components/value/probe.ts';
+import { ValuePanel } from '../../components/value/value-panel.tsx';
+import { formatValue } from '../../format/values.ts';
 import { correctionTexts } from '../../i18n/corrections.ts';
 import { limitTexts } from '../../i18n/limits.ts';
 import { overviewTexts } from '../../i18n/overview.ts';
-import { formatValue } from '../gateways/gateway-status.tsx';
-import { canHaveLimits, isTemperature, type Probe } from './limit-form.ts';
-import { LimitsDialog } from './limits-dialog.tsx';
 
 const REFRESH_INTERVAL_MS = 5000;
 
 type Value = Probe &
-  Pick<Device['metrics'][number], 'at' | 'stale' | 'hidden'> &
+  Pick<Device['metrics'][number], 'label' | 'at' | 'stale' | 'hidden'> &
   Partial<Pick<DeviceLimits['items'][number], 'band' | 'limit' | 'detects_silence'>>;
 
 interface CurrentValuesProps {
@@ -36,7 +34,7 @@ const isFolded = ({ hidden, value, band }: Value): boolean =>
 /** The latest value of every metric with its limits: thermometers first, then watched metrics, and the battery last. */
 export function CurrentValues({ device, mayChange, onChanged }: CurrentValuesProps) {
   const t = limitTexts.value;
-  const [editing, setEditing] = useState<string>();
+  const [opened, setOpened] = useState<string>();
   const params = { id: devicePathParam(device.id) };
   const limits = useApi(rulesApi.listLimits, { params, intervalMs: REFRESH_INTERVAL_MS });
   const limitsOf = (name: string) => limits.data.value?.items.find(({ metric }) => metric === name);
@@ -49,90 +47,68 @@ export function CurrentValues({ device, mayChange, onChanged }: CurrentValuesPro
     .filter((each) => each !== battery && !probes.includes(each))
     .sort((a, b) => Number(Boolean(b.band)) - Number(Boolean(a.band)));
   const sorted = [...probes, ...others, ...(battery ? [battery] : [])];
-  if (sorted.length === 0) return null;
   const shown = sorted.filter((each) => !isFolded(each));
   const folded = sorted.filter(isFolded);
   const isSilenceUnnoticed = all.some(({ band, detects_silence: detects }) => band && !detects);
-  const edited = all.find(({ metric }) => metric === editing);
   const toItem = (each: Value) => (
-    <CurrentValue
-      key={each.metric}
-      current={each}
-      menu={<MetricMenu {...{ device, onChanged }} metric={each.metric} />}
-      onSetLimits={mayChange ? () => setEditing(each.metric) : undefined}
-    />
+    <CurrentValue key={each.metric} current={each} onOpen={() => setOpened(each.metric)} />
   );
   return (
-    <section class="panel current-values" aria-label={t.current}>
-      {shown.length > 0 && <ul>{shown.map(toItem)}</ul>}
-      {folded.length > 0 && (
-        <details class="disclosure">
-          <summary>{correctionTexts.value.hiddenMetrics(folded.length)}</summary>
-          <ul>{folded.map(toItem)}</ul>
-        </details>
-      )}
-      {mayChange && isSilenceUnnoticed && (
-        <p>
-          {t.noSilenceRule} <a href="/rules#new=offline">{t.addSilenceRule}</a>
-        </p>
-      )}
-      {edited !== undefined && (
-        <LimitsDialog
-          {...{ device: device.id, name: device.name ?? device.id, probe: edited }}
-          site={device.zones.find(({ id }) => id === device.site_id)}
-          present={limitsOf(edited.metric)}
-          onClose={() => {
-            setEditing(undefined);
+    <>
+      <section class="panel current-values" aria-label={t.current} hidden={sorted.length === 0}>
+        {shown.length > 0 && <ul>{shown.map(toItem)}</ul>}
+        {folded.length > 0 && (
+          <details class="disclosure">
+            <summary>{correctionTexts.value.hiddenMetrics(folded.length)}</summary>
+            <ul>{folded.map(toItem)}</ul>
+          </details>
+        )}
+        {mayChange && isSilenceUnnoticed && (
+          <p>
+            {t.noSilenceRule} <a href="/rules#new=offline">{t.addSilenceRule}</a>
+          </p>
+        )}
+      </section>
+      {opened !== undefined && (
+        <ValuePanel
+          deviceId={device.id}
+          metric={opened}
+          onClose={() => setOpened(undefined)}
+          onChange={() => {
             limits.reload();
+            onChanged();
           }}
         />
       )}
-    </section>
+    </>
   );
 }
 
-interface CurrentValueProps {
-  readonly current: Value;
-  readonly menu: ComponentChildren;
-  readonly onSetLimits: (() => void) | undefined;
-}
-
-function CurrentValue({ current, menu, onSetLimits }: CurrentValueProps) {
-  const t = limitTexts.value;
+function CurrentValue({ current, onOpen }: { readonly current: Value; readonly onOpen: () => void }) {
   const { tiles } = overviewTexts.value;
-  const { metric, label, unit, value, band, stale, at } = current;
-  const side = sideOfBand(value, band ?? null);
-  const isProbe = canHaveLimits(current) && band !== undefined;
-  const range = describeBand(band ?? null, (end) => formatValue(end, unit, metric));
+  const { metric, label, unit, value, band = null, limit, stale, at } = current;
+  const side = sideOfBand(value, band);
+  const range = typeof value === 'number' ? describeBand(band, (end) => formatValue(end, unit, metric)) : '';
   return (
     <li data-stale={stale || undefined}>
-      <div class="name">
-        <span class="soft" title={label && metric}>
-          {label ?? metric}
+      <button type="button" aria-haspopup="dialog" data-metric={metric} onClick={onOpen}>
+        <span class="soft name" title={label && metric}>
+          {label ?? metric} <Icon name="next" />
         </span>
-        {menu}
-      </div>
-      <b class={typeof value === 'string' ? 'text' : undefined}>{formatValue(value, unit, metric)}</b>
-      {stale && at !== null && (
-        <span class="soft age">
-          <Icon name="clock" /> <Age at={at} />
-        </span>
-      )}
-      {typeof value === 'number' && (
-        <span class="soft">
-          {range || (isProbe && (isTemperature(current) || current.limit?.exempt) && t.choices.none)}
-        </span>
-      )}
-      {side !== undefined && (
-        <span class="flagged">
-          <Icon name="moderate" /> {typeof value === 'boolean' ? tiles.alarmState : tiles[side]}
-        </span>
-      )}
-      {onSetLimits && isProbe && (
-        <button class="btn" onClick={onSetLimits}>
-          {t.set}
-        </button>
-      )}
+        <b class={typeof value === 'string' ? 'text' : undefined}>{formatValue(value, unit, metric)}</b>
+        {stale && at !== null && (
+          <span class="soft age">
+            <Icon name="clock" /> <Age at={at} />
+          </span>
+        )}
+        {range !== '' && <span class="soft">{range}</span>}
+        {limit?.exempt && band === null && <span class="soft">{limitTexts.value.exempt}</span>}
+        {side !== undefined && (
+          <span class="flagged">
+            <Icon name="moderate" /> {typeof value === 'boolean' ? tiles.alarmState : tiles[side]}
+          </span>
+        )}
+      </button>
     </li>
   );
 }

@@ -47,6 +47,8 @@ import './device.css';
 const refreshIntervalMs = (loaded: { readonly data: Pick<Device, 'heard_at'> } | undefined): number =>
   loaded?.data.heard_at === null ? 1000 : 5000;
 
+const PHONE_WIDTH = '(max-width: 820px)';
+
 type DialogName = 'edit' | 'maintenance' | 'replace' | 'disable' | 'retire';
 
 export function DevicePage({ id: segment }: { readonly id: string }) {
@@ -54,6 +56,8 @@ export function DevicePage({ id: segment }: { readonly id: string }) {
   const id = segment.replace(/^~/, '');
   const [dialog, open] = useState<DialogName>();
   const [revision, setRevision] = useState(0);
+  // Decided once: moving the buttons when the phone is turned would discard an open dialog.
+  const [isPhone] = useState(() => matchMedia(PHONE_WIDTH).matches);
   const loaded = useResource(
     id,
     (signal) => callApiWithEtag(devicesApi.get, { params: { id: devicePathParam(id) }, signal }),
@@ -71,6 +75,12 @@ export function DevicePage({ id: segment }: { readonly id: string }) {
     setRevision((count) => count + 1);
   };
   const lastSeenMs = device.heard_at === null ? undefined : Date.parse(device.heard_at);
+  const actions = mayCall(devicesApi.update) && (
+    <div class="device-actions">
+      <Actions current={current} loaded={loaded} dialog={dialog} open={open} />
+      {hasRole('admin') && <EraseButton device={device} />}
+    </div>
+  );
   return (
     <main id="main" class="page device" tabIndex={-1}>
       <header class="page-head">
@@ -85,16 +95,12 @@ export function DevicePage({ id: segment }: { readonly id: string }) {
               ? t.neverSeen
               : t.lastSeen(texts.value.ago(roundDuration((now.value - lastSeenMs) / 1000)))}
         </span>
-        {mayCall(devicesApi.update) && (
-          <div class="end">
-            <Actions current={current} loaded={loaded} dialog={dialog} open={open} />
-            {hasRole('admin') && <EraseButton device={device} />}
-          </div>
-        )}
+        {!isPhone && actions}
       </header>
       <DeviceNotices device={device} mayChange={mayChange} open={open} reload={loaded.reload} />
       {device.retired_at === null && <CurrentValues {...{ device, mayChange, onChanged }} />}
       <ReadingsPanel {...{ device, revision, onChanged }} />
+      {isPhone && actions}
       <CorrectionsPanel {...{ device, revision, onChanged }} />
       <div class="cols">
         <div class="stack">

@@ -19,6 +19,7 @@ import {
   useThresholds,
   type MetricThreshold,
 } from '../../components/chart/load-chart-data.ts';
+import { StateStrip } from '../../components/chart/state-strip.tsx';
 import { TimeChart } from '../../components/chart/time-chart.tsx';
 import { Panel } from '../../components/layout.tsx';
 import { DeleteSelection } from '../../components/metric/delete-selection.tsx';
@@ -26,6 +27,9 @@ import { formatDateTime } from '../../format/times.ts';
 import { chartTexts } from '../../i18n/charts.ts';
 import { correctionTexts } from '../../i18n/corrections.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
+
+/** Each strip polls by itself. */
+const MAX_STRIPS = 6;
 
 const newestReadingMs = ({ metrics }: Device): number =>
   Math.max(...metrics.map(({ at }) => (at === null ? -Infinity : Date.parse(at))));
@@ -65,6 +69,8 @@ export function ReadingsPanel({ device, revision, onChanged }: ReadingsPanelProp
     period.refreshMs,
   );
   const metric = device.metrics.find(({ value, hidden }) => typeof value !== 'string' && !hidden)?.name;
+  const textMetrics = device.metrics.filter(({ value, hidden }) => typeof value === 'string' && !hidden);
+  const hasOnlyTexts = metric === undefined && textMetrics.length > 0;
   const zoomIn = (range: TimeRange, dragged: string | undefined): void => {
     period.setZoom(range);
     setSelectedMetric(dragged);
@@ -88,10 +94,25 @@ export function ReadingsPanel({ device, revision, onChanged }: ReadingsPanelProp
       aside={period.controls}
     >
       <AsyncContent from={loaded} keepsPrevious>
-        {(found) => <ReadingsChart {...found} {...{ device, thresholds }} onZoom={zoomIn} />}
+        {(found) =>
+          (!hasOnlyTexts || found.alerts.length > 0) && (
+            <ReadingsChart {...found} {...{ device, thresholds }} onZoom={zoomIn} />
+          )
+        }
       </AsyncContent>
       {metric !== undefined && (
         <DeleteSelection device={device} metric={selectedMetric ?? metric} range={period.zoom} onChanged={showChange} />
+      )}
+      {textMetrics.length > 0 && (
+        <div class="chart-frame text-history">
+          {textMetrics.slice(0, MAX_STRIPS).map(({ name, label }) => (
+            <div key={name}>
+              <h3>{label ?? name}</h3>
+              <StateStrip device={device.id} metric={name} period={{ ...period, key: `${period.key} ${revision}` }} />
+            </div>
+          ))}
+          {textMetrics.length > MAX_STRIPS && <p class="small soft">{chartTexts.value.moreTexts}</p>}
+        </div>
       )}
     </Panel>
   );

@@ -1,3 +1,4 @@
+import { useState } from 'preact/hooks';
 import type { Device } from '../../../contracts/api/devices.ts';
 import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
 import { rulesApi } from '../../../contracts/api/endpoints/rules.ts';
@@ -6,10 +7,11 @@ import { callApi } from '../../api/api.ts';
 import { useApi } from '../../api/use-api.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { Icon } from '../../components/icon.tsx';
+import { canHaveLimits, isTemperature } from '../../components/value/probe.ts';
+import { ValuePanel } from '../../components/value/value-panel.tsx';
 import { deviceCodeTexts } from '../../i18n/device-code.ts';
+import { limitTexts } from '../../i18n/limits.ts';
 import { texts } from '../../i18n/texts.ts';
-import { canHaveLimits, isTemperature } from '../device/limit-form.ts';
-import { SetLimitsButton } from '../device/limits-dialog.tsx';
 import { isMotion, ValueList } from '../gateways/gateway-status.tsx';
 import { ActiveAlertLink } from './device-table.tsx';
 import { searchDevices } from './search-devices.ts';
@@ -27,13 +29,14 @@ interface FirstReadingProps {
 export function FirstReading({ id, isRegistered }: FirstReadingProps) {
   const t = texts.value.devices;
   const next = deviceCodeTexts.value;
+  const [opened, setOpened] = useState<string>();
   const load = async (signal: AbortSignal) => {
     const listed = (await searchDevices(id, signal)).find((device) => device.id === id);
     if (listed === undefined && !isRegistered) return undefined;
     const device = await callApi(devicesApi.get, { params: { id: devicePathParam(id) }, signal });
-    return { name: device.name, values: valuesOfPresentHardware(device), alert: listed?.alert };
+    return { values: valuesOfPresentHardware(device), alert: listed?.alert };
   };
-  const { name, values = [], alert } = useResource(id, load, REFRESH_INTERVAL_MS).current() ?? {};
+  const { values = [], alert } = useResource(id, load, REFRESH_INTERVAL_MS).current() ?? {};
   const hasReported = values.length > 0;
   const devicePage = `/devices/${devicePathSegment(id)}`;
   const hasMotion = values.some(({ metric }) => isMotion(metric));
@@ -45,24 +48,33 @@ export function FirstReading({ id, isRegistered }: FirstReadingProps) {
   });
   const hasNoLimits = limits.data.value?.items.every(({ band }) => !band);
   return (
-    <div class={`wait${hasReported ? ' reported' : ''}`}>
-      <Icon name={hasReported ? 'online' : 'silent'} />
-      <b role="status">{hasReported ? t.firstReadingReceived : t.waiting}</b>
-      {!hasReported && <p>{t.waitingHint}</p>}
-      {hasReported && (
-        <>
-          <p class="values">
-            <ValueList values={values} />
-          </p>
-          <p role="status">{alert ? <ActiveAlertLink alert={alert} /> : hasNoLimits && next.tryAlert}</p>
-          <div class="next">
-            {probe && <SetLimitsButton device={id} name={name ?? id} probe={probe} />}
-            {!probe && !hasMotion && <a href="/rules#add">{next.addRule}</a>}
-            {location.pathname !== devicePage && <a href={devicePage}>{t.view}</a>}
-          </div>
-        </>
+    <>
+      <div class={`wait${hasReported ? ' reported' : ''}`}>
+        <Icon name={hasReported ? 'online' : 'silent'} />
+        <b role="status">{hasReported ? t.firstReadingReceived : t.waiting}</b>
+        {!hasReported && <p>{t.waitingHint}</p>}
+        {hasReported && (
+          <>
+            <p class="values">
+              <ValueList values={values} />
+            </p>
+            <p role="status">{alert ? <ActiveAlertLink alert={alert} /> : hasNoLimits && next.tryAlert}</p>
+            <div class="next">
+              {probe && (
+                <button type="button" class="btn" onClick={() => setOpened(probe.metric)}>
+                  {limitTexts.value.set}
+                </button>
+              )}
+              {!probe && !hasMotion && <a href="/rules#add">{next.addRule}</a>}
+              {location.pathname !== devicePage && <a href={devicePage}>{t.view}</a>}
+            </div>
+          </>
+        )}
+      </div>
+      {opened !== undefined && (
+        <ValuePanel deviceId={id} metric={opened} onClose={() => setOpened(undefined)} onChange={limits.reload} />
       )}
-    </div>
+    </>
   );
 }
 

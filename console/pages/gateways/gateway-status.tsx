@@ -2,9 +2,9 @@ import type { Gateway } from '../../../contracts/api/gateways.ts';
 import type { HeardSensor } from '../../../contracts/protocol/gateway.ts';
 import { now } from '../../api/clock.ts';
 import { Icon } from '../../components/icon.tsx';
-import { formatBoolean } from '../../format/booleans.ts';
-import { formatNumber, formatReading } from '../../format/measures.ts';
+import { formatNumber } from '../../format/measures.ts';
 import { roundDuration } from '../../format/times.ts';
+import { formatValue } from '../../format/values.ts';
 import { gatewayTexts } from '../../i18n/gateways/texts.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
 
@@ -58,15 +58,6 @@ export const hasOnlyFeeds = ({ status }: Pick<Gateway, 'status'>): boolean =>
   status !== null && status.inputs.length > 0 && status.inputs.every(({ kind }) => kind === 'seedlink');
 
 export const isMotion = (metric: string): boolean => /^(acc|vel)_[xyz]$/.test(metric);
-
-export function formatValue(
-  value: HeardSensor['values'][number]['value'],
-  unit: string | null = null,
-  metric = '',
-): string {
-  if (typeof value === 'number') return formatReading(value, unit, userLocale.value.locale, metric);
-  return typeof value === 'string' ? value : formatBoolean(value, metric, texts.value);
-}
 
 export function ValueList({ values }: Pick<HeardSensor, 'values'>) {
   return (

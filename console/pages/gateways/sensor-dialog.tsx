@@ -5,9 +5,9 @@ import { Dialog } from '../../components/dialog.tsx';
 import { Checkbox, SelectField, TextField } from '../../components/form.tsx';
 import { SiteField } from '../../components/site-field.tsx';
 import { getFormText } from '../../format/form-data.ts';
+import { formatValue } from '../../format/values.ts';
 import { gatewayTexts } from '../../i18n/gateways/texts.ts';
 import { texts } from '../../i18n/texts.ts';
-import { formatValue } from './gateway-status.tsx';
 import type { SensorSettings } from './inbox/drafts.ts';
 
 interface SensorDialogProps {

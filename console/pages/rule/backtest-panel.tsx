@@ -7,6 +7,7 @@ import { formatEstimate } from '../../components/earthquake.ts';
 import { formatQuantity } from '../../format/measures.ts';
 import { formatDateTime, roundDuration } from '../../format/times.ts';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
+import type { BacktestRange, BacktestState } from '../../components/use-backtest.ts';
 import { ruleFormTexts } from '../../i18n/rule-form/texts.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
 import { withLimit } from './condition.ts';
@@ -16,7 +17,6 @@ import { isOfflineDraft } from './fields.ts';
 import { formatResult } from './formula/format-result.ts';
 import { resultTypeOf } from './formula/formula-draft.ts';
 import { describeSilenceBacktest } from './silence-note.ts';
-import type { BacktestRange, BacktestState } from './use-backtest.ts';
 
 interface BacktestPanelProps {
   readonly backtest: BacktestState;

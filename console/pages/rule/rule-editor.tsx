@@ -8,16 +8,16 @@ import { showToast, withErrorToast } from '../../app/toast.tsx';
 import { ConfirmButton } from '../../components/dialog.tsx';
 import { Field } from '../../components/form.tsx';
 import { useUnsavedWarning } from '../../components/use-unsaved-warning.ts';
+import { useBacktest, type BacktestRange } from '../../components/use-backtest.ts';
 import { ruleFormTexts } from '../../i18n/rule-form/texts.ts';
 import { texts } from '../../i18n/texts.ts';
 import { BacktestPanel } from './backtest-panel.tsx';
 import type { RuleDraft, FieldDifference } from './definition.ts';
-import { isExemptionDraft, namesOf } from './fields.ts';
+import { isExemptionDraft, isOfflineDraft, namesOf } from './fields.ts';
 import { ExemptionPanel } from './limit-target.tsx';
 import { MuteButtons, MuteStatus } from './mute-control.tsx';
 import { QuorumStatus, RuleWarnings, useRuleChecks } from './rule-checks.tsx';
 import { RuleForm } from './rule-form.tsx';
-import { useBacktest, type BacktestRange } from './use-backtest.ts';
 import { useRuleDraft, type RuleResponse } from './use-rule-draft.ts';
 import { WatchedDevices } from './watched-devices.tsx';
 
@@ -76,7 +76,7 @@ export function RuleEditor({ current: loaded }: { readonly current: RuleResponse
   const isValid = errors.length === 0;
   useUnsavedWarning(mayChange && (isChanged || isSaving));
   const canBacktest = check !== undefined && isValid && mayChange && !isExemption;
-  const backtest = useBacktest(canBacktest ? definition : undefined, period);
+  const backtest = useBacktest(canBacktest && !isOfflineDraft(definition) ? definition : undefined, period);
   const remove = async (): Promise<void> => {
     await callApi(rulesApi.delete, { params: { id: current.id } });
     navigate('/rules');

@@ -3,10 +3,11 @@ import type { WatchedDevices as Watched } from '../../../contracts/api/rule-sets
 import { Icon } from '../../components/icon.tsx';
 import { Panel } from '../../components/layout.tsx';
 import { unitSymbol } from '../../format/measures.ts';
+import { formatValue } from '../../format/values.ts';
 import { formulaTexts } from '../../i18n/formula.ts';
 import { limitTexts } from '../../i18n/limits.ts';
 import { ruleFormTexts } from '../../i18n/rule-form/texts.ts';
-import { formatValue, TimeAgo } from '../gateways/gateway-status.tsx';
+import { TimeAgo } from '../gateways/gateway-status.tsx';
 import type { RuleDraft } from './definition.ts';
 import { formatResult } from './formula/format-result.ts';
 import { resultTypeOf } from './formula/formula-draft.ts';

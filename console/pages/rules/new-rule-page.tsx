@@ -12,6 +12,7 @@ import { PageLayout } from '../../components/layout.tsx';
 import { reportUnchosenText } from '../../components/picker.tsx';
 import { useUnsavedWarning } from '../../components/use-unsaved-warning.ts';
 import { useAction } from '../../components/use-action.ts';
+import { useBacktest } from '../../components/use-backtest.ts';
 import { TEMPLATE_HEADLINES_ES } from '../../i18n/rule-form/es.ts';
 import { ruleFormTexts } from '../../i18n/rule-form/texts.ts';
 import { language, texts } from '../../i18n/texts.ts';
@@ -20,7 +21,6 @@ import { withValueAtPath, type RuleDraft } from '../rule/definition.ts';
 import { QuorumStatus, RuleWarnings, useRuleChecks } from '../rule/rule-checks.tsx';
 import { isOfflineDraft } from '../rule/fields.ts';
 import { RuleForm } from '../rule/rule-form.tsx';
-import { useBacktest } from '../rule/use-backtest.ts';
 import { WatchedDevices } from '../rule/watched-devices.tsx';
 import { canFire, hasOptionalParts } from './template-defaults.ts';
 import { ruleIdOfTitle, withUniqueRuleIds } from './unique-ids.ts';
@@ -75,7 +75,8 @@ export function NewRulePage(props: NewRulePageProps) {
   const hasErrors = checks?.some(({ errors }) => errors.length > 0) === true;
   const quorum = drafts.find(({ kind }) => kind === 'quorum');
   const only = drafts.length === 1 ? drafts[0] : undefined;
-  const backtest = useBacktest(checks === undefined || hasErrors ? undefined : only, period);
+  const canBacktest = checks !== undefined && !hasErrors && only !== undefined && !isOfflineDraft(only);
+  const backtest = useBacktest(canBacktest ? only : undefined, period);
   const duplicate =
     quorum?.['wave'] === undefined
       ? undefined

@@ -26,6 +26,7 @@ import { maintenancePeriodsQuerySchema, maintenancePeriodsSchema } from '../main
 import { changedMetricSchema, metricChangeSchema } from '../metrics.ts';
 import { calibrationSchema, newCalibrationSchema } from '../calibrations.ts';
 import { correctedField } from '../common.ts';
+import { textStatesQuerySchema, textStatesSchema } from '../text-states.ts';
 
 /** A leading `~` addresses a device whose id is also the name of a route, such as `map`. */
 export const deviceParams = z.object({
@@ -34,6 +35,7 @@ export const deviceParams = z.object({
     .overwrite((segment) => segment.replace(/^~/, ''))
     .check(...(deviceIdSchema.def.checks ?? [])),
 });
+export const metricParams = deviceParams.extend({ metric: z.string().max(200) });
 
 /** Fits the largest number of devices with the longest ids. */
 const MAX_ACTION_BYTES = 1_500_000;
@@ -104,8 +106,17 @@ export const devicesApi = {
     query: readingsQuerySchema,
     reply: readingsResponseSchema,
   }),
+  listTextStates: viewer(
+    'GET /v1/devices/:id/metrics/:metric/states',
+    'List the periods in which a metric had each text',
+    {
+      params: metricParams,
+      query: textStatesQuerySchema,
+      reply: textStatesSchema,
+    },
+  ),
   changeMetric: operator('PATCH /v1/devices/:id/metrics/:metric', 'Label, hide or merge a metric; its name stays', {
-    params: params.extend({ metric: z.string().max(200) }),
+    params: metricParams,
     body: metricChangeSchema,
     reply: changedMetricSchema,
   }),

@@ -6,6 +6,7 @@ import { declareEndpoints } from '../endpoint.ts';
 import { healthQuerySchema } from '../health.ts';
 import { jobSchema, startBacktestSchema } from '../jobs.ts';
 import { limitInputSchema, limitsQuerySchema, limitsSchema, savedLimitSchema } from '../limits.ts';
+import { checkedLimitSchema, limitCheckQuerySchema, metricAlertingSchema } from '../metric-alerting.ts';
 import { addedRuleSetSchema, ruleSetCheckSchema, ruleSetSchema } from '../rule-sets.ts';
 import {
   deletedRuleSchema,
@@ -18,7 +19,7 @@ import {
   ruleValidationResultSchema,
   savedRuleSchema,
 } from '../zones-and-rules.ts';
-import { deviceParams } from './devices.ts';
+import { deviceParams, metricParams } from './devices.ts';
 import { slugParams } from './params.ts';
 
 const { viewer, operator } = declareEndpoints('Rules');
@@ -90,10 +91,21 @@ export const rulesApi = {
   }),
 };
 
-const limit = { query: healthQuerySchema, body: limitInputSchema, reply: savedLimitSchema } as const;
-
 export const limitsApi = {
   list: viewer('GET /v1/limits', 'List limits', { query: limitsQuerySchema, reply: limitsSchema, shared: true }),
-  set: operator('PUT /v1/limits', 'Set a limit, or the offline switch, for all devices, a site or one device', limit),
-  check: operator('POST /v1/limits/checks', 'Preview a limit without saving it', limit),
+  set: operator('PUT /v1/limits', 'Set a limit, or the offline switch, for all devices, a site or one device', {
+    query: healthQuerySchema,
+    body: limitInputSchema,
+    reply: savedLimitSchema,
+  }),
+  check: operator('POST /v1/limits/checks', 'Preview a limit without saving it', {
+    query: limitCheckQuerySchema,
+    body: limitInputSchema,
+    reply: checkedLimitSchema,
+  }),
+  describeAlerting: viewer(
+    'GET /v1/devices/:id/metrics/:metric/alerting',
+    'Get the limits and rules that watch a metric of a device, and who is notified',
+    { params: metricParams, reply: metricAlertingSchema },
+  ),
 };

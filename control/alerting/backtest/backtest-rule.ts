@@ -53,7 +53,8 @@ export async function backtestRule(
   const before = activeRule === undefined ? undefined : withRelatedRules(activeRule, all);
   const { devices, areas } = await loadBacktestFleet(stores, actor);
 
-  const interest = historyFilterForRules([...changed.rules, ...(before?.rules ?? [])]);
+  const replayed = [...changed.rules, ...(before?.rules ?? [])];
+  const interest = { ...historyFilterForRules(replayed), devices: listedDevicesOf(replayed) };
   const watched = devicesOf(changed.rules, devices);
   const toUs = (wanted ? Date.parse(wanted.to) : Date.now()) * 1000;
   const requestedFromUs = wanted ? Date.parse(wanted.from) * 1000 : toUs - PERIODS_S[period] * 1e6;
@@ -136,6 +137,12 @@ function devicesOf(rules: readonly Rule[], devices: readonly ReplayDevice[]): re
   return devices
     .filter((device) => ofDevices.some((rule) => isDeviceInRuleScope(rule, device)))
     .map(({ device }) => device);
+}
+
+/** The devices that the rules select by id; undefined if one of them may watch others. */
+function listedDevicesOf(rules: readonly Rule[]): readonly string[] | undefined {
+  const lists = rules.map((rule) => (rule.kind === 'quorum' ? undefined : rule.scope.devices));
+  return lists.every((list) => list !== undefined) ? lists.flat() : undefined;
 }
 
 interface BudgetQuery {

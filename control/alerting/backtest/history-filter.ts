@@ -11,6 +11,8 @@ const MAX_LEAD_IN_S = 3 * DAY_S;
 /** Selects the readings that a set of rules needs. */
 export interface ReadingHistoryFilter {
   readonly metrics: readonly string[];
+  /** Undefined for all devices. */
+  readonly devices?: readonly string[] | undefined;
   /** Whether to include latitude and longitude readings. */
   readonly positions: boolean;
   /** Readings that arrived in the period are found up to this age in seconds, even behind newer ones. */

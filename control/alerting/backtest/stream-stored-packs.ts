@@ -72,13 +72,13 @@ export async function loadBacktestFleet({ database }: DatabaseStore, { zones: ow
 export async function listHistorySeries(
   { database }: DatabaseStore,
   { zones }: Actor,
-  { metrics, positions }: ReadingHistoryFilter,
+  { metrics, positions, devices }: ReadingHistoryFilter,
 ): Promise<NamedSeries[]> {
   const { rows } = await database.query<NamedSeries>(
     `SELECT m.device_id AS device, m.metric_id AS "metricId", m.name, m.unit FROM metrics m
-     WHERE (m.name = ANY($1) OR ($2 AND m.unit IN ('lat', 'lon')))
+     WHERE (m.name = ANY($1) OR ($2 AND m.unit IN ('lat', 'lon'))) AND ($4::text[] IS NULL OR m.device_id = ANY($4))
        AND ($3::text[] IS NULL OR EXISTS (SELECT 1 FROM devices d WHERE d.id = m.device_id AND ${deviceVisibleSql('$3')}))`,
-    [metrics, positions, zones],
+    [metrics, positions, zones, devices ?? null],
   );
   return await withVoids(database, rows);
 }

@@ -1,4 +1,5 @@
 import type { LimitInput, SavedLimit } from '../../../contracts/api/limits.ts';
+import type { CheckedLimit } from '../../../contracts/api/metric-alerting.ts';
 import type { HealthLanguage } from '../../../core/health/describe-finding.ts';
 import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
@@ -10,6 +11,7 @@ import { insertRuleVersions } from '../rules/write-rules.ts';
 import { findLimitWarnings } from './limit-warnings.ts';
 import { toLimit } from './load-limits.ts';
 import { loadLimitPlan, type LimitPlan, type LimitStores, type PlanOptions } from './plan-limit.ts';
+import { previewLimit } from './preview-limit.ts';
 
 /** Saves a limit, and only then looks for warnings, so that they do not delay it. */
 export async function setLimit(
@@ -24,18 +26,26 @@ export async function setLimit(
   return successResult({ result: await describePlan(stores, actor, plan, language), registryVersion });
 }
 
-/** What `setLimit` would answer. */
+/**
+ * What `setLimit` would answer.
+ * @param previewed the id of a device for which to add a preview
+ */
 export async function checkLimit(
   stores: LimitStores,
   actor: Actor,
   input: LimitInput,
   language?: HealthLanguage,
-): Promise<Outcome<SavedLimit>> {
+  previewed?: string,
+): Promise<Outcome<CheckedLimit>> {
   const plan = await loadLimitPlan(stores.database, actor, input, {
     sentUnits: await sentUnitsFor(stores, input),
     language,
   });
-  return plan.ok ? successResult(await describePlan(stores, actor, plan.value, language)) : plan;
+  if (!plan.ok) return plan;
+  const described = await describePlan(stores, actor, plan.value, language);
+  if (previewed === undefined) return successResult(described);
+  const preview = await previewLimit(stores, actor, plan.value.rule, previewed);
+  return preview.ok ? successResult({ ...described, preview: preview.value }) : preview;
 }
 
 export async function saveLimit(

@@ -1,6 +1,7 @@
 import { limitsApi, rulesApi } from '../../../contracts/api/endpoints/rules.ts';
 import type { Actor } from '../../../control/actor.ts';
 import { explainRefusedBacktest } from '../../../control/alerting/backtest/refuse-backtest.ts';
+import { describeAlerting } from '../../../control/alerting/limits/describe-alerting.ts';
 import { listLimits } from '../../../control/alerting/limits/list-limits.ts';
 import { checkLimit, setLimit } from '../../../control/alerting/limits/set-limit.ts';
 import { deleteRule } from '../../../control/alerting/rules/delete-rule.ts';
@@ -35,7 +36,8 @@ export function addRuleRoutes(operations: OperationRouter, stores: Stores, jobs:
   operations.bind(limitsApi, {
     list: ({ actor, query }) => listLimits(stores, actor, query),
     set: ({ actor, body, query }) => whenCommitted(setLimit(stores, actor, body, query.language)),
-    check: ({ actor, body, query }) => checkLimit(stores, actor, body, query.language),
+    check: ({ actor, body, query }) => checkLimit(stores, actor, body, query.language, query.preview),
+    describeAlerting: ({ actor, params }) => describeAlerting(stores, actor, params),
   });
   operations.bind(rulesApi, {
     list: async ({ actor, query }) => {

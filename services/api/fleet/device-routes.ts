@@ -14,6 +14,7 @@ import { loadSeries } from '../../../control/fleet/devices/load-series.ts';
 import { listMaintenancePeriods } from '../../../control/fleet/devices/maintenance-periods.ts';
 import { listMapDevices, searchDevices } from '../../../control/fleet/devices/search-devices.ts';
 import { summariseDeviceScope } from '../../../control/fleet/devices/summarise-scope.ts';
+import { listTextStates } from '../../../control/fleet/readings/list-text-states.ts';
 import { changeMetric } from '../../../control/fleet/metrics/change-metric.ts';
 import { eraseDevice, previewErasure } from '../../../control/fleet/erasure/erase-device.ts';
 import { successResult } from '../../../core/result.ts';
@@ -64,6 +65,7 @@ export function addDeviceRoutes(
     erase: ({ actor, params, body, once }) =>
       once(() => whenProjected(stores, eraseDevice(stores, actor, params.id, body))),
     getReadings: ({ actor, params, query }) => loadSeries(stores, actor, params.id, query),
+    listTextStates: ({ actor, params, query }) => listTextStates(stores, actor, params, query),
     changeMetric: ({ actor, params, body }) => changeMetric(stores, actor, params.id, params.metric, body),
     getClock: ({ actor, params }) => loadDeviceClockStatus(stores, actor, params.id),
     listRejections: ({ actor, params }) => loadDeviceRejectionStats(stores, actor, params.id),

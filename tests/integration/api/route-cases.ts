@@ -204,6 +204,9 @@ export const ROUTE_CASES: Readonly<Record<string, RouteCases>> = {
     ),
     bad: { path: '/v1/devices/north-1/readings?from=yesterday&to=today', pointer: '/from' },
   },
+  'GET /v1/devices/{id}/metrics/{metric}/states': ofDevice(`/metrics/x/states?${RANGE}`, (body) =>
+    assert.deepEqual(body, { items: [], truncated: false }),
+  ),
   'GET /v1/devices/{id}/clock': ofDevice('/clock', ({ samples }: { samples: readonly unknown[] }) =>
     assert.equal(samples.length, 1),
   ),
@@ -300,6 +303,14 @@ export const ROUTE_CASES: Readonly<Record<string, RouteCases>> = {
   ),
   'PUT /v1/devices/{id}/limits': ofLimits('', { metric: 'set', range: null }),
   'POST /v1/devices/{id}/limits/checks': ofLimits('/checks', { metric: 'checked', range: null }),
+  'GET /v1/devices/{id}/metrics/{metric}/alerting': ofDevice(
+    '/metrics/x/alerting',
+    ({ levels }: { levels: { limit_for: string }[] }) =>
+      assert.deepEqual(
+        levels.map((level) => level.limit_for),
+        ['device', 'all'],
+      ),
+  ),
   'GET /v1/limits': {
     needs: 'viewer',
     right: { path: '/v1/limits?device=north-1&metric=none', check: (body) => assert.deepEqual(ids(body), []) },

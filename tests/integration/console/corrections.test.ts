@@ -26,8 +26,13 @@ const chartShows = (page: Page, expected: RegExp) =>
   );
 
 async function chooseAction(page: Page, metric: string, action: string): Promise<void> {
-  await click(page, `Actions for ${metric}`);
+  await press(page, metric);
   await press(page, action);
+}
+
+async function closePanel(page: Page): Promise<void> {
+  await click(page, 'Close');
+  await page.waitForSelector('.value-panel', { hidden: true });
 }
 
 /** Drags a finger across the middle of the last lane. */
@@ -63,9 +68,12 @@ test('a mistyped metric and a test reading are corrected on the device page', as
   await shows(page, 'will appear in the charts of humidity', 'dialog');
   await press(page, 'Merge');
   await chartShows(page, /^(?!.*humidty).*humidity\D+61\.3/);
+  await page.waitForSelector('.value-panel', { hidden: true });
   await chooseAction(page, 'temperature', 'Rename');
   await fill(page, 'Label', LABEL);
   await press(page, 'Save');
+  await shows(page, LABEL, '.value-panel h2');
+  await closePanel(page);
   await shows(page, LABEL, '.chart-lane');
 
   await selectMiddle(page);
@@ -81,9 +89,12 @@ test('a mistyped metric and a test reading are corrected on the device page', as
   await fill(page, 'Reason', 'Unused');
   await press(page, 'Delete metric');
   await chartShows(page, /^(?!.*81\.9).*Shelf/);
+  await page.waitForSelector('.value-panel', { hidden: true });
   await clickOn(page, '.toast button');
   await shows(page, '81.9', '.current-values');
   await chooseAction(page, 'humidity', 'Hide');
+  await shows(page, /is hidden.* Undo/, '.value-panel .toast');
+  await closePanel(page);
   await shows(page, /^(?!.*81\.9).*Hidden metrics \(1\)/, '.current-values');
   await chartShows(page, /^(?!.*humidity).*Shelf/);
   await assertForEverybody(page);
@@ -92,8 +103,9 @@ test('a mistyped metric and a test reading are corrected on the device page', as
   await shows(page, /Deleted readings, .* Readings: 1; Min: 999 °C; Max: 999 °C.* Reason: <b>Probe test/);
 
   const operator = await browser.open(`${DEVICE_PAGE}#welcome=${await api.createLink('otto')}`);
-  await click(operator, `Actions for ${LABEL}`);
-  await shows(operator, /^Rename Hide$/, '.metric-menu .menu');
+  await press(operator, LABEL);
+  await shows(operator, /^Rename Hide$/, '.metric-corrections');
+  await closePanel(operator);
   await shows(operator, 'Probe test', '.corrections');
   assert.deepEqual(await visibleTexts(operator, '.delete-selection, .corrections button'), ['Undo']);
   await clickOn(operator, '.corrections button');

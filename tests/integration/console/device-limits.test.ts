@@ -3,11 +3,13 @@ import { after, before, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
 import { limitInputSchema } from '../../../contracts/api/limits.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { listLimits } from '../../../control/alerting/limits/list-limits.ts';
 import { setLimit } from '../../../control/alerting/limits/set-limit.ts';
 import { findVisibleRule } from '../../../control/alerting/rules/visible-rules.ts';
 import { recordCalibration } from '../../../control/fleet/calibrations/record-calibration.ts';
 import { updateDevice } from '../../../control/fleet/devices/change-device.ts';
 import { saveSite } from '../../../control/fleet/zones/save-site.ts';
+import { HOUR_MS } from '../../../core/time/units.ts';
 import { visibleText, visibleTexts, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
 import { metricName, numberReading } from '../../../testbed/readings/packs.ts';
 import {
@@ -15,6 +17,7 @@ import {
   choose,
   chooseTemplate,
   click,
+  clickOn,
   fill,
   openConsoleBrowser,
   press,
@@ -22,8 +25,10 @@ import {
   type,
 } from '../../support/console-browser.ts';
 import { ADMIN, resultOf, valueOf } from '../../../testbed/registry/control.ts';
+import { eventually } from '../../support/eventually.ts';
 import { ObservedRegion } from '../../support/observed-region.ts';
 import { openApi, type RunningApi } from '../../support/running-api.ts';
+import { runJobs } from '../../support/running-jobs.ts';
 
 let api: RunningApi;
 let region: ObservedRegion;
@@ -79,18 +84,24 @@ test('a template warns of the freezer, and a save finishes after leaving the pag
 test('the device page leads with the value and sets limits, and the rules state their conditions', async () => {
   await browser.go(page, '/devices/south-1');
   await shows(page, /−19.5 °C Allowed 2 °C to 8 °C Below the limit .* 87 %.* No rule raises/, '.current-values');
-  await shows(page, /a 1 V Set limits b 1 V Set limits c 1 V Set limits state <i>defrost/, '.current-values');
+  await shows(page, /a 1 V b 1 V c 1 V state <i>defrost/, '.current-values');
+  await shows(page, /^state .*<i>defrost/, '.text-history');
   assert.doesNotMatch(await visibleText(page), /Station code|Signing keys|Clock offset/);
   await assertForEverybody(page);
-  await press(page, 'Set limits');
-  await type(page, 'Lower limit', '9');
-  await shows(page, 'Enter a lower limit', 'dialog');
-  await choose(page, 'Limits', 'Fridge');
-  await shows(page, 'already outside these limits', 'dialog');
+  await press(page, 'state');
+  await shows(page, /<i>defrost.* A text value cannot have a limit/, 'dialog');
+  await page.keyboard.press('Escape');
+  await press(page, 'temperature');
+  await type(page, 'or below', '9');
+  await shows(page, 'The lower limit must be less', 'dialog');
+  await type(page, 'or below', '3');
+  await shows(page, 'already beyond this limit', 'dialog');
+  await press(page, 'Freezer');
+  await shows(page, /^(?!.*already beyond).*For this device it replaces “Temperature out of range”/, 'dialog');
   await assertForEverybody(page);
-  await page.select('dialog select', 'freezer');
-  await shows(page, 'For this device it replaces “Temperature out of range”', 'dialog');
-  await press(page, 'Save');
+  await press(page, 'Save limit');
+  await shows(page, /Limit saved\. Read the warnings/, 'dialog');
+  await click(page, 'Close');
   await shows(page, 'Allowed −25 °C to −15 °C');
   await click(page, 'Alerts');
   await click(page, 'Rules');
@@ -193,4 +204,127 @@ test("a limit's target is text, an exemption has no form, and a site's report na
   assert.deepEqual(await visibleTexts(page, 'main :is(button, input)'), ['Delete…', 'Disable']);
   await browser.go(page, '/records?zone=cellar&show');
   await shows(page, 'Site Cellar: the devices that are there now', '.report');
+});
+
+const HUMIDITY = '.current-values button[data-metric=humidity]';
+const SAVE = '.value-foot .main';
+
+const humidityLimits = async (): Promise<string[]> =>
+  valueOf(await listLimits(api.stores, ADMIN, { limit: 10, metric: 'humidity' })).items.map(
+    (limit) => `${limit.limit_for} ${limit.exempt ? 'exempt' : limit.above}`,
+  );
+
+/** Counts the clicks that reach the page, including those that Enter and Space stand for, but not a label's echo. */
+async function countClicks(act: () => Promise<void>): Promise<number> {
+  await page.evaluate(`{
+    window.clicks = 0;
+    window.onclick = ({ target }) => void (clicks += target.closest('label') && !target.matches('input') ? 0 : 1);
+  }`);
+  await act();
+  await page.waitForSelector('.value-panel', { hidden: true });
+  return Number(await page.evaluate('clicks'));
+}
+
+async function tabTo(selector: string): Promise<void> {
+  await page.waitForSelector(selector);
+  for (let steps = 0; steps < 60; steps++) {
+    if (await page.evaluate(`document.activeElement.matches(${JSON.stringify(selector)})`)) return;
+    await page.keyboard.press('Tab');
+  }
+  assert.fail(`the keyboard does not reach ${selector}`);
+}
+
+test('a limit on a humidity takes three clicks, and one more for its site, also by keyboard', async () => {
+  resultOf(await updateDevice(api.stores, ADMIN, 'south-1', { site: 'Cellar' }));
+  const humidities = (values: readonly number[]) =>
+    values.map((value, index) =>
+      numberReading('humidity', (Date.now() - (values.length - 1 - index) * HOUR_MS) * 1000, value, '%RH'),
+    );
+  await region.send(
+    { device: 'north-1', readings: humidities([60, 75, 60, 74, 74, 64]) },
+    { device: 'south-1', readings: humidities([90]) },
+  );
+  await api.stores.database.query('UPDATE readings SET received_at = time, late = false');
+  const token = await api.signInAs({ handle: 'root', role: 'admin' });
+  const post = async (path: string, body: object) => assert.equal((await api.ask('POST', path, { token, body })).status, 201);
+  await post('/v1/channels', { id: 'hook', name: 'secret-topic', kind: 'webhook', url: 'https://hook.example.org/' });
+  await post('/v1/routes', { id: 'all', name: 'All', channels: ['hook'], min_severity: 'Severe' });
+  await browser.go(page, '/devices/north-1');
+
+  const clickAndType = async (bound: string): Promise<void> => {
+    await page.locator(HUMIDITY).click();
+    await page.locator('.value-condition input').click();
+    await page.keyboard.type(bound);
+  };
+  const forDevice = await countClicks(async () => {
+    await clickAndType('70');
+    await page.locator(SAVE).click();
+  });
+  assert.deepEqual([forDevice, await humidityLimits()], [3, ['device 70']]);
+  const forSite = await countClicks(async () => {
+    await clickAndType('80');
+    await page.locator('.value-reach .level:nth-of-type(2)').click();
+    await shows(page, '1 of 1 device would alert at its latest reading. This device keeps', '.value-foot');
+    await page.locator(SAVE).click();
+  });
+  assert.deepEqual([forSite, await humidityLimits()], [4, ['site 80', 'device 70']]);
+
+  const openAndType = async (bound: string): Promise<void> => {
+    await tabTo(HUMIDITY);
+    await page.keyboard.press('Enter');
+    await page.waitForSelector('.value-condition input:focus');
+    await page.keyboard.type(bound);
+  };
+  const byKeyboard = await countClicks(async () => {
+    await openAndType('71');
+    await page.keyboard.press('Enter');
+  });
+  const forSiteByKeyboard = await countClicks(async () => {
+    await openAndType('81');
+    await tabTo('.value-reach :checked');
+    await page.keyboard.press('ArrowDown');
+    await page.waitForSelector(`.value-panel:has(.level:nth-of-type(2) :checked) ${SAVE}:enabled`);
+    await page.keyboard.press('Enter');
+  });
+  assert.deepEqual([byKeyboard, forSiteByKeyboard, await humidityLimits()], [2, 3, ['site 81', 'device 71']]);
+  assert.ok(await page.$(`${HUMIDITY}:focus`), 'the focus returns to the value');
+});
+
+test('the value panel backtests a dragged limit, names who is notified, and removes the limit or exempts', async () => {
+  await using _jobs = await runJobs(api);
+  const typedBound = async () => Number(await page.evaluate(`document.querySelector('.value-condition input').value`));
+  await clickOn(page, HUMIDITY);
+  await shows(page, /^Since .* alerted twice .* for 2 h\. .* cover less than a week/, '.value-backtest');
+  await shows(page, /In force Above 71 % RH This site · 2 such sensors Above 81 % RH/, '.value-reach');
+  await shows(page, 'secret-topic At any time', '.value-notified');
+  await choose(page, 'Severity', 'Minor');
+  await shows(page, /^Nobody$/, '.value-notified ul');
+
+  const { x = 0, y = 0 } = (await (await page.$('.limit-handle span'))?.boundingBox()) ?? {};
+  await page.touchscreen.touchStart(x + 10, y + 8);
+  for (const up of [20, 55]) await page.touchscreen.touchMove(x + 10, y + 8 - up);
+  await page.touchscreen.touchEnd();
+  await shows(page, 'would not have alerted', '.value-backtest');
+  const dragged = await typedBound();
+  await page.focus('.limit-handle');
+  await page.keyboard.press('ArrowDown');
+  await eventually(async () => assert.equal(await typedBound(), dragged - 1));
+
+  await press(page, 'Remove limit…');
+  await shows(page, 'The setting for Cellar applies instead: above 81 % RH', 'dialog');
+  await press(page, 'Remove limit');
+  await page.waitForSelector('.value-panel', { hidden: true });
+  await api.signInAs({ handle: 'vera', role: 'viewer' });
+  const viewer = await browser.open(`/devices/north-1#welcome=${await api.createLink('vera')}`);
+  await clickOn(viewer, HUMIDITY);
+  await shows(viewer, /when it is above 81 % RH\. This limit is set for Cellar\..* App or webhook/, 'dialog');
+  const controls = await visibleTexts(viewer, 'dialog :is(button, input, select, a, [role=slider])');
+  assert.deepEqual(controls, ['', 'Day', 'Week', 'Month']);
+
+  await page.bringToFront();
+  await clickOn(page, HUMIDITY);
+  await shows(page, 'Inherited Above 81 % RH', '.value-reach');
+  await click(page, 'Exempt this device');
+  await press(page, 'Save exemption');
+  await eventually(async () => assert.deepEqual(await humidityLimits(), ['site 81', 'device exempt']));
 });

@@ -17,7 +17,7 @@ function describeLimit(limit: Limit, sent: SentValue): string {
   const { locale } = userLocale.value;
   if (limit.exempt) return t.exempt;
   if (limit.state !== null)
-    return limitTexts.value.choices.state(formatBoolean(limit.state === 'on', sent.metric, texts.value));
+    return limitTexts.value.alertsOn(formatBoolean(limit.state === 'on', sent.metric, texts.value));
   const format = (bound: number): string => {
     const own = formatDisplayValue(bound, limit.unit, locale);
     const converted = converterOf(limit, sent)?.convert(bound) ?? bound;
@@ -41,7 +41,7 @@ function warningOf(limit: Limit, sent: SentValue): string | undefined {
 
 export function LimitSource({ limit }: { readonly limit: Limit }) {
   const t = gatewayTexts.value.inbox;
-  return <span class="origin">{limit.limit_for === 'site' ? t.fromSite : limitTexts.value.targets.all}</span>;
+  return <span class="origin">{limit.limit_for === 'site' ? t.fromSite : limitTexts.value.allDevices}</span>;
 }
 
 interface InheritedLimitProps {

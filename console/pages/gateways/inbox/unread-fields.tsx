@@ -1,6 +1,6 @@
 import { isPlainSender } from '../../../../contracts/api/gateways.ts';
+import { formatValue } from '../../../format/values.ts';
 import { gatewayTexts } from '../../../i18n/gateways/texts.ts';
-import { formatValue } from '../gateway-status.tsx';
 import type { InboxRow } from './drafts.ts';
 
 const MAX_SHOWN = 4;

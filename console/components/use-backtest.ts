@@ -1,10 +1,10 @@
 import { useEffect, useState } from 'preact/hooks';
-import { jobsApi } from '../../../contracts/api/endpoints/jobs.ts';
-import { rulesApi } from '../../../contracts/api/endpoints/rules.ts';
-import type { BacktestPeriod, BacktestResult, JobDetails } from '../../../contracts/api/jobs.ts';
-import { callApi } from '../../api/api.ts';
-import type { RuleDraft } from './definition.ts';
-import { isOfflineDraft } from './fields.ts';
+import { jobsApi } from '../../contracts/api/endpoints/jobs.ts';
+import { rulesApi } from '../../contracts/api/endpoints/rules.ts';
+import type { BacktestPeriod, BacktestResult, JobDetails } from '../../contracts/api/jobs.ts';
+import { callApi } from '../api/api.ts';
+
+type RuleDraft = Readonly<Record<string, unknown>>;
 
 /** A period that ends now, or the minutes around one event. */
 export type BacktestRange = BacktestPeriod | { readonly from: string; readonly to: string };
@@ -24,13 +24,13 @@ const ENDED = new Set(['done', 'failed', 'stopped']);
 
 /**
  * Backtests a rule, again after every change.
- * @param rule undefined while the draft is invalid
+ * @param rule undefined while the draft is invalid or cannot be backtested
  */
 export function useBacktest(rule: RuleDraft | undefined, period: BacktestRange): BacktestState {
   const [backtest, setBacktest] = useState<BacktestState>({ result: undefined, progress: undefined, error: undefined });
   const key = rule === undefined ? undefined : JSON.stringify([rule, period]);
   useEffect(() => {
-    if (rule === undefined || isOfflineDraft(rule)) return undefined;
+    if (rule === undefined) return undefined;
     const abort = new AbortController();
     const update = (change: Partial<BacktestState>): void => {
       if (!abort.signal.aborted) setBacktest((before) => ({ ...before, ...change }));

@@ -1,0 +1,128 @@
+import { useEffect, useRef, useState } from 'preact/hooks';
+import { TEMPERATURE_RANGES } from '../../../core/detection/rules/rule-templates.ts';
+import { isOpening } from '../../../core/text/boolean-words.ts';
+import { formatBoolean } from '../../format/booleans.ts';
+import { formatDurationText } from '../../format/duration-text.ts';
+import { formatDisplayValue, formatSignificant, unitSymbol } from '../../format/measures.ts';
+import { limitTexts } from '../../i18n/limits.ts';
+import { texts, userLocale } from '../../i18n/texts.ts';
+import { valueTexts } from '../../i18n/value.ts';
+import { Select } from '../form.tsx';
+import { convertTo, parseBound, PRESETS, SIDES, withPreset, type LimitDraft } from './limit-draft.ts';
+import { isTemperature, type Probe } from './probe.ts';
+
+const USUAL_DELAYS = [0, 60, 300, 600, 1800, 3600].map(formatDurationText);
+const CUSTOM_DELAY = 'custom';
+const STATES = ['on', 'off'] as const;
+
+interface FieldProps {
+  readonly probe: Probe;
+  readonly draft: LimitDraft;
+  readonly onChange: (fields: Partial<LimitDraft>) => void;
+}
+
+/** "Alert me when…" */
+export function ConditionFields(props: FieldProps) {
+  const element = useRef<HTMLParagraphElement>(null);
+  useEffect(() => {
+    // On a touch screen, the keyboard would cover the chart.
+    const isTouchScreen = matchMedia('(pointer: coarse)').matches;
+    const isUserElsewhere = element.current?.closest('.value-body')?.contains(document.activeElement) === true;
+    if (!isTouchScreen && !isUserElsewhere) element.current?.querySelector<HTMLElement>('input, select')?.focus();
+  }, []);
+  return (
+    <div class="value-condition">
+      <p ref={element}>
+        {typeof props.probe.value === 'boolean' ? <StateField {...props} /> : <BoundFields {...props} />}
+        <DelayField {...props} />
+      </p>
+      {isTemperature(props.probe) && <Presets {...props} />}
+    </div>
+  );
+}
+
+function BoundFields({ draft, onChange }: FieldProps) {
+  const t = valueTexts.value;
+  return (
+    <>
+      {SIDES.map((side) => (
+        <label key={side}>
+          {t.alertWhen[side]}
+          <input
+            class="input"
+            value={draft[side]}
+            autocomplete="off"
+            aria-invalid={Number.isNaN(parseBound(draft[side]))}
+            onFocus={(event) => event.currentTarget.select()}
+            onInput={(event) => onChange({ [side]: event.currentTarget.value })}
+          />
+          {unitSymbol(draft.unit)}
+        </label>
+      ))}
+    </>
+  );
+}
+
+function StateField({ probe: { metric }, draft, onChange }: FieldProps) {
+  const t = valueTexts.value;
+  return (
+    <label>
+      {isOpening(metric) ? t.alertWhen.is : t.alertWhen.shows}
+      <Select
+        value={draft.state ?? ''}
+        options={STATES.map((state) => [state, formatBoolean(state === 'on', metric, texts.value)])}
+        onValueChange={(chosen) => onChange({ state: STATES.find((state) => state === chosen) ?? null })}
+      >
+        <option value="">{t.chooseState}</option>
+      </Select>
+    </label>
+  );
+}
+
+function DelayField({ draft, onChange }: FieldProps) {
+  const t = valueTexts.value;
+  const [wantsCustom, setWantsCustom] = useState(!USUAL_DELAYS.includes(draft.delay));
+  const choose = (delay: string): void => {
+    setWantsCustom(delay === CUSTOM_DELAY);
+    if (delay !== CUSTOM_DELAY) onChange({ delay });
+  };
+  return (
+    <span>
+      {t.alertWhen.lasting}
+      <Select
+        aria-label={t.delay}
+        value={wantsCustom ? CUSTOM_DELAY : draft.delay}
+        options={[...USUAL_DELAYS.map((delay) => [delay, delay] as const), [CUSTOM_DELAY, t.custom]]}
+        onValueChange={choose}
+      />
+      {wantsCustom && (
+        <input
+          class="input"
+          aria-label={t.customDelay}
+          value={draft.delay}
+          onInput={(event) => onChange({ delay: event.currentTarget.value })}
+        />
+      )}
+    </span>
+  );
+}
+
+function Presets({ draft, onChange }: FieldProps) {
+  const t = valueTexts.value;
+  const { locale } = userLocale.value;
+  const unit = draft.unit ?? 'Cel';
+  const describeRange = ({ min, max }: { readonly min: number; readonly max: number }): string =>
+    limitTexts.value.range(
+      formatSignificant(convertTo(unit, 'Cel', min), locale),
+      formatDisplayValue(convertTo(unit, 'Cel', max), unit, locale),
+    );
+  return (
+    <div class="value-presets">
+      {PRESETS.map((preset) => (
+        <button key={preset} type="button" class="btn" onClick={() => onChange(withPreset(draft, preset))}>
+          {t.presets[preset]}, {describeRange(TEMPERATURE_RANGES[preset])}
+        </button>
+      ))}
+    </div>
+  );
+}

@@ -1,0 +1,120 @@
+/** The fields of an unsaved limit, and the request that they make. This module must not use the DOM. */
+import type { Limit, LimitInput } from '../../../contracts/api/limits.ts';
+import type { MetricAlerting } from '../../../contracts/api/metric-alerting.ts';
+import type { Severity } from '../../../core/alerts/alert.ts';
+import { sideOfBand } from '../../../core/detection/rules/allowed-band.ts';
+import { TEMPERATURE_RANGES } from '../../../core/detection/rules/rule-templates.ts';
+import { converterBetween, isKnownUnit } from '../../../core/telemetry/unit-conversion.ts';
+import { displayUnitOf } from '../../format/display-units.ts';
+import { formatDurationText, isAmbiguousNumber, parseDurationText } from '../../format/duration-text.ts';
+import type { Probe } from './probe.ts';
+
+export const SIDES = ['above', 'below'] as const;
+export type Side = (typeof SIDES)[number];
+
+export interface LimitDraft {
+  readonly above: string;
+  readonly below: string;
+  /** Of `above` and `below`. */
+  readonly unit: string | null;
+  readonly state: Limit['state'];
+  readonly delay: string;
+  /** Undefined keeps that of the limit or rule that is replaced. */
+  readonly severity: Severity | undefined;
+  readonly isExempt: boolean;
+}
+
+export const PRESETS = ['fridge', 'freezer'] as const;
+type Preset = (typeof PRESETS)[number];
+const PRESET_DELAY_S = 600;
+const SHOWN_DIGITS = 10;
+const ROUND_DECIMALS = 2;
+
+export function convertTo(to: string | null, from: string | null, value: number): number {
+  const converter = to === null || from === null ? undefined : converterBetween(from, to);
+  return Number((converter?.convert(value) ?? value).toPrecision(SHOWN_DIGITS));
+}
+
+/** Undefined for an empty field, and NaN for one that is not a number. */
+export function parseBound(text: string): number | undefined {
+  const typed = text.trim();
+  if (typed === '') return undefined;
+  const bound = Number(typed.replace(',', '.').replace('−', '-'));
+  return Number.isFinite(bound) && !isAmbiguousNumber(typed) ? bound : NaN;
+}
+
+export type Bounds = Pick<Limit, 'unit' | 'below' | 'above'>;
+type Condition = Bounds & Pick<Limit, 'state' | 'duration_s'>;
+
+/** A limit whose numbers are not round in the usual unit, such as 10 °F in °C, is edited in its own. */
+function unitToEdit({ unit, below, above }: Bounds, usual: string | null): string | null {
+  if (unit === null || usual === null) return usual;
+  const ends = [below, above].flatMap((end) => (end === null ? [] : [convertTo(usual, unit, end)]));
+  return ends.every((end) => end === Number(end.toFixed(ROUND_DECIMALS))) ? usual : unit;
+}
+
+/** That of the limit in force, or else of an ordinary rule, which a device's own limit may replace. */
+function presentCondition(probe: Probe, { limit, other_rules: rules }: MetricAlerting): Condition | undefined {
+  if (limit?.exempt === false) return { ...limit, unit: limit.unit ?? probe.unit };
+  const rule = rules.find(({ band }) => band !== null);
+  if (!rule?.band) return undefined;
+  const state = sideOfBand(false, rule.band) === undefined ? 'on' : 'off';
+  return { above: rule.band.max, below: rule.band.min, unit: probe.unit, state, duration_s: rule.duration_s ?? 0 };
+}
+
+export function initialDraft(probe: Probe, alerting: MetricAlerting): LimitDraft {
+  const present = presentCondition(probe, alerting);
+  const empty: LimitDraft = {
+    above: '',
+    below: '',
+    unit: null,
+    state: null,
+    delay: formatDurationText(present?.duration_s ?? 0),
+    severity: undefined,
+    isExempt: alerting.limit?.exempt === true && alerting.limit.limit_for === 'device',
+  };
+  if (typeof probe.value === 'boolean') return { ...empty, state: present?.state ?? null };
+  const shown = displayUnitOf(probe.unit, Number(probe.value), probe.metric).unit;
+  const usual = shown !== null && isKnownUnit(shown) ? shown : null;
+  if (present === undefined) return { ...empty, unit: usual };
+  const unit = alerting.limit?.exempt === false ? unitToEdit(present, usual) : usual;
+  const textOf = (bound: number | null): string => (bound === null ? '' : String(convertTo(unit, present.unit, bound)));
+  return { ...empty, unit, above: textOf(present.above), below: textOf(present.below) };
+}
+
+export function withPreset(draft: LimitDraft, preset: Preset): LimitDraft {
+  const { min, max } = TEMPERATURE_RANGES[preset];
+  const textOf = (celsius: number): string => String(convertTo(draft.unit, 'Cel', celsius));
+  const hasDelay = (parseDurationText(draft.delay) ?? 0) > 0;
+  const delay = hasDelay ? draft.delay : formatDurationText(PRESET_DELAY_S);
+  return { ...draft, below: textOf(min), above: textOf(max), delay };
+}
+
+type DraftProblem = 'empty' | 'number' | 'order' | 'delay';
+
+/** Why the draft cannot be saved, if it cannot. */
+export function problemOf(draft: LimitDraft): DraftProblem | undefined {
+  if (draft.isExempt) return undefined;
+  const above = parseBound(draft.above);
+  const below = parseBound(draft.below);
+  if ((draft.state ?? above ?? below) === undefined) return 'empty';
+  if (Number.isNaN(above) || Number.isNaN(below)) return 'number';
+  if ((below ?? -Infinity) >= (above ?? Infinity)) return 'order';
+  return parseDurationText(draft.delay) === undefined ? 'delay' : undefined;
+}
+
+/** Undefined while the draft has a problem. */
+export function conditionOf(draft: LimitDraft): Partial<LimitInput> | undefined {
+  if (problemOf(draft) !== undefined) return undefined;
+  if (draft.isExempt) return { exempt: true };
+  const options = { duration_s: parseDurationText(draft.delay), severity: draft.severity };
+  if (draft.state !== null) return { state: draft.state, ...options };
+  return { above: parseBound(draft.above), below: parseBound(draft.below), unit: draft.unit ?? undefined, ...options };
+}
+
+export function isBeyondDraft({ value, unit }: Probe, draft: LimitDraft): boolean {
+  if (draft.isExempt) return false;
+  if (typeof value === 'boolean') return draft.state === (value ? 'on' : 'off');
+  const band = { min: parseBound(draft.below) ?? null, max: parseBound(draft.above) ?? null };
+  return sideOfBand(convertTo(draft.unit, unit, Number(value)), band) !== undefined;
+}

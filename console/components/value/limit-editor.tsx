@@ -1,0 +1,137 @@
+import type { ComponentChildren } from 'preact';
+import { useId, useState } from 'preact/hooks';
+import { limitsApi } from '../../../contracts/api/endpoints/rules.ts';
+import type { LimitInput } from '../../../contracts/api/limits.ts';
+import type { MetricAlerting } from '../../../contracts/api/metric-alerting.ts';
+import { severitySchema } from '../../../core/alerts/alert.ts';
+import type { LimitLevel } from '../../../core/detection/rules/exceptions.ts';
+import { callApi } from '../../api/api.ts';
+import { showToast } from '../../app/toast.tsx';
+import { language, texts } from '../../i18n/texts.ts';
+import { valueTexts } from '../../i18n/value.ts';
+import { Select } from '../form.tsx';
+import { useAction } from '../use-action.ts';
+import { BacktestNote, useWeekBacktest } from './backtest-note.tsx';
+import { ConditionFields } from './condition-fields.tsx';
+import { conditionOf, initialDraft, type LimitDraft } from './limit-draft.ts';
+import { describeEffect, describeFailure, LimitNotes } from './limit-notes.tsx';
+import { NotifiedList } from './notified-list.tsx';
+import { OtherRules } from './other-rules.tsx';
+import { ReachFields } from './reach-fields.tsx';
+import type { ShownValue } from './shown-value.ts';
+import { useLimitCheck } from './use-limit-check.ts';
+import { ValueHistory } from './value-history.tsx';
+
+interface LimitEditorProps {
+  readonly shown: ShownValue;
+  readonly alerting: MetricAlerting;
+  readonly corrections: ComponentChildren;
+  readonly onChanged: () => void;
+  readonly close: () => void;
+}
+
+/** The panel's content for somebody who may set the limit. It shows what a draft would do before it is saved. */
+export function LimitEditor({ shown, alerting, corrections, onChanged, close }: LimitEditorProps) {
+  const t = valueTexts.value;
+  const { device, probe } = shown;
+  const formId = useId();
+  const [draft, setDraft] = useState(() => initialDraft(probe, alerting));
+  const [level, setLevel] = useState<LimitLevel>('device');
+  const [saved, setSaved] = useState<{ readonly body: string; readonly warnings: readonly string[] }>();
+  const change = (fields: Partial<LimitDraft>): void => setDraft((before) => ({ ...before, ...fields }));
+
+  const condition = conditionOf(draft);
+  const targets = {
+    device: { device: device.id, override_rules: true },
+    site: { site: device.site_id ?? '' },
+    all: {},
+  };
+  const body: LimitInput | undefined = condition && { metric: probe.metric, ...targets[level], ...condition };
+  const check = useLimitCheck(body, device.id);
+  const preview = draft.isExempt ? undefined : body && check.latest?.preview;
+  const backtest = useWeekBacktest(preview);
+  const savedWarnings = saved?.body === JSON.stringify(body) ? saved?.warnings : undefined;
+
+  const action = useAction(describeFailure);
+  // A wider limit is saved only after the user could read how many devices it would alert on.
+  const isPreviewed = level === 'device' || check.current !== undefined || check.error !== undefined;
+  const save = async (): Promise<void> => {
+    if (body === undefined) return;
+    const { warnings } = await callApi(limitsApi.set, { query: { language: language.value }, body });
+    onChanged();
+    if (warnings.length > 0) {
+      setSaved({ body: JSON.stringify(body), warnings });
+      return;
+    }
+    showToast(t.saved);
+    close();
+  };
+  return (
+    <>
+      <div class="value-body">
+        <ValueHistory
+          {...{ shown, draft }}
+          limit={alerting.limit}
+          alerts={backtest.result?.told}
+          onMove={(side, bound) => change({ [side]: String(bound) })}
+        />
+        <form
+          id={formId}
+          onSubmit={(event) => {
+            event.preventDefault();
+            // The panel can be opened from within another form.
+            event.stopPropagation();
+            void action.run(save);
+          }}
+        >
+          {!draft.isExempt && <ConditionFields {...{ probe, draft }} onChange={change} />}
+          {!draft.isExempt && <BacktestNote {...{ draft, backtest }} hasFailed={check.error !== undefined} />}
+          <ReachFields
+            {...{ shown, alerting, level }}
+            isExempt={draft.isExempt}
+            onLevelChange={(chosen) => {
+              setLevel(chosen);
+              change({ isExempt: false });
+            }}
+            onExemptChange={(isExempt) => change({ isExempt })}
+            onRemoved={() => {
+              onChanged();
+              close();
+            }}
+          />
+          <LimitNotes {...{ level, savedWarnings }} check={body && check.latest} error={check.error} />
+          <OtherRules rules={alerting.other_rules} probe={probe} />
+          {preview && (
+            <NotifiedList notified={preview.notified} status={device.status}>
+              <label class="soft">
+                {t.severity}
+                <Select
+                  value={draft.severity ?? check.latest?.limit.severity}
+                  options={severitySchema.options
+                    .filter((severity) => severity !== 'Unknown' || severity === check.latest?.limit.severity)
+                    .map((severity) => [severity, texts.value.severity[severity]])}
+                  onValueChange={(severity) => change({ severity: severitySchema.parse(severity) })}
+                />
+              </label>
+            </NotifiedList>
+          )}
+        </form>
+        {corrections}
+      </div>
+      <div class="value-foot">
+        {action.error !== undefined && <p role="alert">{action.error}</p>}
+        <p role="status">
+          {savedWarnings
+            ? t.savedWithWarnings
+            : check.current && describeEffect(check.current, { probe, draft, alerting })}
+        </p>
+        <button type="button" class="btn bare" onClick={close}>
+          {savedWarnings ? t.close : texts.value.frame.cancel}
+        </button>
+        <button class="btn main" form={formId} disabled={body === undefined || !isPreviewed}>
+          {draft.isExempt ? t.saveExemption : t.save}
+        </button>
+      </div>
+    </>
+  );
+}

@@ -1,0 +1,44 @@
+import type { Device } from '../../../contracts/api/devices.ts';
+import type { Limit } from '../../../contracts/api/limits.ts';
+import { formatBoolean } from '../../format/booleans.ts';
+import { displayUnitOf } from '../../format/display-units.ts';
+import { formatDurationText } from '../../format/duration-text.ts';
+import { formatDisplayValue } from '../../format/measures.ts';
+import { limitTexts } from '../../i18n/limits.ts';
+import { texts, userLocale } from '../../i18n/texts.ts';
+import { valueTexts } from '../../i18n/value.ts';
+import { convertTo } from './limit-draft.ts';
+import type { Probe } from './probe.ts';
+
+/** `above 80 % for 30 min`, in the unit in which the value is shown. */
+export function describeLimit(limit: Limit, { metric, unit, value }: Probe): string {
+  const t = valueTexts.value;
+  const { conditions } = limitTexts.value;
+  if (limit.exempt) return t.exempt;
+  const shown = displayUnitOf(unit, Number(value), metric).unit ?? limit.unit;
+  const format = (bound: number): string =>
+    formatDisplayValue(convertTo(shown, limit.unit ?? unit, bound), shown, userLocale.value.locale);
+  const condition = [
+    limit.state !== null && t.quoted(formatBoolean(limit.state === 'on', metric, texts.value)),
+    limit.above !== null && conditions.above(format(limit.above)),
+    limit.below !== null && conditions.below(format(limit.below)),
+  ]
+    .filter(Boolean)
+    .join(` ${t.or} `);
+  return limit.duration_s > 0 ? conditions.lasting(condition, formatDurationText(limit.duration_s)) : condition;
+}
+
+/** `for this device`, `for South building` or `for all devices`. */
+export function describeSource({ limit_for: level }: Limit, { site }: Device): string {
+  const t = valueTexts.value.sources;
+  return level === 'site' ? t.site(site) : t[level];
+}
+
+/** The limit in force, as a sentence. */
+export function describeLimitInForce(limit: Limit | null, probe: Probe, device: Device): string {
+  const t = valueTexts.value;
+  if (limit === null) return t.noLimit;
+  const source = describeSource(limit, device);
+  if (limit.exempt) return t.exemptionInForce(source);
+  return t.limitInForce(describeLimit(limit, probe), limit.state !== null, source);
+}

@@ -1,0 +1,75 @@
+import type { ComponentChildren } from 'preact';
+import type { Notified, NotifiedChannel } from '../../../contracts/api/metric-alerting.ts';
+import type { CapStatus } from '../../../core/alerts/alert.ts';
+import { WEEK_MIN } from '../../../core/detection/rules/active-hours.ts';
+import { hasRole } from '../../api/permissions.ts';
+import { formatDurationText } from '../../format/duration-text.ts';
+import { formatSchedule } from '../../format/schedule.ts';
+import { texts, userLocale } from '../../i18n/texts.ts';
+import { valueTexts } from '../../i18n/value.ts';
+import { channelIcon } from '../channel-icon.ts';
+import { Icon } from '../icon.tsx';
+
+interface NotifiedListProps {
+  readonly notified: Notified;
+  /** The device's alert mode. */
+  readonly status: CapStatus;
+  /** The severity, which decides between the routes. */
+  readonly children: ComponentChildren;
+}
+
+export function NotifiedList({ notified, status, children }: NotifiedListProps) {
+  const t = valueTexts.value.notified;
+  const { channels, uncovered_minutes: uncoveredMin } = notified;
+  const isNeverCovered = uncoveredMin === WEEK_MIN;
+  return (
+    <div class="value-notified">
+      <div>
+        <h3>{t.title}</h3>
+        {children}
+        {hasRole('admin') && <a href="/settings/channels">{t.change}</a>}
+      </div>
+      <ul>
+        {channels.map((channel, index) => (
+          <li key={index}>
+            <Icon name={channelIcon(channel.kind)} />
+            <b>{channel.name ?? t.kinds[channel.kind]}</b> <small>{describeDelivery(channel)}</small>
+          </li>
+        ))}
+        {uncoveredMin > 0 && (
+          <li class="is-nobody">
+            <Icon name="moderate" />
+            <b>{isNeverCovered && channels.length > 0 ? t.nobodyAtOnce : t.nobody}</b>{' '}
+            {!isNeverCovered && <small>{t.perWeek(describeMinutes(uncoveredMin))}</small>}
+          </li>
+        )}
+      </ul>
+      {status !== 'Actual' && <p class="small quiet">{t.alertMode(texts.value.status[status])}</p>}
+    </div>
+  );
+}
+
+const describeMinutes = (minutes: number): string =>
+  [minutes >= 60 && `${Math.floor(minutes / 60)} h`, minutes % 60 > 0 && `${minutes % 60} min`]
+    .filter(Boolean)
+    .join(' ');
+
+function describeDelivery({
+  people,
+  failing,
+  schedule,
+  summary_at: summaryAt,
+  after_s: afterS,
+}: NotifiedChannel): string {
+  const t = valueTexts.value.notified;
+  const isOtherTimeZone = schedule !== undefined && schedule.time_zone !== userLocale.value.timeZone;
+  const details = [
+    failing && t.failing,
+    people > 0 && t.people(people),
+    schedule && formatSchedule(schedule, texts.value),
+    isOtherTimeZone && schedule.time_zone,
+    summaryAt !== undefined && t.summary,
+    afterS !== undefined && t.escalation(formatDurationText(afterS)),
+  ];
+  return details.filter(Boolean).join(' · ') || t.always;
+}

@@ -1,0 +1,18 @@
+import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
+
+/** The latest reading of a metric. */
+export interface Probe {
+  readonly metric: string;
+  readonly unit: string | null;
+  readonly value: number | boolean | string;
+}
+
+const TEMPERATURE_NAME = /temp/i;
+
+/** A number without a unit counts by its name. A device's own temperature does not. */
+export const isTemperature = ({ metric, unit, value }: Probe): boolean =>
+  typeof value === 'number' &&
+  metric !== 'device_temperature' &&
+  (unit === null ? TEMPERATURE_NAME.test(metric) : converterBetween(unit, 'Cel') !== undefined);
+
+export const canHaveLimits = ({ value }: Probe): boolean => typeof value !== 'string';

@@ -1,0 +1,99 @@
+import { useState } from 'preact/hooks';
+import { rulesApi } from '../../../contracts/api/endpoints/rules.ts';
+import type { Limit } from '../../../contracts/api/limits.ts';
+import type { MetricAlerting } from '../../../contracts/api/metric-alerting.ts';
+import type { LimitLevel } from '../../../core/detection/rules/exceptions.ts';
+import { callApi } from '../../api/api.ts';
+import { hasGlobalRole } from '../../api/permissions.ts';
+import { showToast } from '../../app/toast.tsx';
+import { valueTexts } from '../../i18n/value.ts';
+import { capitalise } from '../../live/health.ts';
+import { Dialog } from '../dialog.tsx';
+import { Checkbox } from '../form.tsx';
+import { describeLimit, describeLimitInForce, describeSource } from './limit-text.ts';
+import type { ShownValue } from './shown-value.ts';
+
+interface ReachFieldsProps {
+  readonly shown: ShownValue;
+  readonly alerting: MetricAlerting;
+  readonly level: LimitLevel;
+  readonly isExempt: boolean;
+  readonly onLevelChange: (level: LimitLevel) => void;
+  readonly onExemptChange: (isExempt: boolean) => void;
+  readonly onRemoved: () => void;
+}
+
+/** The levels at which the user may set the limit, with what is set at each. */
+export function ReachFields({ shown, alerting, level, isExempt, ...on }: ReachFieldsProps) {
+  const t = valueTexts.value.reach;
+  const { device, probe } = shown;
+  const { levels, limit: inForce } = alerting;
+  const writable = levels.filter(({ limit_for: each }) => each !== 'all' || hasGlobalRole('operator'));
+  const isSourceListed = inForce === null || writable.some(({ limit }) => limit?.rule === inForce.rule);
+  const chosen = levels.findIndex(({ limit_for: each }) => each === level);
+  const own = levels[chosen]?.limit;
+  const above = levels.slice(chosen + 1).flatMap(({ limit }) => limit ?? []);
+  const isDeviceWatched = inForce !== null || alerting.other_rules.some(({ band }) => band !== null);
+  const hasSomethingToReplace = level === 'device' ? isDeviceWatched : above.length > 0;
+  const describeExtent = (each: LimitLevel, count: number): string =>
+    each === 'device' ? (device.name ?? device.id) : t.extent[each](count);
+  return (
+    <fieldset class="value-reach">
+      <legend>{t.title}</legend>
+      {writable.map(({ limit_for: each, devices, limit }) => (
+        <label key={each} class="level">
+          <input type="radio" name="level" checked={each === level} onChange={() => on.onLevelChange(each)} />
+          <span>
+            <b>{t.levels[each]}</b> <span class="soft">· {describeExtent(each, devices)}</span>
+          </span>{' '}
+          <span class="soft small">
+            {limit !== null && limit.rule === inForce?.rule && <em>{each === 'device' ? t.inForce : t.inherited}</em>}{' '}
+            {limit === null ? t.notSet : capitalise(describeLimit(limit, probe))}
+          </span>
+        </label>
+      ))}
+      <p class="small quiet">
+        {!isSourceListed && describeLimitInForce(inForce, probe, device)} {t.hint}
+      </p>
+      <div class="value-exits">
+        {level !== 'all' && hasSomethingToReplace && (
+          <Checkbox label={t.exempt[level]} checked={isExempt} onToggle={on.onExemptChange} />
+        )}
+        {own && !own.shared && <RemoveButton {...{ shown }} limit={own} next={above[0]} onRemoved={on.onRemoved} />}
+      </div>
+    </fieldset>
+  );
+}
+
+interface RemoveButtonProps extends Pick<ReachFieldsProps, 'shown' | 'onRemoved'> {
+  readonly limit: Limit;
+  /** The limit further up. */
+  readonly next: Limit | undefined;
+}
+
+function RemoveButton({ shown: { device, probe }, limit, next, onRemoved }: RemoveButtonProps) {
+  const t = valueTexts.value.removal;
+  const [isAsking, setAsking] = useState(false);
+  const kind = limit.exempt ? 'exemption' : 'limit';
+  const remove = async (): Promise<void> => {
+    await callApi(rulesApi.delete, { params: { id: limit.rule } });
+    showToast(t.done[kind]);
+    onRemoved();
+  };
+  return (
+    <>
+      <button type="button" class="btn bare" onClick={() => setAsking(true)}>
+        {t.button[kind]}…
+      </button>
+      {isAsking && (
+        <Dialog
+          title={t.title[kind](describeSource(limit, device))}
+          hint={next ? t.fallsBack(describeSource(next, device), describeLimit(next, probe)) : t.effect[kind]}
+          submitLabel={t.button[kind]}
+          onSubmit={remove}
+          onClose={() => setAsking(false)}
+        />
+      )}
+    </>
+  );
+}

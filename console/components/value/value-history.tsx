@@ -1,0 +1,92 @@
+import { useMemo, useState } from 'preact/hooks';
+import { serverNowMs } from '../../api/clock.ts';
+import { useResource } from '../../api/use-resource.ts';
+import { formatValue } from '../../format/values.ts';
+import { limitTexts } from '../../i18n/limits.ts';
+import { texts, userLocale } from '../../i18n/texts.ts';
+import { valueTexts } from '../../i18n/value.ts';
+import { Age } from '../age.tsx';
+import { AsyncContent } from '../async-content.tsx';
+import { RANGES, rangeUntilNow } from '../chart/chart-controls.tsx';
+import { extentOf, toChartLane } from '../chart/chart-model.ts';
+import { loadReadings } from '../chart/load-chart-data.ts';
+import { StateStrip } from '../chart/state-strip.tsx';
+import { formatLaneValue } from '../chart/time-chart.tsx';
+import { Icon } from '../icon.tsx';
+import { SegmentedControl } from '../segmented-control.tsx';
+import { LimitChart, type LimitChartProps } from './limit-chart.tsx';
+import type { ShownValue } from './shown-value.ts';
+
+const PERIODS = ['day', 'week', 'month'] as const;
+type Period = (typeof PERIODS)[number];
+
+/** A week, like the backtest, unless the readings would fill only its last sliver. */
+function initialPeriodOf({ device, probe }: ShownValue): Period {
+  const isNew = serverNowMs() - Date.parse(device.created_at) < 2 * RANGES.day.lengthMs;
+  return isNew || typeof probe.value !== 'number' ? 'day' : 'week';
+}
+
+/** The current value, and its chart or strip of states. */
+export function ValueHistory(props: Omit<LimitChartProps, 'lane' | 'range'>) {
+  const t = valueTexts.value;
+  const { shown, draft } = props;
+  const { device, probe, at, revision } = shown;
+  const [period, setPeriod] = useState(() => initialPeriodOf(shown));
+  const isText = typeof probe.value === 'string';
+  const { refreshMs } = RANGES[period];
+  const history = useResource(
+    isText ? undefined : `${period} ${revision}`,
+    async (signal) => {
+      const range = rangeUntilNow(period);
+      return { range, readings: await loadReadings(device.id, range, probe.metric, signal) };
+    },
+    refreshMs,
+  );
+  const readings = history.data.value?.readings;
+  const { locale } = userLocale.value;
+  const lane = useMemo(() => {
+    const series = readings?.series[0];
+    return readings && series && toChartLane([{ readings, series }], [], draft?.unit);
+  }, [readings, draft?.unit, locale]);
+  const describeExtent = (): string | undefined => {
+    if (lane === undefined || lane.isBoolean || history.current() === undefined) return undefined;
+    const [low, high] = extentOf(lane.lines);
+    if (!(low < high)) return undefined;
+    return t.extent[period](
+      limitTexts.value.range(formatLaneValue(lane, low, locale), formatLaneValue(lane, high, locale)),
+    );
+  };
+  const extent = describeExtent();
+  const isOutdated = shown.isStale || shown.isUnreachable;
+  return (
+    <>
+      <div class="value-reading" data-stale={isOutdated || undefined}>
+        <b class={isText ? 'text' : undefined}>{formatValue(probe.value, probe.unit, probe.metric)}</b>{' '}
+        <span class="soft">
+          {isOutdated && <Icon name="clock" />} {isOutdated && `${shown.isUnreachable ? t.notUpdating : t.stale} · `}
+          {at !== null && <Age at={at} />}
+          {extent !== undefined && ` · ${extent}`}
+        </span>
+        <SegmentedControl
+          label={texts.value.device.timeRange}
+          value={period}
+          choices={PERIODS.map((value) => ({ value, text: t.periods[value] }))}
+          onChange={setPeriod}
+        />
+      </div>
+      {isText ? (
+        <StateStrip
+          device={device.id}
+          metric={probe.metric}
+          period={{ key: `${period} ${revision}`, refreshMs, resolve: () => rangeUntilNow(period) }}
+        />
+      ) : (
+        <div class="value-chart" data-boolean={typeof probe.value === 'boolean' || undefined}>
+          <AsyncContent from={history} keepsPrevious>
+            {({ range }) => lane && <LimitChart {...props} {...{ lane, range }} />}
+          </AsyncContent>
+        </div>
+      )}
+    </>
+  );
+}
