@@ -14,6 +14,7 @@ import {
   download,
   fill,
   openConsoleBrowser,
+  saveLimit,
   shows,
 } from '../support/console-browser.ts';
 import { enrolSensor, type EnrolledSensor } from '../../testbed/protocol/enrolled-sensor.ts';
@@ -257,11 +258,10 @@ test('a cold store is set up and run from the browser', async (t) => {
   await freezer.send(4);
   await shows(page, 'First reading received');
   await openFridge(freezer);
-  await click(page, 'Set limits');
-  await choose(page, 'Limits', 'Freezer');
+  await click(page, 'temperature');
+  await click(page, 'Freezer,');
   await shows(page, `For this device it replaces “${HEADLINE}”`);
-  await click(page, 'Save');
-  await shows(page, 'Limits saved');
+  await saveLimit(page);
   await freezer.send(-19);
   await click(page, 'Home');
   await shows(page, /^Freezer −19 °C .+ Allowed −25 °C to −15 °C/m, '.tile');

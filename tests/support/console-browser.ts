@@ -166,6 +166,13 @@ export async function shows(page: Page, expected: string | RegExp, selector = 'b
   }, DEADLINE_MS);
 }
 
+/** Saves the limit in the value panel, and closes the panel if warnings keep it open. */
+export async function saveLimit(page: Page): Promise<void> {
+  await press(page, 'Save limit');
+  await shows(page, 'Limit saved');
+  await page.evaluate(`document.querySelector('.value-panel')?.close()`);
+}
+
 /** Clicks a button that starts a download, and returns the file's text. */
 export async function download(page: Page, name: string): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'telltale-download-'));

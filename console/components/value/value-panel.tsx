@@ -3,8 +3,10 @@ import type { Device } from '../../../contracts/api/devices.ts';
 import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
 import { limitsApi } from '../../../contracts/api/endpoints/rules.ts';
 import { devicePathParam, devicePathSegment } from '../../../core/identity/derive-device-id.ts';
+import { metricTitleOf } from '../../../core/text/metric-title.ts';
 import { useApi } from '../../api/use-api.ts';
 import { Toasts } from '../../app/toast.tsx';
+import { language } from '../../i18n/texts.ts';
 import { valueTexts } from '../../i18n/value.ts';
 import { AsyncContent } from '../async-content.tsx';
 import { Icon } from '../icon.tsx';
@@ -82,7 +84,7 @@ export function ValuePanel({ deviceId, metric, onClose, onChange }: ValuePanelPr
   return (
     <dialog ref={element} class="value-panel" aria-labelledby={titleId} closedby="any" onClose={onClose}>
       <div class="value-head">
-        <h2 id={titleId}>{latest?.label ?? metric}</h2>
+        <h2 id={titleId}>{latest?.label ?? metricTitleOf(metric, language.value)}</h2>
         {device && <DeviceName device={device} />}
         <button type="button" class="btn bare square" aria-label={t.close} onClick={close}>
           <Icon name="cross" />

@@ -91,7 +91,7 @@ function CurrentValue({ current, onOpen }: { readonly current: Value; readonly o
   const range = typeof value === 'number' ? describeBand(band, (end) => formatValue(end, unit, metric)) : '';
   return (
     <li data-stale={stale || undefined}>
-      <button type="button" aria-haspopup="dialog" data-metric={metric} onClick={onOpen}>
+      <button type="button" aria-haspopup="dialog" onClick={onOpen}>
         <span class="soft name" title={label && metric}>
           {label ?? metric} <Icon name="next" />
         </span>

@@ -100,8 +100,6 @@ test('the device page leads with the value and sets limits, and the rules state 
   await shows(page, /^(?!.*already beyond).*For this device it replaces “Temperature out of range”/, 'dialog');
   await assertForEverybody(page);
   await press(page, 'Save limit');
-  await shows(page, /Limit saved\. Read the warnings/, 'dialog');
-  await click(page, 'Close');
   await shows(page, 'Allowed −25 °C to −15 °C');
   await click(page, 'Alerts');
   await click(page, 'Rules');
@@ -206,7 +204,7 @@ test("a limit's target is text, an exemption has no form, and a site's report na
   await shows(page, 'Site Cellar: the devices that are there now', '.report');
 });
 
-const HUMIDITY = '.current-values button[data-metric=humidity]';
+const HUMIDITY = 'li.device:has(a[href$=north-1]) .chip[data-metric=humidity]';
 const SAVE = '.value-foot .main';
 
 const humidityLimits = async (): Promise<string[]> =>
@@ -246,14 +244,16 @@ test('a limit on a humidity takes three clicks, and one more for its site, also 
   );
   await api.stores.database.query('UPDATE readings SET received_at = time, late = false');
   const token = await api.signInAs({ handle: 'root', role: 'admin' });
-  const post = async (path: string, body: object) => assert.equal((await api.ask('POST', path, { token, body })).status, 201);
+  const post = async (path: string, body: object) =>
+    assert.equal((await api.ask('POST', path, { token, body })).status, 201);
   await post('/v1/channels', { id: 'hook', name: 'secret-topic', kind: 'webhook', url: 'https://hook.example.org/' });
   await post('/v1/routes', { id: 'all', name: 'All', channels: ['hook'], min_severity: 'Severe' });
-  await browser.go(page, '/devices/north-1');
+  await browser.go(page, '/');
 
   const clickAndType = async (bound: string): Promise<void> => {
     await page.locator(HUMIDITY).click();
     await page.locator('.value-condition input').click();
+    await page.keyboard.press('a', { commands: ['SelectAll'] });
     await page.keyboard.type(bound);
   };
   const forDevice = await countClicks(async () => {
@@ -310,16 +310,19 @@ test('the value panel backtests a dragged limit, names who is notified, and remo
   await page.keyboard.press('ArrowDown');
   await eventually(async () => assert.equal(await typedBound(), dragged - 1));
 
+  await type(page, 'Alert me when', '120');
+  await page.keyboard.press('Enter');
+  await shows(page, /seldom above 100.* Limit saved\. Read the warnings above/, 'dialog');
   await press(page, 'Remove limit…');
   await shows(page, 'The setting for Cellar applies instead: above 81 % RH', 'dialog');
   await press(page, 'Remove limit');
   await page.waitForSelector('.value-panel', { hidden: true });
   await api.signInAs({ handle: 'vera', role: 'viewer' });
-  const viewer = await browser.open(`/devices/north-1#welcome=${await api.createLink('vera')}`);
+  const viewer = await browser.open(`/#welcome=${await api.createLink('vera')}`);
   await clickOn(viewer, HUMIDITY);
   await shows(viewer, /when it is above 81 % RH\. This limit is set for Cellar\..* App or webhook/, 'dialog');
   const controls = await visibleTexts(viewer, 'dialog :is(button, input, select, a, [role=slider])');
-  assert.deepEqual(controls, ['', 'Day', 'Week', 'Month']);
+  assert.deepEqual(controls, ['Vaccines · Cellar', '', 'Day', 'Week', 'Month']);
 
   await page.bringToFront();
   await clickOn(page, HUMIDITY);

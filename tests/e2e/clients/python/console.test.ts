@@ -4,7 +4,16 @@ import { once } from 'node:events';
 import { appendFile, mkdir, readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { choose, click, fill, openConsoleBrowser, press, shows, textOf } from '../../../support/console-browser.ts';
+import {
+  choose,
+  click,
+  fill,
+  openConsoleBrowser,
+  press,
+  saveLimit,
+  shows,
+  textOf,
+} from '../../../support/console-browser.ts';
 import { startPlatform } from '../../../support/platform.ts';
 
 /** Runs the commands as if pasted into a terminal. Disposing of the result ends them. */
@@ -52,14 +61,12 @@ test('one paste from the console leads to an alert, and works again for replaced
     await using _script = paste(commands, home);
     await shows(page, 'First reading received temperature 21.5 °C To try an alert', '.wait');
   }
-  await click(page, 'Set limits');
-  await choose(page, 'Limits', 'Freezer');
-  await fill(page, 'Delay', '0');
-  await shows(page, 'already outside these limits', 'dialog');
-  await page.waitForSelector('dialog[open] .btn.main:enabled');
-  await click(page, 'Save');
-  await shows(page, 'Limits saved');
-  await shows(page, '21.5 °C Severe Temperature out of range Set limits', '.wait');
+  await click(page, 'Set a limit');
+  await press(page, 'Freezer');
+  await choose(page, 'Delay', '0 s');
+  await shows(page, 'already beyond this limit', 'dialog');
+  await saveLimit(page);
+  await shows(page, '21.5 °C Severe Temperature out of range Set a limit', '.wait');
   await appendFile(join(folder, 'sensor.py'), '# My edit\n');
   {
     await using script = paste(commands.replace(', 21.5,', ', 6.5,'), home);
