@@ -192,7 +192,7 @@ test("a limit's target is text, an exemption has no form, and a site's report na
   const exemption = await set({ device: 'north-1', exempt: true });
   page = await browser.open(`/rules#welcome=${await api.createLink('ana')}`);
   await shows(page, 'Above 5 V · Limit for the site Cellar', 'tbody');
-  const row = (await visibleTexts(page, 'tbody tr')).find((text) => text.includes(exemption));
+  const row = (await visibleTexts(page, 'tbody tr')).find((text) => text.includes('Exemption'));
   assert.match(row ?? '', /Exemption for the device north-1\s*$/);
   await browser.go(page, `/rules/${limit}`);
   await shows(page, 'Limit for the site Cellar. Metric: a.');
@@ -253,7 +253,9 @@ test('a limit on a humidity takes three clicks, and one more for its site, also 
   const clickAndType = async (bound: string): Promise<void> => {
     await page.locator(HUMIDITY).click();
     await page.locator('.value-condition input').click();
-    await page.keyboard.press('a', { commands: ['SelectAll'] });
+    await page.keyboard.down('Control');
+    await page.keyboard.press('a');
+    await page.keyboard.up('Control');
     await page.keyboard.type(bound);
   };
   const forDevice = await countClicks(async () => {
