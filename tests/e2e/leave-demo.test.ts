@@ -76,7 +76,8 @@ test('with a private alert stream and mutual TLS, npm start runs, one button ope
     await says(page, 'This is a demo: all sensors are simulated.');
     await shows(page, 'Demo', '.status-indicator');
     await press(page, 'Open fridge door');
-    await shows(page, /Exercise: (Door left open|Too warm)/, '[data-device="demo-51-fridge"]');
+    await shows(page, /Exercise: (Door left open|Too warm)/, '.lead');
+    await page.waitForSelector('[data-device="demo-51-fridge"] .name[data-level]');
     await shows(page, /%/, '[data-device="demo-52-tank"]');
     await eventually(
       async () => assert.equal(await count(`alerts WHERE past AND status = 'Exercise'`), 4),
