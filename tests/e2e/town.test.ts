@@ -94,6 +94,8 @@ test('a town sets up earthquake warning in the browser, and is warned', async (t
 
 async function placeStations(page: Page, ingestPort: number): Promise<Station[]> {
   await using _maps = await enableMaps(page);
+  await click(page, 'Alert when any device goes offline');
+  await click(page, 'Continue');
   await shows(page, '0 of 4 done');
   await click(page, 'Add a device');
   await choose(page, 'Measures', 'Ground motion');
