@@ -148,6 +148,7 @@ export const sensorTilesQuerySchema = rankedQuery(48, 100).extend({
   group: z.string().max(1000).optional().describe('Only devices with this site or tag'),
   ungrouped: z.stringbool().optional().describe('Only devices without a site, or without a tag'),
   sort: z.enum(['condition', 'name']).default('condition'),
+  recent: z.stringbool().optional().describe('Accepts a reply that was made for another caller up to 4 s ago'),
   all_metrics: z.stringbool().optional().describe('Lists every metric, in a fixed order, and adds `hours`'),
   ...correctedField,
 });

@@ -1,10 +1,11 @@
 import { signal } from '@preact/signals';
 import type { ComponentChildren } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import { overviewApi } from '../../../contracts/api/endpoints/overview.ts';
 import type { SensorGroup, SensorGroups, SensorGroupsQuery, SensorTile } from '../../../contracts/api/overview.ts';
 import { groupNamesOf } from '../../../core/telemetry/sensor-groups.ts';
-import { useApi } from '../../api/use-api.ts';
+import { callApi } from '../../api/api.ts';
+import { useResource } from '../../api/use-resource.ts';
 import { AsyncContent } from '../../components/async-content.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { formatTimeOfDay } from '../../format/times.ts';
@@ -32,10 +33,16 @@ interface Props {
 }
 
 function useDevices(query: SensorFilter & { limit: number; offset?: number; group?: string; ungrouped?: 'true' }) {
-  const resource = useApi(overviewApi.listSensors, {
-    query: { ...query, sort: 'name', all_metrics: 'true' },
-    intervalMs: POLL_INTERVAL_MS,
-  });
+  const answeredMs = useRef(performance.now());
+  const load = async (abort: AbortSignal) => {
+    // Open consoles share the replies to their polls. A request that comes sooner follows a change, and must show it.
+    const isPoll = performance.now() - answeredMs.current >= POLL_INTERVAL_MS;
+    const whole = { ...query, sort: 'name', all_metrics: 'true', recent: String(isPoll) } as const;
+    const devices = await callApi(overviewApi.listSensors, { query: whole, signal: abort });
+    answeredMs.current = performance.now();
+    return devices;
+  };
+  const resource = useResource(JSON.stringify(query), load, POLL_INTERVAL_MS);
   useEffect(() => valueEdits.subscribe(() => resource.data.peek() && resource.reload()), []);
   const outdatedSince = useOutdatedSince(resource);
   return { resource, outdatedSince, hourLabels: useHourLabels(resource.data.value?.hours_from) };

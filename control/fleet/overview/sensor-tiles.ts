@@ -13,6 +13,7 @@ import { inferFirstContactMs } from '../../../core/telemetry/first-contact.ts';
 import { groupNamesOf } from '../../../core/telemetry/sensor-groups.ts';
 import type { Actor } from '../../actor.ts';
 import { alertVisibleSql, IS_ACKNOWLEDGED_SQL } from '../../alerting/alerts/stored-alert.ts';
+import { TtlCache } from '../../ttl-cache.ts';
 import { toApiSensorProblems } from '../devices/sensor-health.ts';
 import { displayFieldsOf } from '../metrics/metric-settings.ts';
 import { findStale } from '../readings/find-stale.ts';
@@ -38,18 +39,28 @@ const CANCELLED_ALERTS = `
     AND NOT EXISTS (SELECT FROM alerts later WHERE later.rule_id = a.rule_id AND later.subject = a.subject AND later.raised_at > a.raised_at)
   ORDER BY a.ended_at DESC LIMIT 100`;
 const CANCELLED_RANK = 19;
+/** Shorter than the console's polling interval, so that a single console never gets the same reply twice. */
+const RECENT_MS = 4000;
+const MAX_RECENT_REPLIES = 100;
 
 /** Lists sensors with their values. The number of statements per page is constant. */
 export class SensorTileService {
   readonly #stores: OverviewStores;
   readonly #metrics: TileMetricLoader;
+  readonly #recent = new TtlCache<SensorTiles>(RECENT_MS, MAX_RECENT_REPLIES);
 
   constructor(stores: OverviewStores) {
     this.#stores = stores;
     this.#metrics = new TileMetricLoader(stores);
   }
 
-  async list({ zones }: Actor, query: SensorTilesQuery): Promise<SensorTiles> {
+  async list({ zones }: Actor, { recent = false, ...query }: SensorTilesQuery): Promise<SensorTiles> {
+    const key = JSON.stringify([zones, query]);
+    if (!recent) this.#recent.invalidate(key);
+    return await this.#recent.get(key, async () => await this.#load(zones, query));
+  }
+
+  async #load(zones: Actor['zones'], query: SensorTilesQuery): Promise<SensorTiles> {
     const { limit, offset, group_by: grouping, all_metrics: wantsAll = false, corrected = false } = query;
     const { database, contacts, roster } = this.#stores;
     const [sensors, fleet, problems] = await Promise.all([
