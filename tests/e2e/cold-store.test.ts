@@ -124,10 +124,19 @@ test('a cold store is set up and run from the browser', async (t) => {
       `Object.assign(document.activeElement, { value: '${date}' }).dispatchEvent(new Event('input'))`,
     );
   };
-  const showsTile = (text: string) => shows(page, text, '.tile');
+  const showsRow = (text: string) => shows(page, text, '.device');
+  const showsLimits = (name: string, limits: string) =>
+    eventually(async () => {
+      const rows = await page.evaluate(`[...document.querySelectorAll('.device')]
+        .map((row) => (row.querySelector('.name').innerText + ' ' + row.querySelector('.chip')?.title).replace(/\\s/g, ' '))`);
+      assert.ok(
+        (rows as string[]).some((row) => row.startsWith(name) && row.endsWith(limits)),
+        String(rows),
+      );
+    }, DEADLINE_MS);
   const openFridge = async ({ name }: Fridge): Promise<void> => {
     await click(page, 'Home');
-    await showsTile(name);
+    await showsRow(name);
     await click(page, name);
   };
 
@@ -211,10 +220,10 @@ test('a cold store is set up and run from the browser', async (t) => {
   await page.goto(/http\S+#\S+/.exec(partOf(confirmation, 'text/plain'))![0]);
   await shows(page, 'Email address confirmed');
   await click(page, 'Home');
-  await showsTile('Fridge 1');
+  await showsRow('Fridge 1');
   await shows(page, /4 of 5 done\s+Email a report/, '.setup');
-  for (const { name, sent } of fridges) await showsTile(`${name} ${sent[0]?.value} °C`);
-  await showsTile('Allowed 2 °C to 8 °C');
+  for (const { name, sent } of fridges) await showsRow(`${name} Temperature ${sent[0]?.value} °C`);
+  await showsLimits('Fridge 1 ', 'Allowed 2 °C to 8 °C');
 
   // See an excursion. Its peak comes after the alert, so it is neither the first nor the last value.
   const startMs = await warm.send(9.5);
@@ -223,8 +232,8 @@ test('a cold store is set up and run from the browser', async (t) => {
   const peakMs = await warm.send(12.5);
   await warm.send(10);
   await shows(page, `${HEADLINE} at Fridge 2`);
-  await showsTile('Fridge 2 10 °C');
-  await showsTile(`Severe: ${HEADLINE}`);
+  await showsRow('Fridge 2 Temperature 10 °C');
+  await shows(page, 'Temperature 10 °C above 8 °C', '.chip[data-level=severe]');
 
   // Ben acknowledges it from his email, in a browser that is not signed in.
   const bensPage = await browser.open(/Acknowledge: (\S+)/.exec(raised[1]!)![1]!);
@@ -264,7 +273,8 @@ test('a cold store is set up and run from the browser', async (t) => {
   await saveLimit(page);
   await freezer.send(-19);
   await click(page, 'Home');
-  await shows(page, /^Freezer −19 °C .+ Allowed −25 °C to −15 °C/m, '.tile');
+  await showsRow('Freezer Temperature −19 °C');
+  await showsLimits('Freezer ', 'Allowed −25 °C to −15 °C');
 
   // Calibrate a probe that reads half a degree too low.
   const dueOn = dateOf(Date.now() + 365 * DAY_MS);
@@ -301,8 +311,9 @@ test('a cold store is set up and run from the browser', async (t) => {
   const coldMs = await cold.send(-1.5);
   await click(page, 'Home');
   assertContains(await emails(/Fridge 5/), `began at ${clockOf(coldMs)}`, 'Fridge 5 measured -1.5 °C, below 2 °C.');
-  await shows(page, new RegExp(`^Fridge 5 −1\\.5 °C .+ Severe: ${HEADLINE}`, 'm'), '.tile');
-  await shows(page, /^Fridge 3 15 °C .+ Maintenance until \d\d:\d\d$/m, '.tile');
+  await showsRow('Fridge 5 Temperature −1.5 °C below 2 °C');
+  await shows(page, 'Temperature −1.5 °C', '.chip[data-level=severe]');
+  await shows(page, /^Fridge 3 Temperature 15 °C .+ Maintenance until \d\d:\d\d/m, '.device');
 
   // Replace a sensor.
   await openFridge(replaced);
@@ -315,12 +326,12 @@ test('a cold store is set up and run from the browser', async (t) => {
   await replaced.send(6.5);
   await shows(page, 'Hardware replaced');
   await click(page, 'Home');
-  await showsTile('Fridge 4 6.5 °C');
+  await showsRow('Fridge 4 Temperature 6.5 °C');
 
   // Only the corrected value is out of range.
   await calibrated.send(7.8);
   assertContains(await emails(/Fridge 6/), 'measured 8.3 °C', 'above 8 °C');
-  await showsTile('Fridge 6 8.3 °C');
+  await showsRow('Fridge 6 Temperature 8.3 °C');
   await shows(page, 'Fridge 6, Dispensary', 'main a');
 
   // Compare two. Fridge 4 has its minimum from the old sensor and its maximum from the new one.

@@ -6,6 +6,7 @@ import { metricTitleOf } from '../../../core/text/metric-title.ts';
 import { now } from '../../api/clock.ts';
 import { Age } from '../../components/age.tsx';
 import { startedMsOf } from '../../components/alert-text.ts';
+import { describeBand } from '../../components/band-text.ts';
 import { Icon, severityIcon } from '../../components/icon.tsx';
 import { linePath } from '../../components/trace.ts';
 import { formatBoolean } from '../../format/booleans.ts';
@@ -37,10 +38,11 @@ export function ValueChip({ metric, look, alert, isOutdated, onOpen }: Props) {
   const isBeyond = sideOfBand(metric.value, metric.band) !== undefined;
   const plainIcon = isBeyond ? 'warning' : look.icon;
   const text = formatValue(metric, format);
+  const allowed = typeof metric.value === 'number' ? describeBand(metric.band, format) : '';
   return (
     <button
       class="chip"
-      title={`${title}: ${text}`}
+      title={[`${title}: ${text}`, allowed].filter(Boolean).join('. ')}
       aria-haspopup="dialog"
       data-metric={metric.name}
       data-level={alert ? levelOf(alert) : undefined}
