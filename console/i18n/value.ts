@@ -225,7 +225,7 @@ const es: typeof en = {
     failing: 'Con fallos',
     people: (count) => `${count} ${plural(count, 'persona', 'personas')}`,
     summary: 'Resumen diario',
-    escalation: (delay) => `Si nadie la confirma en ${delay}`,
+    escalation: (delay) => `Si nadie la reconoce en ${delay}`,
     alertMode: (mode) =>
       `Las alertas de este dispositivo se marcan como «${mode}», así que solo las envían las rutas para esas alertas.`,
   },

@@ -1,6 +1,7 @@
 import { useMemo, useState } from 'preact/hooks';
 import { serverNowMs } from '../../api/clock.ts';
 import { useResource } from '../../api/use-resource.ts';
+import { NBSP } from '../../format/measures.ts';
 import { formatValue } from '../../format/values.ts';
 import { limitTexts } from '../../i18n/limits.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
@@ -53,7 +54,10 @@ export function ValueHistory(props: Omit<LimitChartProps, 'lane' | 'range'>) {
     const [low, high] = extentOf(lane.lines);
     if (!(low < high)) return undefined;
     return t.extent[period](
-      limitTexts.value.range(formatLaneValue(lane, low, locale), formatLaneValue(lane, high, locale)),
+      limitTexts.value.range(
+        formatLaneValue(lane, low, locale).split(NBSP)[0] ?? '',
+        formatLaneValue(lane, high, locale),
+      ),
     );
   };
   const extent = describeExtent();

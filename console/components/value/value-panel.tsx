@@ -2,12 +2,14 @@ import { useEffect, useId, useRef, useState } from 'preact/hooks';
 import type { Device } from '../../../contracts/api/devices.ts';
 import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
 import { limitsApi } from '../../../contracts/api/endpoints/rules.ts';
+import { isEarthquakeAlert } from '../../../core/alerts/is-earthquake.ts';
 import { devicePathParam, devicePathSegment } from '../../../core/identity/derive-device-id.ts';
 import { metricTitleOf } from '../../../core/text/metric-title.ts';
 import { useApi } from '../../api/use-api.ts';
 import { Toasts } from '../../app/toast.tsx';
 import { language } from '../../i18n/texts.ts';
 import { valueTexts } from '../../i18n/value.ts';
+import { activeAlerts } from '../../live/active-alerts.ts';
 import { AsyncContent } from '../async-content.tsx';
 import { Icon } from '../icon.tsx';
 import { findMetric, mayChangeMetrics } from '../metric/metric-actions.ts';
@@ -51,6 +53,7 @@ export function ValuePanel({ deviceId, metric, onClose, onChange }: ValuePanelPr
   useEffect(() => {
     if (isGone) close();
   }, [isGone]);
+  useNewEarthquake(close);
   const onChanged = (): void => {
     loaded.reload();
     alerting.reload();
@@ -95,6 +98,18 @@ export function ValuePanel({ deviceId, metric, onClose, onChange }: ValuePanelPr
       <Toasts />
     </dialog>
   );
+}
+
+/** The sheet would cover the warning. */
+function useNewEarthquake(onRaised: () => void): void {
+  const ids = activeAlerts.value
+    .filter((alert) => alert.status === 'Actual' && isEarthquakeAlert(alert))
+    .map(({ id }) => id);
+  const [known] = useState(ids);
+  const hasNew = ids.some((id) => !known.includes(id));
+  useEffect(() => {
+    if (hasNew) onRaised();
+  }, [hasNew]);
 }
 
 function DeviceName({ device }: { readonly device: Device }) {
