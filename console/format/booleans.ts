@@ -1,8 +1,12 @@
 import { booleanSubjectOf, wordForBoolean } from '../../core/text/boolean-words.ts';
 import type { Texts } from '../i18n/en.ts';
 
-export const formatBoolean = (value: boolean, metric: string, t: Texts): string =>
-  wordForBoolean(value, metric, t.booleans);
+/** Things that are switched, such as `pump` or `valve_2`, but not `pump_error`. */
+const SWITCHED = /(?:^|[_.-])(?:pump|valve|fan|relay|heater|motor|compressor|switch|light)[_.-]?\d*$/i;
+
+export function formatBoolean(value: boolean, metric: string, t: Texts): string {
+  return SWITCHED.test(metric) ? t.switched[value ? 'on' : 'off'] : wordForBoolean(value, metric, t.booleans);
+}
 
 /** `Leak detected`, or `Door open (back_door)`. Undefined for a metric whose name does not say what it means. */
 export function describeBooleanState(value: boolean, metric: string, t: Texts): string | undefined {

@@ -40,6 +40,7 @@ export const es: Texts = {
   lifeCycle,
   excursion,
   booleans: BOOLEAN_WORDS.es,
+  switched: { on: 'encendido', off: 'apagado' },
   formulaWords: FORMULA_WORDS.es,
   profile,
   signIn,

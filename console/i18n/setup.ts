@@ -9,7 +9,7 @@ const en = {
   effect: 'The answer picks the checklist on Home, and whether earthquake pages are offered. It applies to everybody.',
   save: 'Save',
   change: 'Change what you monitor',
-  title: 'Set-up',
+  title: 'Setup',
   progress: (done: number, total: number) => `${done} of ${total} done`,
   allSteps: 'All steps',
   nextStep: 'Next step only',

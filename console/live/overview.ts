@@ -37,9 +37,8 @@ export const fleetViews = computed((): readonly OverviewView[] | undefined => {
 
 function viewsOf(fleet: Overview): readonly OverviewView[] {
   const isSeismic = fleet.stations > 0 || fleet.detects_earthquakes;
-  // The demo's sensors report a moment after its stations, and the first page must not change when they do.
-  const expectsSensors = fleet.only_demo_network === true && fleet.unreported > 0;
-  const hasSensors = fleet.sensors > 0 || expectsSensors;
+  // The demo's sensors come after its stations and go before its rules, and the first page must not change meanwhile.
+  const hasSensors = fleet.sensors > 0 || fleet.only_demo_network === true;
   const fits = { map: isSeismic || fleet.mobile > 0, traces: isSeismic, sensors: hasSensors || !isSeismic };
   return ALL_VIEWS.filter((view) => fits[view]);
 }

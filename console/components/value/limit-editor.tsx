@@ -50,7 +50,7 @@ export function LimitEditor({ shown, alerting, corrections, onChanged, close }: 
   const check = useLimitCheck(body, device.id);
   const preview = draft.isExempt ? undefined : body && check.latest?.preview;
   const backtest = useWeekBacktest(preview);
-  const savedWarnings = saved?.body === JSON.stringify(body) ? saved?.warnings : undefined;
+  const savedWarnings = saved !== undefined && saved.body === JSON.stringify(body) ? saved.warnings : undefined;
 
   const action = useAction(describeFailure);
   // A wider limit is saved only after the user could read how many devices it would alert on.

@@ -66,7 +66,7 @@ export function ValuePanel({ deviceId, metric, onClose, onChange }: ValuePanelPr
       device: found,
       probe: { metric, unit: latest.unit, value: latest.value },
       at: latest.at,
-      isStale: Boolean(latest.stale),
+      isStale: latest.stale,
       isUnreachable: loaded.error.value !== undefined,
       revision,
     };

@@ -23,7 +23,7 @@ export const en = {
     'This address works only on this machine. For a gateway elsewhere, set TELLTALE_API_PUBLIC_URL and open the console at that address.',
   done: 'Done',
   waiting: 'Waiting for the gateway',
-  waitingHint: 'Run the set-up command on its machine. A new token replaces the previous one.',
+  waitingHint: 'Run the setup command on its machine. A new token replaces the previous one.',
   status: 'Status',
   states: { pending: 'Not set up', online: 'Online', offline: 'Offline', revoked: 'Revoked' },
   lastSeen: 'Last seen',

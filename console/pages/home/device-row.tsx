@@ -43,7 +43,7 @@ export function DeviceRow({ device, context }: { readonly device: SensorTile; re
         data-level={alert ? levelOf(alert) : undefined}
       >
         <Icon name={iconOf(device, isOutdated)} />
-        <span>{name ?? id}</span>
+        <span title={name ?? id}>{name ?? id}</span>
       </a>
       <div class="chips">
         {metrics.map((metric) => (

@@ -133,7 +133,7 @@ function Lead({ alerts, onAlertChange }: { readonly alerts: readonly Alert[] } &
   return (
     <div class="lead">
       {alerts.slice(0, MAX_CARDS).map((alert) => (
-        <AlertCard key={alert.id} alert={alert} showDeliveries={unshown <= 0} onAlertChange={onAlertChange} offersMap />
+        <AlertCard key={alert.id} alert={alert} showDeliveries={unshown <= 0} onAlertChange={onAlertChange} isOnHome />
       ))}
       {unshown > 0 && (
         <a class="more-alerts" href="/alerts">

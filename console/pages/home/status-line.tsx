@@ -8,6 +8,7 @@ import { formatNumber } from '../../format/measures.ts';
 import { homeTexts } from '../../i18n/home.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
 import { health } from '../../live/health.ts';
+import { overview } from '../../live/overview.ts';
 import { isPresenceUnknown } from '../overview/devices-online.ts';
 import { MAX_ACTIVE_ALERTS } from '../overview/use-active-alerts.ts';
 
@@ -44,7 +45,7 @@ function headingOf(alerts: readonly Alert[] | undefined, isCertain: boolean): st
   if (alerts === undefined) return texts.value.frame.home;
   const actual = alerts.filter(({ status }) => status === 'Actual').length;
   if (actual > 0) return alerts.length < MAX_ACTIVE_ALERTS ? t.activeAlerts(actual) : t.manyAlerts(actual);
-  if (alerts.length > 0) return t.exercises(alerts.length);
+  if (alerts.length > 0) return t[overview.value?.only_demo === true ? 'demoAlerts' : 'exercises'](alerts.length);
   return isCertain ? texts.value.now.noActiveAlerts : t.alertsUnknown;
 }
 

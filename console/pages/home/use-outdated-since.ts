@@ -13,7 +13,9 @@ const ALERT_RELOAD_MS = 500;
  * Reloads a polled resource when an alert changes or the stream's connection does.
  * Returns the time of its last answer while that is outdated, and otherwise undefined.
  */
-export function useOutdatedSince(resource: Pick<AsyncResource<unknown>, 'data' | 'error' | 'refresh'>): number | undefined {
+export function useOutdatedSince(
+  resource: Pick<AsyncResource<unknown>, 'data' | 'error' | 'refresh'>,
+): number | undefined {
   const data = resource.data.value;
   const loadedMs = useMemo(serverNowMs, [data]);
   const [expired, setExpired] = useState<unknown>();

@@ -11,13 +11,16 @@ import { Icon, severityIcon } from '../../components/icon.tsx';
 import { linePath } from '../../components/trace.ts';
 import { formatBoolean } from '../../format/booleans.ts';
 import { displayUnitOf } from '../../format/display-units.ts';
-import { formatInUnit } from '../../format/measures.ts';
+import { formatDisplayValue } from '../../format/measures.ts';
 import { roundDuration } from '../../format/times.ts';
 import { homeTexts } from '../../i18n/home.ts';
 import { language, texts, userLocale } from '../../i18n/texts.ts';
 import { capitalise } from '../../live/health.ts';
 import type { ValueLook } from './value-look.ts';
 
+const SHOWN_DIGITS = 4;
+/** Fewer points make a stroke that looks like a jump. */
+const MIN_TREND_POINTS = 3;
 const SPARK = { width: 36, height: 16 };
 
 interface Props {
@@ -38,7 +41,7 @@ export function ValueChip({ metric, look, alert, isOutdated, onOpen }: Props) {
   const isBeyond = sideOfBand(metric.value, metric.band) !== undefined;
   const plainIcon = isBeyond ? 'warning' : look.icon;
   const text = formatValue(metric, format);
-  const allowed = typeof metric.value === 'number' ? describeBand(metric.band, format) : '';
+  const allowed = describeLimits(metric, format);
   return (
     <button
       class="chip"
@@ -68,12 +71,24 @@ function formatterOf({ name, unit, rule_unit: ruleUnit, value, band }: TileMetri
   const convert = toRuleUnit?.convert ?? ((each: number) => each);
   const typical = band?.max ?? (typeof value === 'number' ? value : 0);
   const display = displayUnitOf(toRuleUnit === undefined ? (unit ?? ruleUnit) : ruleUnit, convert(typical), name);
-  return (each) => formatInUnit(convert(each), display, userLocale.value.locale);
+  return (each) => formatDisplayValue(shorten(display.convert(convert(each))), display.unit, userLocale.value.locale);
+}
+
+/** A converted unit adds digits that the sensor did not measure. Whole digits are all kept. */
+function shorten(value: number): number {
+  const isLarge = Math.abs(value) >= 10 ** (SHOWN_DIGITS - 1);
+  return isLarge ? Math.round(value * 10) / 10 : Number(value.toPrecision(SHOWN_DIGITS));
 }
 
 function formatValue({ name, value }: TileMetric, format: (value: number) => string): string {
   if (typeof value === 'boolean') return capitalise(formatBoolean(value, name, texts.value));
   return typeof value === 'number' ? format(value) : (value ?? '–');
+}
+
+function describeLimits({ value, band, watched }: TileMetric, format: (value: number) => string): string {
+  if (typeof value === 'string') return '';
+  if (!watched) return homeTexts.value.noLimit;
+  return typeof value === 'number' ? describeBand(band, format) : '';
 }
 
 /** `above 8 °C`; undefined within the limits, and for an on/off value. */
@@ -110,7 +125,7 @@ function Trend({ metric, isBattery }: { readonly metric: TileMetric; readonly is
   // The history is cached, so it may lack the latest reading.
   const points = middles.with(-1, value);
   const known = points.filter((each) => each !== null);
-  if (known.length < 2) return null;
+  if (known.length < MIN_TREND_POINTS) return null;
   const low = Math.min(...known);
   const range = Math.max(...known) - low;
   const x = (index: number): number => (index / (points.length - 1)) * SPARK.width;

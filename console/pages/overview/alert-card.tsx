@@ -27,12 +27,12 @@ interface AlertCardProps {
   /** Whether to load the delivery summary. Off during an alert storm, to avoid one request per alert. */
   readonly showDeliveries: boolean;
   readonly onAlertChange: (alert: Alert) => void;
-  /** Whether an earthquake's card links to the map. */
-  readonly offersMap?: boolean;
+  /** There, an earthquake links to the map, and only an actual one takes room for its places. */
+  readonly isOnHome?: boolean;
 }
 
 /** A prominent card for an active alert. Until it is acknowledged, it has the only solid colour on the page. */
-export function AlertCard({ alert, showDeliveries, onAlertChange, offersMap = false }: AlertCardProps) {
+export function AlertCard({ alert, showDeliveries, onAlertChange, isOnHome = false }: AlertCardProps) {
   const t = texts.value;
   const { locale } = userLocale.value;
   const id = `alarm-${alert.id}`;
@@ -47,10 +47,12 @@ export function AlertCard({ alert, showDeliveries, onAlertChange, offersMap = fa
           <a href={`/alerts/${alert.id}`}>{formatAlertTitleWithSite(alert, t)}</a>
         </h2>
         {alert.shaking !== undefined && <p class="summary">{summariseEarthquake(alert, now.value, t, locale)}</p>}
-        <WarnedPlaces alert={alert} places={alert.places?.slice(0, MAX_PLACES) ?? []} />
+        {(!isOnHome || alert.status === 'Actual') && (
+          <WarnedPlaces alert={alert} places={alert.places?.slice(0, MAX_PLACES) ?? []} />
+        )}
         {evidence.length > 0 && <p>{evidence.join(' ')}</p>}
         <AlertActions alert={alert} onAlertChange={onAlertChange}>
-          {offersMap && isEarthquakeAlert(alert) && (
+          {isOnHome && isEarthquakeAlert(alert) && (
             <a class="btn" href={MAP_PATH}>
               {overviewTexts.value.views.map}
             </a>

@@ -6,7 +6,6 @@ import { loadSystemStatus } from '../../api/load-platform-status.ts';
 import { useResource, type AsyncResource } from '../../api/use-resource.ts';
 import { frontPage, MAP_PATH } from '../../app/front-page.ts';
 import { currentUrl, navigate } from '../../app/router.ts';
-import { needsAcknowledgement } from '../../components/alert-banner.tsx';
 import { LoadingPage } from '../../components/async-content.tsx';
 import { useDocumentTitle } from '../../components/layout.tsx';
 import { loadLandmarks } from '../../components/load-landmarks.ts';
@@ -82,9 +81,7 @@ export function OverviewPage() {
   useEffect(() => setHasLocatedAlert(located.length > 0), [located.length]);
   useMapOnEarthquake(located);
 
-  const open = alerts.filter(needsAcknowledgement).length;
-  const title = page === 'map' ? overviewTexts.value.views.map : texts.value.frame.home;
-  useDocumentTitle(open > 0 ? `(${open}) ${title}` : title);
+  useDocumentTitle(page === 'map' ? overviewTexts.value.views.map : texts.value.frame.home);
 
   const shared = { active, platform: platform.data.value, onSetupChange: fleet.reload };
   if (page === undefined) return <LoadingPage error={undefined} reload={fleet.reload} />;

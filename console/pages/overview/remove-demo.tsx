@@ -54,14 +54,15 @@ export function RemoveDemoButton({ onConfirm }: { readonly onConfirm: () => Prom
 
 function Preview({ removal: { devices, rules, sites, alerts, kept } }: { readonly removal: DemoRemoval }) {
   const t = demoTexts.value;
-  const titles = distinctRuleTitles(useApi(rulesApi.list, { query: { limit: 1000 } }).data.value?.items ?? []);
+  const listed = useApi(rulesApi.list, { query: { limit: 1000 } }).data.value?.items;
+  const titles = distinctRuleTitles(listed ?? []);
   const titleOf = (id: string): string => titles.get(id) ?? id;
   return (
     <div class="demo-preview">
       <h3>{t.deleted}</h3>
       <ul>
         {devices.length > 0 && <li>{t.devices(devices.length)}</li>}
-        {rules.length > 0 && <li>{t.rules(rules.map(titleOf))}</li>}
+        {rules.length > 0 && listed !== undefined && <li>{t.rules(rules.map(titleOf))}</li>}
         {sites !== undefined && <li>{t.sites(sites)}</li>}
         {alerts > 0 && <li>{t.alerts(alerts)}</li>}
       </ul>

@@ -12,6 +12,9 @@ export const MAX_ACTIVE_ALERTS = 200;
 const RELOAD_INTERVAL_MS = 30_000;
 /** If the alert list takes longer than this to reload after a change, it is treated as stale. */
 const MAX_WAIT_MS = 1500;
+/** A list that is merely slow is completed from the stream without a notice, for this long. */
+const NOTICE_AFTER_MS = 5000;
+const RETRY_MS = 3000;
 /** Stream frames are applied this long after an outage, while the database catches up. */
 const CATCH_UP_MS = 2 * RELOAD_INTERVAL_MS;
 
@@ -51,8 +54,13 @@ export function useActiveAlerts(
 
   const error = list.error.value;
   const isOverdue = useDelayed(loadedChanges < changes, MAX_WAIT_MS, 0);
-  const isStale = error !== undefined || isOverdue;
-  const usesFrames = useDelayed(isStale, 0, CATCH_UP_MS) || isStale;
+  const isBehind = error !== undefined || isOverdue;
+  const usesFrames = useDelayed(isBehind, 0, CATCH_UP_MS) || isBehind;
+  const isStale = useDelayed(isOverdue, NOTICE_AFTER_MS, 0) || error !== undefined;
+  useEffect(() => {
+    const timer = error === undefined ? undefined : setTimeout(list.refresh, RETRY_MS);
+    return () => clearTimeout(timer);
+  }, [error]);
   const listed = list.data.value;
   const alerts = useMemo(() => {
     if (!usesFrames) return listed;

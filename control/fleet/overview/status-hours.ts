@@ -25,9 +25,10 @@ type AlertRow = Omit<DeviceSpan, 'status'> & { readonly severity: Severity; read
 /** SQL expression: the place in the bar, which starts at $2, of a time in Unix milliseconds. */
 const hourSql = (ms: string): string => `floor((${ms} - ${unixMsSql('$2::timestamptz')}) / ${HOUR_MS})::int`;
 
+/** An alert counts from when it was due. The value may have been beyond its limit for hours before that limit was set. */
 const SELECT_ALERTS = `
   SELECT DISTINCT a.subject AS device, a.severity, a.status,
-    ${hourSql(`coalesce((a.excursion->>'started_ms')::float8, ${unixMsSql('a.raised_at')})`)} AS first,
+    ${hourSql(unixMsSql('a.raised_at'))} AS first,
     ${hourSql(unixMsSql('coalesce(a.ended_at, now())'))} AS last
   FROM alerts a WHERE (a.state = 'active' OR a.ended_at >= $2) AND ${alertVisibleSql('$1')}`;
 

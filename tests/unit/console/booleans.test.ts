@@ -7,6 +7,11 @@ import { es } from '../../../console/i18n/es.ts';
 const states = (metric: string, t = en): string =>
   [true, false].map((value) => formatBoolean(value, metric, t)).join('/');
 
+test('a switched thing is on or off, but its fault is not', () => {
+  for (const metric of ['pump', 'wort_pump', 'valve_12']) assert.equal(states(metric), 'on/off', metric);
+  assert.equal(states('pump_error'), 'yes/no');
+});
+
 test('doors, leaks and smoke have their own words', () => {
   for (const metric of ['door', 'open', 'Front_Door', 'door_2', 'door_open', 'window'])
     assert.equal(states(metric), 'open/closed', metric);
