@@ -5,7 +5,7 @@ import { Icon } from '../components/icon.tsx';
 import { formatTimeOfDay, formatUtc, formatTimeZone, roundDuration } from '../format/times.ts';
 import { healthTexts } from '../i18n/health.ts';
 import { language, userLocale, texts } from '../i18n/texts.ts';
-import { capitalise, health, loadHealth } from '../live/health.ts';
+import { areFindingsOpen, capitalise, health, loadHealth } from '../live/health.ts';
 import { alertStreamStatus } from '../live/live-alerts.ts';
 import { loadOverview, overview } from '../live/overview.ts';
 import { AlertStrip } from './alert-strip.tsx';
@@ -57,7 +57,11 @@ function StatusIndicator() {
           )}
         </span>
       ) : (
-        <a href={homePath.value} title={capitalise(worst.title, worst.device_names)}>
+        <a
+          href={homePath.value}
+          title={capitalise(worst.title, worst.device_names)}
+          onClick={() => (areFindingsOpen.value = true)}
+        >
           {word}
         </a>
       )}

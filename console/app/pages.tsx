@@ -174,7 +174,7 @@ const PAGES: readonly ConsolePage[] = [
   {
     path: '/settings/people',
     section: 'settings',
-    name: (texts) => texts.people.title,
+    name: (texts) => (hasRole('admin') ? texts.people.title : texts.people.ownAccess),
     Page: lazy(async () => (await import('../pages/people/people-page.tsx')).PeoplePage),
   },
   {

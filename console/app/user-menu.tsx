@@ -21,6 +21,22 @@ export function UserMenu() {
   const { pathname } = currentUrl.value;
   // On a phone, the open menu would cover the new page.
   useEffect(() => () => menu.current?.removeAttribute('open'), [pathname]);
+  useEffect(() => {
+    const closeFromOutside = ({ target }: PointerEvent): void => {
+      if (target instanceof Node && !menu.current?.contains(target)) menu.current?.removeAttribute('open');
+    };
+    const closeOnEscape = ({ key }: KeyboardEvent): void => {
+      if (key !== 'Escape' || !menu.current?.open) return;
+      menu.current.open = false;
+      menu.current.querySelector('summary')?.focus();
+    };
+    addEventListener('pointerdown', closeFromOutside);
+    addEventListener('keydown', closeOnEscape);
+    return () => {
+      removeEventListener('pointerdown', closeFromOutside);
+      removeEventListener('keydown', closeOnEscape);
+    };
+  }, []);
   return (
     <details ref={menu} class="user-menu">
       <summary>

@@ -20,7 +20,7 @@ const en = {
   firstDevices: (max: number, count: number) => `Showing the first ${max} of ${count} devices`,
   chooseDevices: 'Choose the devices to compare',
   chooseDevicesHint: 'Their readings of one metric appear in one chart.',
-  unknownDevices: (ids: string) => `Not found, or outside your zones: ${ids}`,
+  unknownDevices: (ids: string) => `Not found, or no access: ${ids}`,
   temperature: 'Temperature unit',
   asConfigured: 'As in the rule or device',
 };
@@ -44,9 +44,9 @@ const es: typeof en = {
   firstDevices: (max, count) => `Se muestran los primeros ${max} de ${count} dispositivos`,
   chooseDevices: 'Elija los dispositivos que desea comparar',
   chooseDevicesHint: 'Sus lecturas de una métrica aparecen en un mismo gráfico.',
-  unknownDevices: (ids) => `No encontrados o fuera de sus zonas: ${ids}`,
+  unknownDevices: (ids) => `No encontrados o sin acceso: ${ids}`,
   temperature: 'Unidad de temperatura',
-  asConfigured: 'Según la regla o el dispositivo',
+  asConfigured: 'Según regla o dispositivo',
 };
 
 const LANGUAGES: Readonly<Record<Language, typeof en>> = { en, es };

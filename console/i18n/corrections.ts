@@ -31,6 +31,7 @@ const en = {
   dragHint: 'Drag over the chart to zoom in on readings, or to select them for deletion.',
   deleteMetric: 'Delete metric',
   deleteMetricTitle: (metric: string) => `Delete ${metric}?`,
+  extremes: { title: 'Select the minute of a reading from the last 24 h:', max: 'Highest', min: 'Lowest' },
   from: 'From',
   to: 'To',
   reason: 'Reason',
@@ -38,11 +39,11 @@ const en = {
   invalidPeriod: 'Enter a start, and an end that is not earlier.',
   noReadings: 'There are no readings in this period.',
   willDisappear: (count: string, isOne: boolean, extremes: string) =>
-    `${count} ${isOne ? 'reading' : 'readings'}${extremes} will disappear from charts, current values, Grafana, backtests and the figures of reports.`,
+    `${count} ${isOne ? 'reading' : 'readings'}${extremes} will disappear from charts, current values and the figures of reports.`,
   period: (from: string, to: string) => `${from} to ${to}`,
   metricDisappears: 'The metric disappears from this page until the device sends it again.',
   willStay:
-    'Alerts, excursions and exports keep the readings, and reports list the deletion with its extremes. You can undo it.',
+    'Alerts and exports keep the readings. Reports list the deletion, with its highest and lowest value. You can undo it.',
   alertsStay: (count: number) =>
     count === 1 ? "The device's alert in this period stays." : `The device's ${count} alerts in this period stay.`,
   mergedStay: (metrics: string) =>
@@ -86,6 +87,7 @@ const es: typeof en = {
   dragHint: 'Arrastre sobre el gráfico para ampliar unas lecturas, o para seleccionarlas y eliminarlas.',
   deleteMetric: 'Eliminar métrica',
   deleteMetricTitle: (metric) => `¿Eliminar ${metric}?`,
+  extremes: { title: 'Seleccionar el minuto de una lectura de las últimas 24 h:', max: 'Máxima', min: 'Mínima' },
   from: 'Desde',
   to: 'Hasta',
   reason: 'Motivo',
@@ -93,11 +95,11 @@ const es: typeof en = {
   invalidPeriod: 'Indique un inicio y un final que no sea anterior.',
   noReadings: 'No hay lecturas en este periodo.',
   willDisappear: (count, isOne, extremes) =>
-    `${count} ${isOne ? 'lectura' : 'lecturas'}${extremes} ${isOne ? 'desaparecerá' : 'desaparecerán'} de los gráficos, los valores actuales, Grafana, las pruebas con datos históricos y las cifras de los informes.`,
+    `${count} ${isOne ? 'lectura' : 'lecturas'}${extremes} ${isOne ? 'desaparecerá' : 'desaparecerán'} de los gráficos, los valores actuales y las cifras de los informes.`,
   period: (from, to) => `De ${from} a ${to}`,
   metricDisappears: 'La métrica desaparece de esta página hasta que el dispositivo la envíe de nuevo.',
   willStay:
-    'Las alertas, las desviaciones y las exportaciones conservan las lecturas, y los informes indican la eliminación con sus extremos. Se puede deshacer.',
+    'Las alertas y las exportaciones conservan las lecturas. Los informes indican la eliminación, con su valor máximo y mínimo. Se puede deshacer.',
   alertsStay: (count) =>
     count === 1 ? 'Se conserva 1 alerta de este periodo.' : `Se conservan ${count} alertas de este periodo.`,
   mergedStay: (metrics) =>

@@ -102,7 +102,7 @@ export const en = {
   problem: {
     unavailable: 'The server or its database is unavailable. Retrying.',
     unreachable: 'Cannot reach the server. Check your connection and try again.',
-    notFound: 'This does not exist, or is outside your zones.',
+    notFound: 'This does not exist, or you have no access to it.',
     failed: (detail: string) => `Request failed: ${detail}`,
     notAllowed: 'Your role does not have permission to do this.',
     tryAgain: 'Retry',
@@ -158,7 +158,7 @@ export const en = {
     devicesOnline: (online: number, total: number) => `${online} of ${total} devices online`,
     deviceStatusUnknown: 'Device status unknown: a worker is down or too busy',
     noDevice: 'No devices yet',
-    noDeviceInZones: 'No devices in your zones',
+    noDeviceInZones: 'No devices in your sites or zones',
     noDeviceInZonesHint: 'Earthquakes detected elsewhere still appear here if they are expected to shake your zones.',
     noDeviceHint: 'Add a device to start receiving readings.',
     seeDevices: (count: number) => plural(count, 'View device', 'View devices'),

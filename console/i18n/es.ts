@@ -110,7 +110,7 @@ export const es: Texts = {
   problem: {
     unavailable: 'El servidor o su base de datos no están disponibles. Reintentando.',
     unreachable: 'No se puede conectar con el servidor. Compruebe la conexión e inténtelo de nuevo.',
-    notFound: 'Esto no existe o está fuera de sus zonas.',
+    notFound: 'Esto no existe o usted no tiene acceso.',
     failed: (detail) => `La solicitud falló: ${detail}`,
     notAllowed: 'Su rol no tiene permiso para hacer esto.',
     tryAgain: 'Reintentar',
@@ -166,7 +166,7 @@ export const es: Texts = {
     devicesOnline: (online, total) => `${online} de ${total} dispositivos en línea`,
     deviceStatusUnknown: 'Estado de los dispositivos desconocido: un worker no funciona o está saturado',
     noDevice: 'Todavía no hay dispositivos',
-    noDeviceInZones: 'No hay dispositivos en sus zonas',
+    noDeviceInZones: 'No hay dispositivos en sus sitios o zonas',
     noDeviceInZonesHint: 'Los sismos detectados en otros lugares aparecen aquí si se espera que sacudan sus zonas.',
     noDeviceHint: 'Añada un dispositivo para empezar a recibir lecturas.',
     seeDevices: (count) => plural(count, 'Ver dispositivo', 'Ver dispositivos'),

@@ -2,11 +2,12 @@ import { computed } from '@preact/signals';
 import { plural } from './plural.ts';
 import { language } from './texts.ts';
 
-/** Words that also find a page, by the page's path. Home and Map have no path of their own. */
+/** Words that also find a page, by the page's path. Home, Map and the theme have no path of their own. */
 type Synonyms = Readonly<Record<string, string>>;
 
 const englishSynonyms = {
   home: 'overview dashboard values status problems',
+  theme: 'dark light night mode',
   map: 'overview stations traces earthquakes',
   '/alerts': 'alarms incidents history',
   '/rules': 'limits thresholds mute silence templates formula',
@@ -15,7 +16,7 @@ const englishSynonyms = {
   '/devices': 'sensors add import firmware maintenance retired',
   '/devices/blind-spots': 'blind spots stations',
   '/plan': 'public stations connect past earthquakes town',
-  '/gateways': 'mqtt zigbee2mqtt shelly esphome tasmota lorawan',
+  '/gateways': 'home assistant mqtt zigbee2mqtt shelly esphome tasmota lorawan',
   '/new-sensors': 'adopt inbox ignored',
   '/records': 'reports export csv readings inspection',
   '/compare': 'charts graphs',
@@ -36,6 +37,7 @@ const englishSynonyms = {
 
 const spanishSynonyms: typeof englishSynonyms = {
   home: 'resumen panel valores estado problemas',
+  theme: 'modo oscuro claro noche',
   map: 'resumen estaciones trazas sismos terremotos',
   '/alerts': 'alarmas incidentes historial',
   '/rules': 'límites umbrales silenciar silencio plantillas fórmula',
@@ -44,7 +46,7 @@ const spanishSynonyms: typeof englishSynonyms = {
   '/devices': 'sensores añadir importar firmware mantenimiento retirados',
   '/devices/blind-spots': 'puntos ciegos estaciones',
   '/plan': 'estaciones públicas conectar sismos pasados localidad',
-  '/gateways': 'gateways mqtt zigbee2mqtt shelly esphome tasmota lorawan',
+  '/gateways': 'gateways home assistant mqtt zigbee2mqtt shelly esphome tasmota lorawan',
   '/new-sensors': 'adoptar bandeja ignorados',
   '/records': 'informes exportar csv lecturas inspección',
   '/compare': 'gráficas gráficos',
@@ -71,6 +73,7 @@ const en = {
   page: 'Page',
   site: 'Site',
   device: 'Device',
+  chartOf: (count: number) => `Chart of ${count} ${plural(count, 'device', 'devices')}`,
   inDeviceList: (text: string) => `Search the device list for “${text}”`,
   count: (count: number) => (count === 0 ? 'No results' : `${count} ${plural(count, 'result', 'results')}`),
   loading: 'Searching…',
@@ -85,6 +88,7 @@ const es: typeof en = {
   page: 'Página',
   site: 'Sitio',
   device: 'Dispositivo',
+  chartOf: (count) => `Gráfico de ${count} ${plural(count, 'dispositivo', 'dispositivos')}`,
   inDeviceList: (text) => `Buscar «${text}» en la lista de dispositivos`,
   count: (count) => (count === 0 ? 'Sin resultados' : `${count} ${plural(count, 'resultado', 'resultados')}`),
   loading: 'Buscando…',

@@ -15,7 +15,8 @@ const en = {
     },
   },
   labelled: (name: string) => `${name} (site)`,
-  fieldHint: 'Choose a site, or type a label. A label is not a site: rules, routes and users cannot be limited to it.',
+  fieldHint:
+    'Where it is, such as a building. Only a site from the list can have its own limits, notifications and people.',
   caseDiffers: (typed: string, other: string) => `“${other}” already exists. Case matters: “${typed}” is not the same.`,
   misspelt: (typed: string, site: string) =>
     `“${typed}” is only a label, so no site’s limits apply. Did you mean “${site}”?`,
@@ -55,7 +56,7 @@ const es: typeof en = {
   },
   labelled: (name) => `${name} (sitio)`,
   fieldHint:
-    'Elija un sitio o escriba otro texto. Ese texto no es un sitio: las reglas, las rutas y los usuarios no pueden limitarse a él.',
+    'Dónde está, por ejemplo un edificio. Solo un sitio de la lista puede tener sus propios límites, notificaciones y personas.',
   caseDiffers: (typed, other) => `Ya existe «${other}». Se distinguen las mayúsculas: «${typed}» no es lo mismo.`,
   misspelt: (typed, site) =>
     `«${typed}» es solo una etiqueta, así que no se aplican los límites de ningún sitio. ¿Quería decir «${site}»?`,

@@ -8,7 +8,6 @@ const en = {
   close: 'Close',
   stale: 'Stale',
   notUpdating: 'Not updating',
-  periods: { day: 'Day', week: 'Week', month: 'Month' },
   extent: {
     day: (range: string) => `${range} in 24 h`,
     week: (range: string) => `${range} in 7 days`,
@@ -56,10 +55,10 @@ const en = {
   },
   reach: {
     title: 'Apply to',
-    levels: { device: 'This device', site: 'This site', all: 'Every such sensor' },
+    levels: { device: 'This device', site: 'This site', all: 'All devices' },
     extent: {
-      site: (count: number) => `${count} such ${plural(count, 'sensor', 'sensors')}`,
-      all: (count: number) => `${count} now, and future ones`,
+      site: (name: string, count: number) => `${name}, ${count} ${plural(count, 'device', 'devices')}`,
+      all: (count: number) => `${count} with this value, and future ones`,
     },
     notSet: 'No limit set',
     inForce: 'In force',
@@ -74,6 +73,7 @@ const en = {
       exemption: (source: string) => `Remove the exemption ${source}?`,
     },
     fallsBack: (source: string, condition: string) => `The setting ${source} applies instead: ${condition}.`,
+    beyondNow: 'The current value is already beyond that limit, so expect an alert.',
     effect: {
       limit: 'It raises no more alerts. Readings are still recorded.',
       exemption: 'Any rules that it replaces apply again.',
@@ -94,10 +94,10 @@ const en = {
     `An alert is raised when it ${isState ? 'shows' : 'is'} ${condition}. This limit is set ${source}.`,
   exemptionInForce: (source: string) => `No limit applies, because an exemption is set ${source}.`,
   otherRules: 'Rules that also watch it',
-  severity: 'Severity',
+  severity: 'Severity of the alert',
   notified: {
     title: 'Who is notified',
-    change: 'Change',
+    change: 'Set up notifications',
     kinds: { email: 'Email', push: 'Browser push', webhook: 'App or webhook' },
     nobody: 'Nobody',
     nobodyAtOnce: 'Nobody at once',
@@ -110,24 +110,24 @@ const en = {
     alertMode: (mode: string) => `This device's alerts are marked “${mode}”, so only routes for such alerts send them.`,
   },
   beyondNow: 'The current value is already beyond this limit.',
-  wouldAlertNow: (count: number, total: number) =>
-    `${count} of ${total} ${plural(total, 'device', 'devices')} would alert at ${plural(total, 'its', 'their')} latest reading.`,
+  wouldAlertNow: (count: number, total: number, names: string) =>
+    `${count} of ${total} ${plural(total, 'device', 'devices')} would alert at ${plural(total, 'its', 'their')} latest reading${names && `: ${names}`}.`,
+  doesNotApply: (count: number) =>
+    `It skips ${count} more, with ${plural(count, 'its', 'their')} own setting or another unit.`,
   keepsNearer: 'This device keeps its more specific setting.',
   replacesCondition: (condition: string) => `Until now: ${condition}.`,
   replacesRule: (title: string) => `For this device it replaces “${title}”, which stays as it is for all others.`,
   otherZones:
     'A rule that also covers other zones watches this device. Ask an operator of all zones to set its limits.',
-  save: 'Save limit',
-  saveExemption: 'Save exemption',
-  saved: 'Limit saved',
-  savedWithWarnings: 'Limit saved. Read the warnings above.',
+  save: { limit: 'Save limit', exemption: 'Save exemption' },
+  saved: { limit: 'Limit saved', exemption: 'Exemption saved' },
+  readWarnings: 'Read the warnings above.',
 };
 
 const es: typeof en = {
   close: 'Cerrar',
   stale: 'Desactualizado',
   notUpdating: 'Sin actualizar',
-  periods: { day: 'Día', week: 'Semana', month: 'Mes' },
   extent: {
     day: (range) => `${range} en 24 h`,
     week: (range) => `${range} en 7 días`,
@@ -175,10 +175,10 @@ const es: typeof en = {
   },
   reach: {
     title: 'Aplicar a',
-    levels: { device: 'Este dispositivo', site: 'Este sitio', all: 'Todos los de este tipo' },
+    levels: { device: 'Este dispositivo', site: 'Este sitio', all: 'Todos los dispositivos' },
     extent: {
-      site: (count) => `${count} ${plural(count, 'sensor', 'sensores')} de este tipo`,
-      all: (count) => `${count} ahora, y los futuros`,
+      site: (name, count) => `${name}, ${count} ${plural(count, 'dispositivo', 'dispositivos')}`,
+      all: (count) => `${count} con este valor, y los futuros`,
     },
     notSet: 'Sin límite fijado',
     inForce: 'Vigente',
@@ -193,6 +193,7 @@ const es: typeof en = {
       exemption: (source) => `¿Quitar la exención ${source}?`,
     },
     fallsBack: (source, condition) => `En su lugar se aplica lo fijado ${source}: ${condition}.`,
+    beyondNow: 'El valor actual ya está fuera de ese límite, así que cabe esperar una alerta.',
     effect: {
       limit: 'Deja de emitir alertas. Las lecturas se siguen registrando.',
       exemption: 'Las reglas a las que sustituya vuelven a aplicarse.',
@@ -213,10 +214,10 @@ const es: typeof en = {
     `Se emite una alerta cuando ${isState ? 'indica' : 'está'} ${condition}. Este límite está fijado ${source}.`,
   exemptionInForce: (source) => `No se aplica ningún límite, porque hay una exención ${source}.`,
   otherRules: 'Reglas que también lo vigilan',
-  severity: 'Gravedad',
+  severity: 'Gravedad de la alerta',
   notified: {
     title: 'A quién se notifica',
-    change: 'Cambiar',
+    change: 'Configurar las notificaciones',
     kinds: { email: 'Correo', push: 'Push del navegador', webhook: 'App o webhook' },
     nobody: 'Nadie',
     nobodyAtOnce: 'Nadie de inmediato',
@@ -230,17 +231,17 @@ const es: typeof en = {
       `Las alertas de este dispositivo se marcan como «${mode}», así que solo las envían las rutas para esas alertas.`,
   },
   beyondNow: 'El valor actual ya está fuera de este límite.',
-  wouldAlertNow: (count, total) =>
-    `${count} de ${total} ${plural(total, 'dispositivo', 'dispositivos')} ${plural(count, 'avisaría', 'avisarían')} con su última lectura.`,
+  wouldAlertNow: (count, total, names) =>
+    `${count} de ${total} ${plural(total, 'dispositivo', 'dispositivos')} ${plural(count, 'avisaría', 'avisarían')} con su última lectura${names && `: ${names}`}.`,
+  doesNotApply: (count) => `Omite ${count} más, con ajuste propio u otra unidad.`,
   keepsNearer: 'Este dispositivo conserva su ajuste más específico.',
   replacesCondition: (condition) => `Hasta ahora: ${condition}.`,
   replacesRule: (title) => `En este dispositivo sustituye a «${title}», que no cambia para los demás.`,
   otherZones:
     'Una regla que también abarca otras zonas vigila este dispositivo. Pida a un operador de todas las zonas que fije sus límites.',
-  save: 'Guardar límite',
-  saveExemption: 'Guardar exención',
-  saved: 'Límite guardado',
-  savedWithWarnings: 'Límite guardado. Lea las advertencias de arriba.',
+  save: { limit: 'Guardar límite', exemption: 'Guardar exención' },
+  saved: { limit: 'Límite guardado', exemption: 'Exención guardada' },
+  readWarnings: 'Lea las advertencias de arriba.',
 };
 
 export const valueTexts = computed(() => ({ en, es })[language.value]);

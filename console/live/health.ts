@@ -8,6 +8,9 @@ import { language } from '../i18n/texts.ts';
 /** Pipeline health, polled by the status indicator; undefined while unknown. */
 export const health = signal<HealthResponse | undefined>(undefined);
 
+/** Whether Home lists the findings. The status indicator opens them from any page. */
+export const areFindingsOpen = signal(false);
+
 export async function loadHealth(abort: AbortSignal): Promise<void> {
   try {
     health.value = await callApi(platformApi.getHealth, { query: { language: language.value }, signal: abort });

@@ -61,7 +61,12 @@ const limitPreviewSchema = z.object({
   first_reading_at: timestampSchema.nullable().describe("Of the device's metric, within the last seven days."),
   notified: notifiedSchema,
   watched: z
-    .object({ total: z.int(), outside: z.int(), unchecked: z.int() })
+    .object({
+      total: z.int(),
+      outside: z.int(),
+      unchecked: z.int(),
+      outside_names: z.array(z.string()).describe('The first few.'),
+    })
     .optional()
     .describe(
       'For a site or all devices: how many it would watch, and how many of their latest readings are beyond it.',

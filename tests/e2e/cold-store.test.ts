@@ -267,7 +267,7 @@ test('a cold store is set up and run from the browser', async (t) => {
   await freezer.send(4);
   await shows(page, 'First reading received');
   await openFridge(freezer);
-  await click(page, 'temperature');
+  await click(page, 'Temperature');
   await click(page, 'Freezer,');
   await shows(page, `For this device it replaces “${HEADLINE}”`);
   await saveLimit(page);

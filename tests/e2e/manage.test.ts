@@ -207,7 +207,7 @@ test('whoever is invited for one zone sees that zone alone, in every page, searc
   const leaked = told.filter((text) => text.includes(OWN) || text.includes('Kitchen'));
   assert.deepEqual(leaked, []);
   await viewer.goto(`${platform.consoleUrl}/devices/${OWN}`);
-  await says(viewer, 'This does not exist, or is outside your zones.');
+  await says(viewer, 'This does not exist, or you have no access to it.');
   await viewer.close();
 });
 

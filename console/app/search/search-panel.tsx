@@ -66,7 +66,7 @@ export function SearchPanel({ close }: { readonly close: () => void }) {
         </button>
       </div>
       <div id={`${id}-list`} role="listbox" aria-label={t.results} hidden={!hasResults}>
-        {results.map(({ href, icon, name, detail }, index) => (
+        {results.map(({ href, icon, name, detail, run }, index) => (
           <a
             key={href}
             id={`${id}-${index}`}
@@ -74,7 +74,11 @@ export function SearchPanel({ close }: { readonly close: () => void }) {
             role="option"
             tabIndex={-1}
             aria-selected={index === activeIndex}
-            onClick={close}
+            onClick={(event) => {
+              if (run !== undefined) event.preventDefault();
+              run?.();
+              close();
+            }}
           >
             <Icon name={icon} />
             <span>{name}</span> <small>{detail}</small>

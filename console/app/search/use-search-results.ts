@@ -1,12 +1,16 @@
 import { useEffect, useState } from 'preact/hooks';
 import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
+import { latestReadingsApi } from '../../../contracts/api/endpoints/latest-readings.ts';
+import { metricTitleOf } from '../../../core/text/metric-title.ts';
+import { withQuery } from '../../api/url.ts';
 import { useApi } from '../../api/use-api.ts';
 import type { IconName } from '../../components/icon.tsx';
 import { useZones } from '../../components/use-zones.ts';
 import { searchTexts } from '../../i18n/search.ts';
-import { texts } from '../../i18n/texts.ts';
+import { language, texts } from '../../i18n/texts.ts';
 import { frontPageEntries } from '../nav-entries.ts';
 import { namedPages } from '../pages.tsx';
+import { toggleTheme } from '../theme.ts';
 import { matchNames, type Searchable } from './match-names.ts';
 
 export interface SearchResult extends Searchable {
@@ -14,6 +18,8 @@ export interface SearchResult extends Searchable {
   readonly icon: IconName;
   /** What kind of thing it is, and where it belongs. */
   readonly detail: string;
+  /** Is called in place of following the link. */
+  readonly run?: () => void;
 }
 
 export interface SearchResults {
@@ -46,7 +52,15 @@ function findPages(text: string): readonly SearchResult[] {
       synonyms: synonyms[path],
     }));
   const all = [...front, ...others];
-  return text === '' ? all : matchNames(all, text);
+  const themeSwitch: SearchResult = {
+    href: '#theme',
+    icon: 'theme',
+    name: frame.theme,
+    detail: '',
+    synonyms: synonyms['theme'],
+    run: toggleTheme,
+  };
+  return text === '' ? all : matchNames([...all, themeSwitch], text);
 }
 
 function useSiteResults(text: string): SearchResults {
@@ -95,9 +109,30 @@ function useDeviceResults(text: string): SearchResults {
   return { results, state: found.error.value === undefined ? 'loading' : 'failed' };
 }
 
-/** Devices come last, because they arrive last and must not move the selection. */
+/** The metric that matches best, as a comparison of the first devices that send it. */
+function useMetricResults(text: string): SearchResults {
+  const scope = useApi(devicesApi.getScope, { query: {} });
+  const metrics = (scope.data.value?.metrics ?? [])
+    .filter(({ numeric }) => numeric)
+    .map(({ name }) => ({ metric: name, name: metricTitleOf(name, language.value), synonyms: name }));
+  const [match] = matchNames(metrics, text);
+  const query = { metric: [match?.metric ?? ''], limit: MAX_DEVICES };
+  const latest = useApi(latestReadingsApi.list, { query, enabled: match !== undefined });
+  if (text === '') return { results: [], state: 'complete' };
+
+  const awaited = match === undefined ? scope : latest;
+  if (awaited.error.value !== undefined) return { results: [], state: 'failed' };
+  if (awaited.current() === undefined) return { results: [], state: 'loading' };
+  const devices = latest.current()?.items.map(({ device }) => device) ?? [];
+  if (match === undefined || devices.length === 0) return { results: [], state: 'complete' };
+  const href = withQuery('/compare', { devices: devices.join(','), metric: match.metric });
+  const detail = searchTexts.value.chartOf(devices.length);
+  return { results: [{ href, icon: 'next', name: match.name, detail }], state: 'complete' };
+}
+
+/** Devices and metrics come last, because they arrive last and must not move the selection. */
 export function useSearchResults(text: string): SearchResults {
-  const loaded = [useSiteResults(text), useDeviceResults(text)];
+  const loaded = [useSiteResults(text), useDeviceResults(text), useMetricResults(text)];
   const incomplete = loaded.find(({ state }) => state !== 'complete');
   return {
     results: [...findPages(text), ...loaded.flatMap(({ results }) => results)],

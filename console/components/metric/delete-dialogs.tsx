@@ -6,6 +6,7 @@ import { chartTexts } from '../../i18n/charts.ts';
 import { correctionTexts } from '../../i18n/corrections.ts';
 import type { TimeRange } from '../chart/chart-model.ts';
 import { SelectField, TextField } from '../form.tsx';
+import { ExtremeButtons } from './extreme-buttons.tsx';
 import { findMetric, labelOf, labelWithName, type MetricDialogProps } from './metric-actions.ts';
 import { VoidDialog } from './void-dialog.tsx';
 
@@ -23,12 +24,18 @@ export function DeleteReadingsDialog({ range, ...props }: MetricDialogProps & { 
   const latestAt = findMetric(device, metric)?.at;
   const latestMs = latestAt ? Date.parse(latestAt) : serverNowMs();
   const [fromMs, toMs] = range ?? [latestMs, latestMs + 1];
-  const [initial] = useState({ from: toMinute(fromMs, Math.floor), to: toMinute(toMs, Math.ceil) });
+  const [initial, setInitial] = useState({ from: toMinute(fromMs, Math.floor), to: toMinute(toMs, Math.ceil) });
   const [from, setFrom] = useState(toLocalInput(initial.from));
   const [to, setTo] = useState(toLocalInput(initial.to));
   const start = parseLocalInput(from, initial.from);
   const end = parseLocalInput(to, initial.to);
   const bounds = start <= end ? { from: new Date(start).toISOString(), to: new Date(end).toISOString() } : undefined;
+  const chooseMinute = (atMs: number): void => {
+    const minuteMs = toMinute(atMs, Math.floor);
+    setInitial({ from: minuteMs, to: minuteMs + MINUTE_MS });
+    setFrom(toLocalInput(minuteMs));
+    setTo(toLocalInput(minuteMs + MINUTE_MS));
+  };
   const names = new Set([
     ...device.metrics.map(({ name }) => name),
     ...(device.merges ?? []).map((each) => each.metric),
@@ -41,6 +48,7 @@ export function DeleteReadingsDialog({ range, ...props }: MetricDialogProps & { 
         options={[...names].map((name) => [name, labelWithName(device, name)])}
         onValueChange={setMetric}
       />
+      {range === undefined && <ExtremeButtons device={device.id} metric={metric} onChoose={chooseMinute} />}
       <div class="void-period">
         <TextField label={t.from} type="datetime-local" required value={from} onValueChange={setFrom} />
         <TextField label={t.to} type="datetime-local" required value={to} onValueChange={setTo} />

@@ -4,6 +4,7 @@ import { voidsApi } from '../../../contracts/api/endpoints/voids.ts';
 import type { MetricChange } from '../../../contracts/api/metrics.ts';
 import type { ReadingVoid } from '../../../contracts/api/voids.ts';
 import { devicePathParam } from '../../../core/identity/derive-device-id.ts';
+import { metricTitleOf } from '../../../core/text/metric-title.ts';
 import { ApiError } from '../../api/api-error.ts';
 import { callApi } from '../../api/api.ts';
 import { serverNowMs } from '../../api/clock.ts';
@@ -11,7 +12,7 @@ import { hasRole } from '../../api/permissions.ts';
 import { showErrorToast, showToast } from '../../app/toast.tsx';
 import { formatDateTime } from '../../format/times.ts';
 import { correctionTexts } from '../../i18n/corrections.ts';
-import { userLocale } from '../../i18n/texts.ts';
+import { language, userLocale } from '../../i18n/texts.ts';
 
 export interface MetricProps {
   readonly device: Device;
@@ -28,6 +29,9 @@ export const mayDeleteReadings = (): boolean => hasRole('admin');
 
 export const findMetric = ({ metrics }: Device, metric: string) => metrics.find(({ name }) => name === metric);
 export const labelOf = (device: Device, metric: string): string => findMetric(device, metric)?.label ?? metric;
+/** A metric's heading, as on Home. */
+export const titleOf = (metric: string, label: string | undefined): string =>
+  label ?? metricTitleOf(metric, language.value);
 /** For a choice between metrics, whose labels may be equal. */
 export function labelWithName(device: Device, metric: string): string {
   const label = labelOf(device, metric);

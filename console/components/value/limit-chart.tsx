@@ -10,7 +10,7 @@ import { LimitHandle, topOf } from './limit-handle.tsx';
 import { describeSource } from './limit-text.ts';
 import type { ShownValue } from './shown-value.ts';
 
-/** The share of the readings' span that is kept free on each side, so that there is room to drag a limit to. */
+/** The share of the span of readings and limits that is kept free on each side, so that there is room to drag a limit to. */
 const HEADROOM = 0.25;
 const CHART_HEIGHT_PX = 210;
 
@@ -32,6 +32,13 @@ const toSpan = ({ at, ended_at: endedAt, severity }: BacktestAlert): ChartSpan =
   colour: severity.toLowerCase(),
 });
 
+function withHeadroom(values: readonly number[]): readonly number[] {
+  const low = Math.min(...values);
+  const high = Math.max(...values);
+  const margin = (high - low || Math.abs(high) || 1) * HEADROOM;
+  return [low - margin, high + margin];
+}
+
 /** A value's readings with the limit in force, and a handle for each side of the draft. */
 export function LimitChart({ shown: { device, probe }, lane, range, limit, draft, alerts, onMove }: LimitChartProps) {
   const t = valueTexts.value;
@@ -47,13 +54,9 @@ export function LimitChart({ shown: { device, probe }, lane, range, limit, draft
   };
   const isDraggable = draft?.isExempt === false && !lane.isBoolean;
   const drafted = isDraggable ? SIDES.flatMap((side) => draftedAt(side) ?? []) : [];
-  const padded = useMemo(() => {
-    const [low, high] = extentOf(lane.lines);
-    if (low > high) return [convertTo(lane.unit, probe.unit, Number(probe.value))];
-    const margin = (high - low || Math.abs(high) || 1) * HEADROOM;
-    return [low - margin, high + margin];
-  }, [lane]);
-  const covered = frozen ?? [...padded, ...inForce, ...drafted];
+  const [low, high] = useMemo(() => extentOf(lane.lines), [lane]);
+  const readings = low > high ? [convertTo(lane.unit, probe.unit, Number(probe.value))] : [low, high];
+  const covered = frozen ?? withHeadroom([...readings, ...inForce, ...drafted]);
   const lanes = useMemo(() => [{ ...lane, covered }], [lane, covered.join()]);
   const spans = useMemo(() => (alerts ?? []).map(toSpan), [alerts]);
   const drawLimits = (scale: ValueScale) => (

@@ -7,7 +7,8 @@ import { severitySchema } from '../../../core/alerts/alert.ts';
 import type { LimitLevel } from '../../../core/detection/rules/exceptions.ts';
 import { callApi } from '../../api/api.ts';
 import { showToast } from '../../app/toast.tsx';
-import { language, texts } from '../../i18n/texts.ts';
+import { isAmbiguousNumber } from '../../format/duration-text.ts';
+import { language, texts, userLocale } from '../../i18n/texts.ts';
 import { valueTexts } from '../../i18n/value.ts';
 import { Select } from '../form.tsx';
 import { useAction } from '../use-action.ts';
@@ -30,12 +31,22 @@ interface LimitEditorProps {
   readonly close: () => void;
 }
 
+/** Writes a bound as the chart beside it does, unless its comma could then be taken to separate thousands. */
+function withDecimalMark(bound: string): string {
+  const withComma = bound.replace('.', ',');
+  const usesComma = (0.5).toLocaleString(userLocale.value.locale).includes(',');
+  return usesComma && !isAmbiguousNumber(withComma) ? withComma : bound;
+}
+
 /** The panel's content for somebody who may set the limit. It shows what a draft would do before it is saved. */
 export function LimitEditor({ shown, alerting, corrections, onChanged, close }: LimitEditorProps) {
   const t = valueTexts.value;
   const { device, probe } = shown;
   const formId = useId();
-  const [draft, setDraft] = useState(() => initialDraft(probe, alerting));
+  const [draft, setDraft] = useState<LimitDraft>(() => {
+    const initial = initialDraft(probe, alerting);
+    return { ...initial, above: withDecimalMark(initial.above), below: withDecimalMark(initial.below) };
+  });
   const [level, setLevel] = useState<LimitLevel>('device');
   const [saved, setSaved] = useState<{ readonly body: string; readonly warnings: readonly string[] }>();
   const change = (fields: Partial<LimitDraft>): void => setDraft((before) => ({ ...before, ...fields }));
@@ -52,6 +63,7 @@ export function LimitEditor({ shown, alerting, corrections, onChanged, close }: 
   const backtest = useWeekBacktest(preview);
   const savedWarnings = saved !== undefined && saved.body === JSON.stringify(body) ? saved.warnings : undefined;
 
+  const kind = draft.isExempt ? 'exemption' : 'limit';
   const action = useAction(describeFailure);
   // A wider limit is saved only after the user could read how many devices it would alert on.
   const isPreviewed = level === 'device' || check.current !== undefined || check.error !== undefined;
@@ -59,11 +71,13 @@ export function LimitEditor({ shown, alerting, corrections, onChanged, close }: 
     if (body === undefined) return;
     const { warnings } = await callApi(limitsApi.set, { query: { language: language.value }, body });
     onChanged();
-    if (warnings.length > 0) {
+    // An exemption's form is short, so its warnings were in view. A limit's can be below the fold.
+    const read = draft.isExempt ? (check.current?.warnings ?? []) : [];
+    if (warnings.some((warning) => !read.includes(warning))) {
       setSaved({ body: JSON.stringify(body), warnings });
       return;
     }
-    showToast(t.saved);
+    showToast(t.saved[kind]);
     close();
   };
   return (
@@ -73,7 +87,7 @@ export function LimitEditor({ shown, alerting, corrections, onChanged, close }: 
           {...{ shown, draft }}
           limit={alerting.limit}
           alerts={backtest.result?.told}
-          onMove={(side, bound) => change({ [side]: String(bound) })}
+          onMove={(side, bound) => change({ [side]: withDecimalMark(String(bound)) })}
         />
         <form
           id={formId}
@@ -122,14 +136,18 @@ export function LimitEditor({ shown, alerting, corrections, onChanged, close }: 
         {action.error !== undefined && <p role="alert">{action.error}</p>}
         <p role="status">
           {savedWarnings
-            ? t.savedWithWarnings
+            ? `${t.saved[kind]}. ${t.readWarnings}`
             : check.current && describeEffect(check.current, { probe, draft, alerting })}
         </p>
         <button type="button" class="btn bare" onClick={close}>
           {savedWarnings ? t.close : texts.value.frame.cancel}
         </button>
-        <button class="btn main" form={formId} disabled={body === undefined || !isPreviewed}>
-          {draft.isExempt ? t.saveExemption : t.save}
+        <button
+          class="btn main"
+          form={formId}
+          disabled={body === undefined || !isPreviewed || savedWarnings !== undefined}
+        >
+          {t.save[kind]}
         </button>
       </div>
     </>

@@ -11,6 +11,7 @@ import { describeLimit } from './limit-text.ts';
 import type { Probe } from './probe.ts';
 
 const NEAREST_FIRST: readonly LimitLevel[] = ['device', 'site', 'all'];
+const SENTENCE_END = /[.?!]$/;
 
 export const describeFailure = (error: unknown): string =>
   error instanceof ApiError && error.status === 403 ? valueTexts.value.otherZones : describeError(error);
@@ -31,8 +32,15 @@ export function describeEffect(
   const keepsNearer = NEAREST_FIRST.indexOf(limit.limit_for) > NEAREST_FIRST.indexOf(inForce?.limit_for ?? 'all');
   const watched = preview?.watched;
   if (watched !== undefined) {
-    const unchecked = watched.unchecked > 0 && limitTexts.value.unchecked(watched.unchecked);
-    return [t.wouldAlertNow(watched.outside, watched.total), unchecked, keepsNearer && t.keepsNearer]
+    const { outside, total, outside_names: names } = watched;
+    const listed = outside > names.length ? [...names, '…'] : names;
+    const others = (alerting.levels.find(({ limit_for: level }) => level === limit.limit_for)?.devices ?? 0) - total;
+    return [
+      t.wouldAlertNow(outside, total, listed.join(', ')),
+      watched.unchecked > 0 && limitTexts.value.unchecked(watched.unchecked),
+      others > 0 && t.doesNotApply(others),
+      keepsNearer && t.keepsNearer,
+    ]
       .filter(Boolean)
       .join(' ');
   }
@@ -43,6 +51,9 @@ export function describeEffect(
   const before = inForce && describeLimit(inForce, probe);
   return before === null || before === after ? '' : t.replacesCondition(before);
 }
+
+/** The server's warnings have no full stop. */
+const asSentence = (text: string): string => (SENTENCE_END.test(text) ? text : `${text}.`);
 
 interface LimitNotesProps {
   readonly level: LimitLevel;
@@ -66,7 +77,7 @@ export function LimitNotes({ level, check, error, savedWarnings }: LimitNotesPro
     <div ref={element} class="value-notes" role="status">
       {warnings.map((warning) => (
         <p key={warning} class="flagged">
-          <Icon name="moderate" /> {warning}
+          <Icon name="moderate" /> {asSentence(warning)}
         </p>
       ))}
       {replaced?.map(({ rule, headline }) => (

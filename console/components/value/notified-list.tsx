@@ -27,7 +27,6 @@ export function NotifiedList({ notified, status, children }: NotifiedListProps) 
       <div>
         <h3>{t.title}</h3>
         {children}
-        {hasRole('admin') && <a href="/settings/channels">{t.change}</a>}
       </div>
       <ul>
         {channels.map((channel, index) => (
@@ -44,6 +43,11 @@ export function NotifiedList({ notified, status, children }: NotifiedListProps) 
           </li>
         )}
       </ul>
+      {hasRole('admin') && (
+        <p class="small">
+          <a href="/settings/channels">{t.change}</a>
+        </p>
+      )}
       {status !== 'Actual' && <p class="small quiet">{t.alertMode(texts.value.status[status])}</p>}
     </div>
   );

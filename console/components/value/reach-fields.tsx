@@ -10,6 +10,7 @@ import { valueTexts } from '../../i18n/value.ts';
 import { capitalise } from '../../live/health.ts';
 import { Dialog } from '../dialog.tsx';
 import { Checkbox } from '../form.tsx';
+import { initialDraft, isBeyondDraft } from './limit-draft.ts';
 import { describeLimit, describeLimitInForce, describeSource } from './limit-text.ts';
 import type { ShownValue } from './shown-value.ts';
 
@@ -35,8 +36,10 @@ export function ReachFields({ shown, alerting, level, isExempt, ...on }: ReachFi
   const above = levels.slice(chosen + 1).flatMap(({ limit }) => limit ?? []);
   const isDeviceWatched = inForce !== null || alerting.other_rules.some(({ band }) => band !== null);
   const hasSomethingToReplace = level === 'device' ? isDeviceWatched : above.length > 0;
-  const describeExtent = (each: LimitLevel, count: number): string =>
-    each === 'device' ? (device.name ?? device.id) : t.extent[each](count);
+  const describeExtent = (each: LimitLevel, count: number): string => {
+    if (each === 'device') return device.name ?? device.id;
+    return each === 'site' ? t.extent.site(device.site ?? '', count) : t.extent.all(count);
+  };
   return (
     <fieldset class="value-reach">
       <legend>{t.title}</legend>
@@ -59,22 +62,30 @@ export function ReachFields({ shown, alerting, level, isExempt, ...on }: ReachFi
         {level !== 'all' && hasSomethingToReplace && (
           <Checkbox label={t.exempt[level]} checked={isExempt} onToggle={on.onExemptChange} />
         )}
-        {own && !own.shared && <RemoveButton {...{ shown }} limit={own} next={above[0]} onRemoved={on.onRemoved} />}
+        {own && !own.shared && (
+          <RemoveButton {...{ shown, alerting }} limit={own} next={above[0]} onRemoved={on.onRemoved} />
+        )}
       </div>
     </fieldset>
   );
 }
 
-interface RemoveButtonProps extends Pick<ReachFieldsProps, 'shown' | 'onRemoved'> {
+interface RemoveButtonProps extends Pick<ReachFieldsProps, 'shown' | 'alerting' | 'onRemoved'> {
   readonly limit: Limit;
   /** The limit further up. */
   readonly next: Limit | undefined;
 }
 
-function RemoveButton({ shown: { device, probe }, limit, next, onRemoved }: RemoveButtonProps) {
+function RemoveButton({ shown: { device, probe }, alerting, limit, next, onRemoved }: RemoveButtonProps) {
   const t = valueTexts.value.removal;
   const [isAsking, setAsking] = useState(false);
   const kind = limit.exempt ? 'exemption' : 'limit';
+  const describeFallback = (fallback: Limit): string => {
+    const applies = t.fallsBack(describeSource(fallback, device), describeLimit(fallback, probe));
+    const takesOver = limit.rule === alerting.limit?.rule && !fallback.exempt;
+    const isBeyond = takesOver && isBeyondDraft(probe, initialDraft(probe, { ...alerting, limit: fallback }));
+    return isBeyond ? `${applies} ${t.beyondNow}` : applies;
+  };
   const remove = async (): Promise<void> => {
     await callApi(rulesApi.delete, { params: { id: limit.rule } });
     showToast(t.done[kind]);
@@ -88,7 +99,7 @@ function RemoveButton({ shown: { device, probe }, limit, next, onRemoved }: Remo
       {isAsking && (
         <Dialog
           title={t.title[kind](describeSource(limit, device))}
-          hint={next ? t.fallsBack(describeSource(next, device), describeLimit(next, probe)) : t.effect[kind]}
+          hint={next ? describeFallback(next) : t.effect[kind]}
           submitLabel={t.button[kind]}
           onSubmit={remove}
           onClose={() => setAsking(false)}

@@ -66,17 +66,17 @@ export function ValueHistory(props: Omit<LimitChartProps, 'lane' | 'range'>) {
     <>
       <div class="value-reading" data-stale={isOutdated || undefined}>
         <b class={isText ? 'text' : undefined}>{formatValue(probe.value, probe.unit, probe.metric)}</b>{' '}
+        <SegmentedControl
+          label={texts.value.device.timeRange}
+          value={period}
+          choices={PERIODS.map((value) => ({ value, text: texts.value.device.timeRanges[value] }))}
+          onChange={setPeriod}
+        />
         <span class="soft">
           {isOutdated && <Icon name="clock" />} {isOutdated && `${shown.isUnreachable ? t.notUpdating : t.stale} · `}
           {at !== null && <Age at={at} />}
           {extent !== undefined && ` · ${extent}`}
         </span>
-        <SegmentedControl
-          label={texts.value.device.timeRange}
-          value={period}
-          choices={PERIODS.map((value) => ({ value, text: t.periods[value] }))}
-          onChange={setPeriod}
-        />
       </div>
       {isText ? (
         <StateStrip

@@ -4,15 +4,13 @@ import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
 import { limitsApi } from '../../../contracts/api/endpoints/rules.ts';
 import { isEarthquakeAlert } from '../../../core/alerts/is-earthquake.ts';
 import { devicePathParam, devicePathSegment } from '../../../core/identity/derive-device-id.ts';
-import { metricTitleOf } from '../../../core/text/metric-title.ts';
 import { useApi } from '../../api/use-api.ts';
 import { Toasts } from '../../app/toast.tsx';
-import { language } from '../../i18n/texts.ts';
 import { valueTexts } from '../../i18n/value.ts';
 import { activeAlerts } from '../../live/active-alerts.ts';
 import { AsyncContent } from '../async-content.tsx';
 import { Icon } from '../icon.tsx';
-import { findMetric, mayChangeMetrics } from '../metric/metric-actions.ts';
+import { findMetric, mayChangeMetrics, titleOf } from '../metric/metric-actions.ts';
 import { MetricCorrections } from '../metric/metric-corrections.tsx';
 import { LimitEditor } from './limit-editor.tsx';
 import { LimitSummary } from './limit-summary.tsx';
@@ -87,7 +85,7 @@ export function ValuePanel({ deviceId, metric, onClose, onChange }: ValuePanelPr
   return (
     <dialog ref={element} class="value-panel" aria-labelledby={titleId} closedby="any" onClose={onClose}>
       <div class="value-head">
-        <h2 id={titleId}>{latest?.label ?? metricTitleOf(metric, language.value)}</h2>
+        <h2 id={titleId}>{titleOf(metric, latest?.label)}</h2>
         {device && <DeviceName device={device} />}
         <button type="button" class="btn bare square" aria-label={t.close} onClick={close}>
           <Icon name="cross" />

@@ -33,7 +33,7 @@ export const signIn = {
   codeExpired: 'Sign-in timed out. Sign in again, or request a new link.',
 
   joinTitle: 'Create your account',
-  invitationGrant: (role: string, zones: string) => `Role: ${role}. Zones: ${zones}.`,
+  invitationGrant: (role: string, zones: string) => `Role: ${role}. Access: ${zones}.`,
   username: 'Username',
   usernameHint: 'Lowercase letters, digits and . _ -',
   usernameTaken: 'This username is taken. Choose another one.',

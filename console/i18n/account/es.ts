@@ -35,7 +35,7 @@ export const signIn: typeof english.signIn = {
   codeExpired: 'El inicio de sesión caducó. Vuelva a iniciar sesión o solicite otro enlace.',
 
   joinTitle: 'Cree su cuenta',
-  invitationGrant: (role, zones) => `Rol: ${role}. Zonas: ${zones}.`,
+  invitationGrant: (role, zones) => `Rol: ${role}. Acceso: ${zones}.`,
   username: 'Nombre de usuario',
   usernameHint: 'Minúsculas, cifras y . _ -',
   usernameTaken: 'Este nombre de usuario ya existe. Elija otro.',

@@ -37,6 +37,7 @@ export const people = {
   noMatchesHint: 'Search covers names, email addresses and the Access column.',
   showAll: 'Show all',
 
+  ownAccess: 'API access',
   tokens: 'API tokens',
   newToken: 'New token',
   tokenName: 'Name',

@@ -36,6 +36,7 @@ export const people: typeof english = {
   noMatchesHint: 'La búsqueda incluye nombres, correos y la columna Acceso.',
   showAll: 'Mostrar todas',
 
+  ownAccess: 'Acceso a la API',
   tokens: 'Tokens de API',
   newToken: 'Nuevo token',
   tokenName: 'Nombre',

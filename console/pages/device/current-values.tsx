@@ -8,6 +8,7 @@ import { useApi } from '../../api/use-api.ts';
 import { Age } from '../../components/age.tsx';
 import { describeBand } from '../../components/band-text.ts';
 import { Icon } from '../../components/icon.tsx';
+import { titleOf } from '../../components/metric/metric-actions.ts';
 import { isTemperature, type Probe } from '../../components/value/probe.ts';
 import { ValuePanel } from '../../components/value/value-panel.tsx';
 import { formatValue } from '../../format/values.ts';
@@ -92,8 +93,8 @@ function CurrentValue({ current, onOpen }: { readonly current: Value; readonly o
   return (
     <li data-stale={stale || undefined}>
       <button type="button" aria-haspopup="dialog" onClick={onOpen}>
-        <span class="soft name" title={label && metric}>
-          {label ?? metric} <Icon name="next" />
+        <span class="soft name" title={metric}>
+          {titleOf(metric, label)} <Icon name="next" />
         </span>
         <b class={typeof value === 'string' ? 'text' : undefined}>{formatValue(value, unit, metric)}</b>
         {stale && at !== null && (

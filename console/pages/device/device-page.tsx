@@ -78,7 +78,6 @@ export function DevicePage({ id: segment }: { readonly id: string }) {
   const actions = mayCall(devicesApi.update) && (
     <div class="device-actions">
       <Actions current={current} loaded={loaded} dialog={dialog} open={open} />
-      {hasRole('admin') && <EraseButton device={device} />}
     </div>
   );
   return (
@@ -112,6 +111,7 @@ export function DevicePage({ id: segment }: { readonly id: string }) {
         </div>
         <DeviceDetailsPanel device={device} />
       </div>
+      {mayCall(devicesApi.update) && <RareActions device={device} open={open} />}
       <details class="disclosure">
         <summary>{limitTexts.value.diagnostics}</summary>
         <div class="cols">
@@ -161,23 +161,11 @@ function Actions({ current, loaded, dialog, open }: ActionsProps) {
           {texts.value.lifeCycle.startMaintenance}
         </button>
       )}
-      {hasValidKey(current.data) && (
-        <button class="btn" onClick={() => open('replace')}>
-          {texts.value.lifeCycle.replace}
-        </button>
-      )}
-      {state === 'disabled' ? (
+      {state === 'disabled' && (
         <button class="btn" onClick={() => void updateDevice(current, { disabled: false }, loaded)}>
           {t.enable}
         </button>
-      ) : (
-        <button class="btn" onClick={() => open('disable')}>
-          {t.disable}
-        </button>
       )}
-      <button class="btn" onClick={() => open('retire')}>
-        {t.retire}
-      </button>
       {dialog === 'edit' && <EditDeviceDialog current={current} loaded={loaded} onClose={close} />}
       {dialog === 'maintenance' && (
         <MaintenanceDialog
@@ -208,6 +196,32 @@ function Actions({ current, loaded, dialog, open }: ActionsProps) {
         />
       )}
     </>
+  );
+}
+
+/** These take the device out of service, so they are kept away from the everyday buttons. */
+function RareActions({ device, open }: { readonly device: Device } & Pick<ActionsProps, 'open'>) {
+  const t = texts.value.device;
+  const isRetired = device.retired_at !== null;
+  return (
+    <div class="toolbar">
+      {!isRetired && hasValidKey(device) && (
+        <button class="btn" onClick={() => open('replace')}>
+          {texts.value.lifeCycle.replace}
+        </button>
+      )}
+      {!isRetired && device.state !== 'disabled' && (
+        <button class="btn" onClick={() => open('disable')}>
+          {t.disable}
+        </button>
+      )}
+      {!isRetired && (
+        <button class="btn" onClick={() => open('retire')}>
+          {t.retire}
+        </button>
+      )}
+      {hasRole('admin') && <EraseButton device={device} />}
+    </div>
   );
 }
 

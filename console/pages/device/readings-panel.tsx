@@ -8,6 +8,7 @@ import { EmptyState, AsyncContent } from '../../components/async-content.tsx';
 import {
   ChartAlertLinks,
   rangeCovering,
+  RANGES,
   useChartRange,
   type RangeName,
 } from '../../components/chart/chart-controls.tsx';
@@ -23,10 +24,12 @@ import { StateStrip } from '../../components/chart/state-strip.tsx';
 import { TimeChart } from '../../components/chart/time-chart.tsx';
 import { Panel } from '../../components/layout.tsx';
 import { DeleteSelection } from '../../components/metric/delete-selection.tsx';
+import { titleOf } from '../../components/metric/metric-actions.ts';
 import { formatDateTime } from '../../format/times.ts';
 import { chartTexts } from '../../i18n/charts.ts';
 import { correctionTexts } from '../../i18n/corrections.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
+import { isMotion } from '../gateways/gateway-status.tsx';
 
 /** Each strip polls by itself. */
 const MAX_STRIPS = 6;
@@ -34,13 +37,15 @@ const MAX_STRIPS = 6;
 const newestReadingMs = ({ metrics }: Device): number =>
   Math.max(...metrics.map(({ at }) => (at === null ? -Infinity : Date.parse(at))));
 
-/** A slow sensor starts with a range that shows several readings, and an offline one with its last. */
+/** A sensor starts with up to a day, a slow one with several readings, and an offline one with its last. */
 function initialRangeOf(device: Device): RangeName {
   const newestMs = newestReadingMs(device);
   if (!Number.isFinite(newestMs)) return 'minutes';
   const intervalMs = (device.report_interval_s ?? device.learned_interval_s ?? 0) * 1000;
   const historyMs = serverNowMs() - Date.parse(device.created_at);
-  return rangeCovering(Math.max(serverNowMs() - newestMs, Math.min(historyMs, intervalMs * 30)));
+  const usualMs = device.metrics.some(({ name }) => isMotion(name)) ? 0 : RANGES.day.lengthMs / 2;
+  const wantedMs = Math.max(usualMs, intervalMs * 30);
+  return rangeCovering(Math.max(serverNowMs() - newestMs, Math.min(historyMs, wantedMs)));
 }
 
 interface ReadingsPanelProps {
@@ -107,7 +112,7 @@ export function ReadingsPanel({ device, revision, onChanged }: ReadingsPanelProp
         <div class="chart-frame text-history">
           {textMetrics.slice(0, MAX_STRIPS).map(({ name, label }) => (
             <div key={name}>
-              <h3>{label ?? name}</h3>
+              <h3>{titleOf(name, label)}</h3>
               <StateStrip device={device.id} metric={name} period={{ ...period, key: `${period.key} ${revision}` }} />
             </div>
           ))}
@@ -137,7 +142,8 @@ function ReadingsChart({ device, range, readings, alerts, thresholds, onZoom }: 
     const shown = readings.series.filter(({ hidden, metric }) => !hidden || alerting.includes(metric));
     const all = shown.map((series) => {
       const limits = thresholds?.filter(({ metric }) => metric === series.metric);
-      return toChartLane([{ readings, series }], limits);
+      const label = titleOf(series.metric, series.label);
+      return toChartLane([{ readings, series: { ...series, label } }], limits);
     });
     return withSharedAxisSpans(all.filter(hasChartData));
   }, [readings, alerts, thresholds, locale]);

@@ -3,8 +3,10 @@ import { deviceIdSchema, type DeviceListItem } from '../../../contracts/api/devi
 import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
 import { deriveDeviceId, RESERVED_DEVICE_IDS } from '../../../core/identity/derive-device-id.ts';
 import { callApi } from '../../api/api.ts';
+import { hasGlobalRole } from '../../api/permissions.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { navigate } from '../../app/router.ts';
+import { BehindMore } from '../../components/behind-more.tsx';
 import { CopyableCode } from '../../components/copyable-code.tsx';
 import { CaseWarnings } from '../../components/case-warnings.tsx';
 import { Form, SelectField, TextField } from '../../components/form.tsx';
@@ -121,6 +123,11 @@ export function AddDeviceDrawer({ onAdded }: { readonly onAdded: () => void }) {
       {/* Stays mounted, so that the map keeps its view for the next device. */}
       <div hidden={added !== undefined}>
         <Form class="steps" onSubmit={() => void (method === 'here' && idError === undefined && !isBusy && run(add))}>
+          {hasGlobalRole('operator') && (
+            <p class="small soft">
+              {lifeCycle.gatewayQuestion} <a href="/gateways">{lifeCycle.useGateway}</a>
+            </p>
+          )}
           <TextField
             label={labels.name}
             hint={similar.some((each) => each.name === name) ? lifeCycle.nameExists(name) : undefined}
@@ -158,26 +165,30 @@ export function AddDeviceDrawer({ onAdded }: { readonly onAdded: () => void }) {
             />
           )}
           <SiteField value={draft.site} onChange={(site) => edit({ site })} />
-          <TextField
-            label={labels.owner}
-            maxLength={MAX_TEXT_LENGTH}
-            value={draft.owner}
-            onValueChange={(owner) => edit({ owner })}
-          />
-          <TextField
-            label={labels.tags}
-            hint={labels.tagsHint}
-            pattern={TAGS_PATTERN}
-            value={draft.tags}
-            onValueChange={(tags) => edit({ tags })}
-          />
-          <CaseWarnings tags={parseTags(draft.tags)} />
-          <PositionField
-            device={`#${tokens.length}`}
-            hint={isMotion ? lifeCycle.needsPosition : undefined}
-            value={draft.position}
-            onChange={(position) => edit({ position })}
-          />
+          <BehindMore unless={isMotion} label={lifeCycle.moreFields}>
+            <div class="more-fields">
+              <TextField
+                label={labels.owner}
+                maxLength={MAX_TEXT_LENGTH}
+                value={draft.owner}
+                onValueChange={(owner) => edit({ owner })}
+              />
+              <TextField
+                label={labels.tags}
+                hint={labels.tagsHint}
+                pattern={TAGS_PATTERN}
+                value={draft.tags}
+                onValueChange={(tags) => edit({ tags })}
+              />
+              <CaseWarnings tags={parseTags(draft.tags)} />
+              <PositionField
+                device={`#${tokens.length}`}
+                hint={isMotion ? lifeCycle.needsPosition : undefined}
+                value={draft.position}
+                onChange={(position) => edit({ position })}
+              />
+            </div>
+          </BehindMore>
           <SegmentedControl
             label={t.setupMethod}
             value={method}

@@ -1,11 +1,11 @@
-import { useState } from 'preact/hooks';
+import { useEffect } from 'preact/hooks';
 import type { HealthFinding } from '../../../contracts/api/health.ts';
 import { hasRole } from '../../api/permissions.ts';
 import { Icon } from '../../components/icon.tsx';
 import { gatewayTexts } from '../../i18n/gateways/texts.ts';
 import { healthTexts } from '../../i18n/health.ts';
 import { homeTexts } from '../../i18n/home.ts';
-import { capitalise, health } from '../../live/health.ts';
+import { areFindingsOpen, capitalise, health } from '../../live/health.ts';
 import { overview } from '../../live/overview.ts';
 import { FINDING_ICONS, Findings } from '../overview/findings.tsx';
 import { isInChecklist } from '../overview/setup-checklist.tsx';
@@ -17,14 +17,20 @@ const LEVELS: readonly HealthFinding['level'][] = ['problem', 'unknown', 'warnin
  * that alerts may not be raised.
  */
 export function Advice() {
-  const [isOpen, setOpen] = useState(false);
+  const isOpen = areFindingsOpen.value;
+  useEffect(() => () => void (areFindingsOpen.value = false), []);
   const levels = hasRole('operator') ? LEVELS : LEVELS.slice(0, 1);
   const findings = health.value?.findings.filter((finding) => !isInChecklist(finding)) ?? [];
   const [first, ...others] = levels.flatMap((level) => findings.filter((finding) => finding.level === level));
   if (first === undefined) return null;
   return (
     <>
-      <button class="pill advice" data-finding={first.level} aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+      <button
+        class="pill advice"
+        data-finding={first.level}
+        aria-expanded={isOpen}
+        onClick={() => (areFindingsOpen.value = !isOpen)}
+      >
         <Icon name={FINDING_ICONS[first.level]} />
         <span>{capitalise(first.title, first.device_names)}</span>
         {others.length > 0 && <b>{healthTexts.value.andMore(others.length)}</b>}

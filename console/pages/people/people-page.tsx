@@ -24,7 +24,7 @@ export function PeoplePage() {
   return (
     <PageLayout
       class="people"
-      title={t.title}
+      title={isAdmin ? t.title : t.ownAccess}
       header={found !== undefined && <span class="soft">{t.summary(found.length, writing)}</span>}
     >
       <div class="cols">

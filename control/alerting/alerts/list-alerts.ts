@@ -3,6 +3,7 @@ import { z } from 'zod';
 import type { Alert, DailyAlertCounts, alertsQuerySchema } from '../../../contracts/api/alerts.ts';
 import type { Severity } from '../../../core/alerts/alert.ts';
 import { successResult } from '../../../core/result.ts';
+import { foldText } from '../../../core/text/fold-text.ts';
 import { createZonedCalendar } from '../../../core/time/zoned-calendar.ts';
 import { queryPrepared } from '../../../platform/postgres/prepared-query.ts';
 import { type Actor, deviceVisibleSql } from '../../actor.ts';
@@ -86,14 +87,11 @@ async function alertFilterParams(
   const named = await listNamedPlaces(database, { zones });
   const near = rows.filter((position) =>
     [findNearestTown(position), findPlaceForAlertTitle(position, named)].some((place) =>
-      fold(place?.name ?? '').includes(fold(text)),
+      foldText(place?.name ?? '').includes(foldText(text)),
     ),
   );
   return [...params, text.toLowerCase(), near.map(({ lat }) => lat), near.map(({ lon }) => lon), incident];
 }
-
-/** Normalises text for accent- and case-insensitive matching. */
-const fold = (text: string): string => text.normalize('NFD').replace(/\p{M}/gu, '').toLowerCase();
 
 /** Pagination cursor: the alert's start time in Unix microseconds, and its id. */
 const cursorSchema = z.tuple([z.string().regex(/^-?\d{1,18}$/), z.uuid()]);

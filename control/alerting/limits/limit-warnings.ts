@@ -19,7 +19,7 @@ const TEXTS = {
       `Values ${side} ${limit} no longer alert there, because a limit replaces both sides of the earlier one. Fix: give both sides`,
     unreachable: (limit: number) => `A percentage is seldom above 100, so the limit of ${limit} may never alert`,
     stopUnnoticed: (metric: string) =>
-      `The offline switch notices only watched values, so ${metric} can stop there without an alert while its device goes on`,
+      `You still get an alert when a device goes offline, but no longer when an exempt device stops sending only ${metric}`,
     muted: (title: string) => `The rule “${title}” is muted, but this limit is not`,
     stillAlerts: (title: string) =>
       `The rule “${title}” also watches this value, and still alerts at its own limits. Fix: change or delete that rule`,
@@ -34,7 +34,7 @@ const TEXTS = {
     unreachable: (limit: number) =>
       `Un porcentaje rara vez supera 100, así que puede que el límite de ${limit} nunca avise`,
     stopUnnoticed: (metric: string) =>
-      `La alerta por desconexión solo nota los valores vigilados, así que ${metric} puede dejar de llegar ahí sin aviso mientras su dispositivo siga enviando`,
+      `Se sigue alertando si un dispositivo se desconecta, pero ya no si un dispositivo exento deja de enviar solo ${metric}`,
     muted: (title: string) => `La regla «${title}» está silenciada, pero este límite no`,
     stillAlerts: (title: string) =>
       `La regla «${title}» también vigila este valor, y sigue avisando con sus propios límites. Solución: cambie o elimine esa regla`,

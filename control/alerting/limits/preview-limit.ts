@@ -1,4 +1,5 @@
 import type { LimitPreview } from '../../../contracts/api/metric-alerting.ts';
+import type { WatchedDevices } from '../../../contracts/api/rule-sets.ts';
 import { isExemption, type LimitRule } from '../../../core/detection/rules/exceptions.ts';
 import { successResult } from '../../../core/result.ts';
 import { DAY_US } from '../../../core/time/units.ts';
@@ -14,6 +15,12 @@ import { findNotified } from './find-notified.ts';
 const WEEK_US = 7 * DAY_US;
 /** Under the limit's own id, a backtest would also replay its present version, for all of its devices. */
 const BACKTEST_RULE_ID = 'limit-preview';
+const MAX_NAMED = 3;
+
+function summariseWatched({ total, outside, unchecked, items }: WatchedDevices): LimitPreview['watched'] {
+  const named = items.filter((item) => item.is_outside).slice(0, MAX_NAMED);
+  return { total, outside, unchecked, outside_names: named.map(({ name, device }) => name ?? device) };
+}
 
 /** What an unsaved limit would mean for a device. Undefined if it compares no values. */
 export async function previewLimit(
@@ -39,6 +46,6 @@ export async function previewLimit(
     backtest_rule: { ...condition, id: BACKTEST_RULE_ID, scope: { metrics, devices: [device] } },
     first_reading_at: first === undefined ? null : new Date(first.timeUs / 1000).toISOString(),
     notified: await findNotified(database, actor, rule, target),
-    ...(watched && { watched: { total: watched.total, outside: watched.outside, unchecked: watched.unchecked } }),
+    ...(watched && { watched: summariseWatched(watched) }),
   });
 }

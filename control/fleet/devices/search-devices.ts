@@ -5,6 +5,7 @@ import type { DeviceState, DeviceListResponse, MapDevice, DeviceOverview } from 
 import type { FirmwareFilter } from '../../../contracts/api/reported-status.ts';
 import { severitySchema } from '../../../core/alerts/alert.ts';
 import { successResult } from '../../../core/result.ts';
+import { foldText } from '../../../core/text/fold-text.ts';
 import { withFirstContact } from './first-contact.ts';
 import { queryPrepared } from '../../../platform/postgres/prepared-query.ts';
 import { readLatestReadings, type NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
@@ -191,12 +192,13 @@ const countInMaintenance = (devices: readonly SnapshotDevice[]): number =>
 
 /** The filters that also apply to the counts. */
 function createMatcher({ tag, text, silent_since: since, retired = false }: DeviceSearchQuery, fleet: FleetPresence) {
-  const wanted = text?.toLowerCase();
+  const wanted = text === undefined ? undefined : foldText(text);
+  const matches = (term: string): boolean => wanted === undefined || foldText(term).includes(wanted);
   const sinceUs = since === undefined ? undefined : Date.parse(since) * 1000;
   return (device: SnapshotDevice): boolean =>
     device.retired === retired &&
     (tag === undefined || device.tags.includes(tag)) &&
-    (wanted === undefined || device.sorted.includes(wanted) || device.terms.some((term) => term.includes(wanted))) &&
+    (matches(device.sorted) || device.terms.some(matches)) &&
     (sinceUs === undefined || (fleet.find(device.id)?.atUs ?? -Infinity) < sinceUs);
 }
 

@@ -1,5 +1,6 @@
 import type { Maintenance } from '../../../contracts/api/maintenance.ts';
 import type { SensorProblem } from '../../../core/sensor-health/sensor-problems.ts';
+import { foldText } from '../../../core/text/fold-text.ts';
 import { evictOldest } from '../../../core/memory/evict-oldest.ts';
 import type { LastSeen } from '../../../core/telemetry/last-seen.ts';
 import { deviceVisibleSql } from '../../actor.ts';
@@ -114,6 +115,6 @@ function kindOf({ motion, has_other_metrics: hasOthers }: RosterRow, seen: LastS
 
 export function matchesText({ id, name, site, tags }: RosterDevice, text: string | undefined): boolean {
   if (text === undefined) return true;
-  const wanted = text.toLowerCase();
-  return [id, name, site, ...tags].some((field) => field?.toLowerCase().includes(wanted));
+  const wanted = foldText(text);
+  return [id, name, site, ...tags].some((field) => foldText(field ?? '').includes(wanted));
 }

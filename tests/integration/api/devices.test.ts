@@ -78,6 +78,7 @@ test('lists are narrowed by state, tag, text, zone and silence', async () => {
   assert.deepEqual(idsOf(await list('state=late')), ['north-1']);
   assert.deepEqual(idsOf(await list('tag=Harbour')), ['silent-a', 'silent-b', 'off']);
   assert.deepEqual(idsOf(await list('text=harb')), ['silent-a', 'silent-b', 'off']);
+  assert.deepEqual(idsOf(await list('text=h%C3%A1rb')), ['silent-a', 'silent-b', 'off']);
   assert.deepEqual(idsOf(await list('text=ZZ')), ['nowhere-1']);
   assert.deepEqual(idsOf(await list('zone=south')), ['south-1']);
   assert.deepEqual(idsOf(await list(`silent_since=${new Date(nowMs - 3_600_000).toISOString()}`)), [

@@ -73,7 +73,7 @@ test('the console shows a zone admin accurate, readable labels', async () => {
     body: { role: 'operator', zones: ['north'] },
   });
   const guest = await browser.open(`/#join=${String(invitation.body['code'])}`);
-  await says(guest, 'Role: Operator. Zones: The north.');
+  await says(guest, 'Role: Operator. Access: The north.');
 
   await succeed(root, `POST /v1/alerts/${id}/cancellation`, { reason: 'False alarm' });
   await page.bringToFront();

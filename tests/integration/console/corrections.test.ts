@@ -63,28 +63,32 @@ test('a mistyped metric and a test reading are corrected on the device page', as
   const page = await browser.open(`${DEVICE_PAGE}#welcome=${await api.createLink('ana')}`);
   await browser.go(page, `${DEVICE_PAGE}?range=hour`);
 
-  await shows(page, /humidty 61.3 % RH 5\d min ago/, '.current-values [data-stale]');
-  await chooseAction(page, 'humidty', 'Merge into');
+  await shows(page, /Humidty 61.3 % RH 5\d min ago/, '.current-values [data-stale]');
+  await chooseAction(page, 'Humidty', 'Merge into');
   await shows(page, 'will appear in the charts of humidity', 'dialog');
   await press(page, 'Merge');
-  await chartShows(page, /^(?!.*humidty).*humidity\D+61\.3/);
+  await chartShows(page, /^(?!.*Humidty).*Humidity\D+61\.3/);
   await page.waitForSelector('.value-panel', { hidden: true });
-  await chooseAction(page, 'temperature', 'Rename');
+  await chooseAction(page, 'Temperature', 'Rename');
   await fill(page, 'Label', LABEL);
   await press(page, 'Save');
   await shows(page, LABEL, '.value-panel h2');
+  await press(page, 'Delete readings');
+  await press(page, 'Highest: 999');
+  await shows(page, '1 reading (999 °C) will disappear', '.void-effects');
+  await page.keyboard.press('Escape');
   await closePanel(page);
   await shows(page, LABEL, '.chart-lane');
 
   await selectMiddle(page);
   await press(page, 'Delete these readings');
-  await shows(page, /1 reading \(999 °C\) will disappear.*Alerts, excursions and exports keep/, 'dialog');
+  await shows(page, /1 reading \(999 °C\) will disappear.*Alerts and exports keep/, 'dialog');
   await fill(page, 'Reason', '<b>Probe test');
   await press(page, 'Delete readings');
   await shows(page, /Shelf.* <b>Probe test · .*humidty is merged into humidity/, '.corrections');
   await chartShows(page, /^(?!.*999).*Shelf/);
 
-  await chooseAction(page, 'humidity', 'Delete metric');
+  await chooseAction(page, 'Humidity', 'Delete metric');
   await shows(page, /5 readings .* merged from humidty\. To delete those/, 'dialog');
   await fill(page, 'Reason', 'Unused');
   await press(page, 'Delete metric');
@@ -92,11 +96,11 @@ test('a mistyped metric and a test reading are corrected on the device page', as
   await page.waitForSelector('.value-panel', { hidden: true });
   await clickOn(page, '.toast button');
   await shows(page, '81.9', '.current-values');
-  await chooseAction(page, 'humidity', 'Hide');
+  await chooseAction(page, 'Humidity', 'Hide');
   await shows(page, /is hidden.* Undo/, '.value-panel .toast');
   await closePanel(page);
   await shows(page, /^(?!.*81\.9).*Hidden metrics \(1\)/, '.current-values');
-  await chartShows(page, /^(?!.*humidity).*Shelf/);
+  await chartShows(page, /^(?!.*Humidity).*Shelf/);
   await assertForEverybody(page);
 
   await browser.go(page, '/records?devices=north-1&show');
@@ -109,5 +113,5 @@ test('a mistyped metric and a test reading are corrected on the device page', as
   await shows(operator, 'Probe test', '.corrections');
   assert.deepEqual(await visibleTexts(operator, '.delete-selection, .corrections button'), ['Undo']);
   await clickOn(operator, '.corrections button');
-  await shows(operator, 'humidty', '.current-values');
+  await shows(operator, 'Humidty', '.current-values');
 });

@@ -84,14 +84,14 @@ test('a template warns of the freezer, and a save finishes after leaving the pag
 test('the device page leads with the value and sets limits, and the rules state their conditions', async () => {
   await browser.go(page, '/devices/south-1');
   await shows(page, /−19.5 °C Allowed 2 °C to 8 °C Below the limit .* 87 %.* No rule raises/, '.current-values');
-  await shows(page, /a 1 V b 1 V c 1 V state <i>defrost/, '.current-values');
-  await shows(page, /^state .*<i>defrost/, '.text-history');
+  await shows(page, /A 1 V B 1 V C 1 V State <i>defrost/, '.current-values');
+  await shows(page, /^State .*<i>defrost/, '.text-history');
   assert.doesNotMatch(await visibleText(page), /Station code|Signing keys|Clock offset/);
   await assertForEverybody(page);
-  await press(page, 'state');
+  await press(page, 'State');
   await shows(page, /<i>defrost.* A text value cannot have a limit/, 'dialog');
   await page.keyboard.press('Escape');
-  await press(page, 'temperature');
+  await press(page, 'Temperature');
   await type(page, 'or below', '9');
   await shows(page, 'The lower limit must be less', 'dialog');
   await type(page, 'or below', '3');
@@ -266,7 +266,7 @@ test('a limit on a humidity takes three clicks, and one more for its site, also 
   const forSite = await countClicks(async () => {
     await clickAndType('80');
     await page.locator('.value-reach .level:nth-of-type(2)').click();
-    await shows(page, '1 of 1 device would alert at its latest reading. This device keeps', '.value-foot');
+    await shows(page, /1 of 1 device .* reading: south-1\. It skips 1 more.* This device keeps/, '.value-foot');
     await page.locator(SAVE).click();
   });
   assert.deepEqual([forSite, await humidityLimits()], [4, ['site 80', 'device 70']]);
@@ -297,9 +297,9 @@ test('the value panel backtests a dragged limit, names who is notified, and remo
   const typedBound = async () => Number(await page.evaluate(`document.querySelector('.value-condition input').value`));
   await clickOn(page, HUMIDITY);
   await shows(page, /^Since .* alerted twice .* for 2 h\. .* cover less than a week/, '.value-backtest');
-  await shows(page, /In force Above 71 % RH This site · 2 such sensors Above 81 % RH/, '.value-reach');
+  await shows(page, /In force Above 71 % RH This site · Cellar, 2 devices Above 81 % RH/, '.value-reach');
   await shows(page, 'secret-topic At any time', '.value-notified');
-  await choose(page, 'Severity', 'Minor');
+  await choose(page, 'Severity of the alert', 'Minor');
   await shows(page, /^Nobody$/, '.value-notified ul');
 
   const { x = 0, y = 0 } = (await (await page.$('.limit-handle span'))?.boundingBox()) ?? {};
@@ -316,7 +316,7 @@ test('the value panel backtests a dragged limit, names who is notified, and remo
   await page.keyboard.press('Enter');
   await shows(page, /seldom above 100.* Limit saved\. Read the warnings above/, 'dialog');
   await press(page, 'Remove limit…');
-  await shows(page, 'The setting for Cellar applies instead: above 81 % RH', 'dialog');
+  await shows(page, /The setting for Cellar applies instead: above 81 % RH\. (?!The current)/, 'dialog');
   await press(page, 'Remove limit');
   await page.waitForSelector('.value-panel', { hidden: true });
   await api.signInAs({ handle: 'vera', role: 'viewer' });
@@ -324,12 +324,13 @@ test('the value panel backtests a dragged limit, names who is notified, and remo
   await clickOn(viewer, HUMIDITY);
   await shows(viewer, /when it is above 81 % RH\. This limit is set for Cellar\..* App or webhook/, 'dialog');
   const controls = await visibleTexts(viewer, 'dialog :is(button, input, select, a, [role=slider])');
-  assert.deepEqual(controls, ['Vaccines · Cellar', '', 'Day', 'Week', 'Month']);
+  assert.deepEqual(controls, ['Vaccines · Cellar', '', '1 day', '7 days', '30 days']);
 
   await page.bringToFront();
   await clickOn(page, HUMIDITY);
   await shows(page, 'Inherited Above 81 % RH', '.value-reach');
   await click(page, 'Exempt this device');
   await press(page, 'Save exemption');
+  await shows(page, 'Exemption saved');
   await eventually(async () => assert.deepEqual(await humidityLimits(), ['site 81', 'device exempt']));
 });

@@ -136,6 +136,7 @@ test('devices are added by name in a row, with a position only if one is picked'
   await press(page, 'New site');
   await type(page, 'Site name', 'Cellar');
   await press(page, 'Create site');
+  await click(page, 'Owner, tags and position');
   await type(page, 'Tags', 'cold');
   await press(page, 'Add device');
   await says(page, 'Cámara 1 added');
@@ -352,6 +353,9 @@ test('the search finds pages, sites and devices, and opens them by keyboard', as
   };
   await search('ntfy', /^Channels and routes Page · Notifications 1 result$/);
   await opens('/settings/channels');
+  await search('temperat', /Temperature Chart of \d devices/);
+  await page.keyboard.press('Escape');
+  await page.waitForSelector('.search-dialog', { hidden: true });
   await search('ALMACEN', /^Almacén Site 1 result$/);
   await opens('/?site=almacen#sensors');
   await search('th-1', /^north-1 Device.* south-1 Device.* 2 results$/);

@@ -206,10 +206,10 @@ test('a device has a lane for each metric, and the pointer finds only real readi
   await browser.go(page, '/devices/north-1?range=hour');
   await says(page, 'Threshold 2');
   assert.deepEqual((await textsOf('.chart-lane > p')).sort(), [
-    'co2 ppm',
-    'open',
-    'pressure_at_the_door hPa',
-    'temperature °C',
+    'CO2 ppm',
+    'Open',
+    'Pressure at the door hPa',
+    'Temperature °C',
   ]);
   const box = await (await page.$('.chart'))?.boundingBox();
   // The newest reading moves away from the edge as time passes.
@@ -217,7 +217,7 @@ test('a device has a lane for each metric, and the pointer finds only real readi
   assert.ok(box && curve);
   await page.mouse.move(curve.x + curve.width - 2, box.y + 40);
   await page.waitForSelector('.chart-tooltip');
-  assert.match((await textsOf('.chart-tooltip p')).join('|'), new RegExp(`temperature 5\\.1 °C ${await clockOf(0)}`));
+  assert.match((await textsOf('.chart-tooltip p')).join('|'), new RegExp(`Temperature 5\\.1 °C ${await clockOf(0)}`));
   await page.mouse.move(box.x + box.width / 3, box.y + 40);
   await page.waitForSelector('.chart-tooltip', { hidden: true });
   await assertForEverybody(page);
@@ -227,7 +227,7 @@ test('devices are compared in one chart, in the temperature unit that the user p
   await page.evaluate(`localStorage.setItem('telltale-temperature-unit', 'degF')`);
   await browser.load(page, '/compare?devices=north-1,south-1,nobody&metric=temperature');
   await says(page, 'Threshold 46.4');
-  await says(page, 'Not found, or outside your zones: nobody');
+  await says(page, 'Not found, or no access: nobody');
   assert.deepEqual(await textsOf('.compare tbody td'), [
     'north-1',
     '40.82 °F',
