@@ -43,7 +43,7 @@ export function parseBound(text: string): number | undefined {
   return Number.isFinite(bound) && !isAmbiguousNumber(typed) ? bound : NaN;
 }
 
-export type Bounds = Pick<Limit, 'unit' | 'below' | 'above'>;
+type Bounds = Pick<Limit, 'unit' | 'below' | 'above'>;
 type Condition = Bounds & Pick<Limit, 'state' | 'duration_s'>;
 
 /** A limit whose numbers are not round in the usual unit, such as 10 °F in °C, is edited in its own. */

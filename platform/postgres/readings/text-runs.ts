@@ -1,7 +1,7 @@
 import { querySeries, unixMicrosecondsSql, type Queryable, type SeriesKey } from './series-query.ts';
 
 /** Consecutive readings with the same text. */
-export interface TextRun {
+interface TextRun {
   readonly value: string;
   readonly firstUs: number;
   readonly lastUs: number;
