@@ -12,10 +12,11 @@ type AlertSummary = Pick<
 >;
 
 /** The alert's title, such as `Earthquake near Pinotepa Nacional`, prefixed with its status unless that is Actual. */
-export function formatAlertTitle({ headline: stored, near, device, past, status }: AlertSummary, t: Texts): string {
+export function formatAlertTitle(alert: AlertSummary, t: Texts): string {
+  const { headline: stored, near, device, past, status, excursion } = alert;
   // The status prefix already marks a drill.
   const isMarkedDrill = status === 'Exercise' && stored === 'Drill earthquake';
-  const headline = t.alert.headline(isMarkedDrill ? 'Earthquake' : stored);
+  const headline = t.alert.headline(isMarkedDrill ? 'Earthquake' : stored, excursion?.metric ?? '');
   const title =
     device !== null ? t.alert.at(headline, device.name) : near !== null ? t.alert.near(headline, near.name) : headline;
   const marked = past === true ? `${t.sensorHealth.pastAlert}: ${title}` : title;

@@ -110,8 +110,8 @@ export const en = {
   },
 
   alert: {
-    /** Translates the headline of the shipped earthquake rules. Custom headlines are shown unchanged. */
-    headline: (headline: string) => headline,
+    /** Translates the headline of the shipped earthquake rules, and of a limit. Custom headlines are shown unchanged. */
+    headline: (headline: string, _metric: string) => headline,
     near: (headline: string, place: string) => `${headline} near ${place}`,
     at: (headline: string, device: string) => `${headline} at ${device}`,
     unacknowledged: 'Unacknowledged',

@@ -1,3 +1,4 @@
+import { spanishLimitHeadlineOf } from '../../core/detection/rules/limit-headline.ts';
 import type { DeviceState } from '../../contracts/api/devices.ts';
 import type { NoTriggerReason } from '../../contracts/api/alerts.ts';
 import type { Severity } from '../../core/alerts/alert.ts';
@@ -118,7 +119,8 @@ export const es: Texts = {
   },
 
   alert: {
-    headline: (headline) => BUILT_IN_HEADLINES.get(headline) ?? headline,
+    headline: (headline, metric) =>
+      BUILT_IN_HEADLINES.get(headline) ?? spanishLimitHeadlineOf(headline, metric) ?? headline,
     near: (headline, place) => `${headline} cerca de ${place}`,
     at: (headline, device) => `${headline} en ${device}`,
     unacknowledged: 'Sin reconocer',

@@ -59,7 +59,7 @@ const es: typeof en = {
   sensors: 'Sensores',
   dayAgo: 'hace 24 h',
   now: 'ahora',
-  lastSeen: 'Última lectura',
+  lastSeen: 'Último dato',
   noReadings: 'Esperando la primera lectura',
   noValues: 'No hay valores que mostrar',
   cancelled: 'Última alerta cancelada: el valor debe recuperarse antes de que se emita otra',

@@ -84,7 +84,7 @@ function AlertFlag({ alert }: { readonly alert: NonNullable<SensorTile['alert']>
   return (
     <a class="flag" href={`/alerts/${id}`} data-level={levelOf(alert)}>
       <Icon name={severityIcon(severity, status)} />
-      {status === 'Actual' ? t.severity[severity] : t.status[status]}: {headline}
+      {status === 'Actual' ? t.severity[severity] : t.status[status]}: {t.alert.headline(headline, '')}
     </a>
   );
 }

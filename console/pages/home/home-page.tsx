@@ -91,9 +91,9 @@ export function HomePage({ active, platform, onSetupChange }: Props) {
         <NewSensors />
         <Advice />
       </header>
+      {isOutdated && <OutdatedNotice sinceMs={outdatedSince} />}
       <Lead alerts={context.alerts} onAlertChange={active.onAlertChange} />
       <AlertListState active={active} />
-      {isOutdated && <OutdatedNotice sinceMs={outdatedSince} />}
       {/* A real alert must not be taken for part of the demo. */}
       {!context.alerts.some(({ status }) => status === 'Actual') && <DemoNotice platform={platform} />}
       <SetupChecklist onChange={onSetupChange} />

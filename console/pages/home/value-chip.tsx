@@ -40,6 +40,8 @@ export function ValueChip({ metric, look, alert, isOutdated, onOpen }: Props) {
   const crossed = describeCrossedLimit(metric, format);
   const isBeyond = sideOfBand(metric.value, metric.band) !== undefined;
   const plainIcon = isBeyond ? 'warning' : look.icon;
+  // A warning takes the icon's place, and a number does not say what it is.
+  const showsName = look.showsName || ((isBeyond || alert !== undefined) && typeof metric.value === 'number');
   const text = formatValue(metric, format);
   const allowed = describeLimits(metric, format);
   return (
@@ -54,7 +56,7 @@ export function ValueChip({ metric, look, alert, isOutdated, onOpen }: Props) {
       onClick={onOpen}
     >
       <Icon name={alert ? severityIcon(alert.severity, alert.status) : plainIcon} />
-      <small class={look.showsName || isBeyond || alert ? 'label' : 'sr'}>{title}</small> <b>{text}</b>{' '}
+      <small class={showsName ? 'label' : 'sr'}>{title}</small> <b>{text}</b>{' '}
       {crossed !== undefined && <small>{crossed}</small>}
       {alert && isBeyond && !isStale && <AlertAge alert={alert} />}
       {isStale ? <StaleAge at={metric.at} /> : <Trend metric={metric} isBattery={look.icon === 'battery'} />}

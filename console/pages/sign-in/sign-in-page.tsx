@@ -68,7 +68,7 @@ export function SignInPage() {
         )}
       </main>
       <footer>
-        <Icon name="online" /> {t.notificationsNote}
+        <Icon name="bell" /> {t.notificationsNote}
       </footer>
     </div>
   );

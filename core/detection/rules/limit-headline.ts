@@ -49,3 +49,10 @@ export function limitHeadlineOf(
   const made = (Object.keys(HEADLINES) as HeadlineLanguage[]).map(headlinesIn);
   return made.find((each) => Object.values(each).includes(inherited))?.[kind] ?? inherited;
 }
+
+/** The Spanish for a title that was made here in English; undefined for any other title. */
+export function spanishLimitHeadlineOf(headline: string, metric: string): string | undefined {
+  const english = HEADLINES.en(metricTitleOf(metric, 'en'));
+  const kind = (Object.keys(english) as (keyof typeof english)[]).find((each) => english[each] === headline);
+  return kind && HEADLINES.es(metricTitleOf(metric, 'es'))[kind];
+}
