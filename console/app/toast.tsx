@@ -19,6 +19,11 @@ export function showToast(text: string, undo?: () => void): void {
   timer = setTimeout(() => (currentToast.value = undefined), TOAST_DURATION_MS);
 }
 
+/** For a view in which an earlier toast would seem to be about something else. An offer to undo stays. */
+export function dismissPlainToast(): void {
+  if (currentToast.peek()?.undo === undefined) currentToast.value = undefined;
+}
+
 export function describeError(error: unknown): string {
   const t = texts.value.problem;
   if (!(error instanceof ApiError)) return t.failed(error instanceof Error ? error.message : String(error));

@@ -28,10 +28,10 @@ const en = {
   exemption: {
     title: 'Exemption',
     effect:
-      'While it is enabled, it replaces the limit further up, and never alerts. Disable or delete it to go back to that limit.',
+      'While it is enabled, it replaces the inherited limit, and never alerts. Disable or delete it to go back to that limit.',
   },
   conditions: {
-    exempt: 'exempt: replaces the limit further up, and never alerts',
+    exempt: 'no limit applies',
     outside: (range: string) => `outside ${range}`,
     above: (limit: string) => `above ${limit}`,
     below: (limit: string) => `below ${limit}`,
@@ -73,10 +73,10 @@ const es: typeof en = {
   exemption: {
     title: 'Exención',
     effect:
-      'Mientras está activada, sustituye al límite superior en la jerarquía y nunca avisa. Desactívela o elimínela para volver a ese límite.',
+      'Mientras está activada, sustituye al límite heredado y nunca avisa. Desactívela o elimínela para volver a ese límite.',
   },
   conditions: {
-    exempt: 'exento: sustituye al límite superior en la jerarquía y nunca avisa',
+    exempt: 'no se aplica ningún límite',
     outside: (range) => `fuera de ${range}`,
     above: (limit) => `por encima de ${limit}`,
     below: (limit) => `por debajo de ${limit}`,

@@ -1,12 +1,23 @@
+import { signal } from '@preact/signals';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { Icon } from '../../components/icon.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { lazy } from '../lazy.tsx';
 import './search-button.css';
 
+/** What is typed while the panel's code loads. */
+const earlyText = signal('');
+
 const SearchPanel = lazy(
   async () => (await import('./search-panel.tsx')).SearchPanel,
-  () => <progress aria-label={texts.value.frame.search} />,
+  () => (
+    <input
+      class="input"
+      autocomplete="off"
+      aria-label={texts.value.frame.search}
+      onInput={(event) => (earlyText.value = event.currentTarget.value)}
+    />
+  ),
 );
 
 const IS_APPLE = /Mac|iPhone|iPad/.test(navigator.userAgent);
@@ -48,6 +59,7 @@ export function SearchButton() {
 function SearchDialog({ onClose }: { readonly onClose: () => void }) {
   const dialog = useRef<HTMLDialogElement>(null);
   useLayoutEffect(() => dialog.current?.showModal(), []);
+  useEffect(() => () => void (earlyText.value = ''), []);
   const close = (): void => dialog.current?.close();
   // A click on the backdrop has the dialog as its target.
   const closeFromBackdrop = (event: MouseEvent): void => {
@@ -61,7 +73,7 @@ function SearchDialog({ onClose }: { readonly onClose: () => void }) {
       onClose={onClose}
       onClick={closeFromBackdrop}
     >
-      <SearchPanel close={close} />
+      <SearchPanel initialText={earlyText.value} close={close} />
     </dialog>
   );
 }

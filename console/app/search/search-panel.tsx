@@ -6,11 +6,11 @@ import { useSearchResults } from './use-search-results.ts';
 import './search-panel.css';
 
 /** Follows the ARIA combobox pattern. Its options are links, so the router treats them like any other. */
-export function SearchPanel({ close }: { readonly close: () => void }) {
+export function SearchPanel({ initialText, close }: { readonly initialText: string; readonly close: () => void }) {
   const t = searchTexts.value;
   const id = useId();
   const input = useRef<HTMLInputElement>(null);
-  const [text, setText] = useState('');
+  const [text, setText] = useState(initialText);
   const [chosenIndex, setChosenIndex] = useState(0);
   const { results, state } = useSearchResults(text.trim());
   const hasResults = results.length > 0;

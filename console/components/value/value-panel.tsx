@@ -1,11 +1,11 @@
-import { useEffect, useId, useRef, useState } from 'preact/hooks';
+import { useEffect, useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { Device } from '../../../contracts/api/devices.ts';
 import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
 import { limitsApi } from '../../../contracts/api/endpoints/rules.ts';
 import { isEarthquakeAlert } from '../../../core/alerts/is-earthquake.ts';
 import { devicePathParam, devicePathSegment } from '../../../core/identity/derive-device-id.ts';
 import { useApi } from '../../api/use-api.ts';
-import { Toasts } from '../../app/toast.tsx';
+import { dismissPlainToast, Toasts } from '../../app/toast.tsx';
 import { valueTexts } from '../../i18n/value.ts';
 import { activeAlerts } from '../../live/active-alerts.ts';
 import { AsyncContent } from '../async-content.tsx';
@@ -46,6 +46,7 @@ export function ValuePanel({ deviceId, metric, onClose, onChange }: ValuePanelPr
   const latest = device && findMetric(device, metric);
   const close = (): void => element.current?.close();
   useEffect(() => element.current?.showModal(), []);
+  useLayoutEffect(dismissPlainToast, []);
   // Merging or deleting the metric leaves nothing to show.
   const isGone = device !== undefined && (latest?.value ?? null) === null;
   useEffect(() => {

@@ -68,6 +68,7 @@ export const notifications = {
     edit: 'Edit',
     empty: 'No channels yet',
     emptyHint: 'Add a channel, then a route to choose who is notified.',
+    askAdmin: 'Ask an admin to add one.',
     secretAgain: 'Enter it again if you change the destination.',
     shared: 'Shared with other zones',
     onlyZones: (zones: string) => `Only for ${zones}`,

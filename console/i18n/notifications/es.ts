@@ -70,6 +70,7 @@ export const notifications: typeof english = {
     edit: 'Editar',
     empty: 'Todavía no hay canales',
     emptyHint: 'Añada un canal y una ruta que indique a quién se notifica.',
+    askAdmin: 'Pida a un administrador que añada uno.',
     secretAgain: 'Hay que repetir este dato si cambia el destino.',
     shared: 'Se comparte con otras zonas',
     onlyZones: (zones: string) => `Solo para ${zones}`,

@@ -64,7 +64,7 @@ export function ChannelsPage() {
             )
           }
         >
-          <AsyncList from={channels} empty={<EmptyState title={t.empty} hint={t.emptyHint} />}>
+          <AsyncList from={channels} empty={<EmptyState title={t.empty} hint={isAdmin ? t.emptyHint : t.askAdmin} />}>
             {(all) => <ChannelTable channels={all} edit={isAdmin ? edit : undefined} reload={channels.reload} />}
           </AsyncList>
         </Panel>

@@ -243,6 +243,7 @@ function DeviceDetailsPanel({ device }: { readonly device: Device }) {
     [t.alertMode, (showsSeismic.value || device.status !== 'Actual') && texts.value.status[device.status]],
     [t.metrics, perS >= 1 ? t.perSecond(formatNumber(perS, locale, perS < 10 ? 1 : 0), names) : names],
     [texts.value.sensorHealth.interval, intervalOf(device)],
+    [texts.value.sensorHealth.offlineAfter, device.heard_at !== null && offlineAfterOf(device)],
     [t.tags, tags.join(', ')],
     [
       t.rules,
@@ -281,6 +282,11 @@ function intervalOf({ report_interval_s: setS, learned_interval_s: learnedS }: D
   if (typeof setS === 'number') return t.span(roundDuration(setS));
   if (typeof learnedS !== 'number') return '';
   return t.sensorHealth.learnedInterval(`${learnedS < 1 ? '< ' : ''}${t.span(roundDuration(Math.max(1, learnedS)))}`);
+}
+
+function offlineAfterOf({ report_interval_s: setS, learned_interval_s: learnedS }: Device): string {
+  const t = texts.value.sensorHealth;
+  return typeof (setS ?? learnedS) === 'number' ? t.afterIntervals : t.afterUnknownInterval;
 }
 
 function placeOf(position: NonNullable<Device['position']>, locale: string): string {

@@ -4,6 +4,8 @@ import { allSensorProblems, type SensorProblemView } from '../../../contracts/ap
 import { devicePathSegment } from '../../../core/identity/derive-device-id.ts';
 import { now } from '../../api/clock.ts';
 import { useApi } from '../../api/use-api.ts';
+import { Age } from '../../components/age.tsx';
+import { titleOf } from '../../components/metric/metric-actions.ts';
 import { formatAreaNames } from '../../components/area-names.ts';
 import { Table } from '../../components/layout.tsx';
 import { formatBoolean } from '../../format/booleans.ts';
@@ -210,14 +212,14 @@ function LatestValue({ latest, activity }: LatestValueProps) {
   if (latest === undefined || latest.unit === 'm/s2') return <span class="quiet">–</span>;
   return (
     <>
-      <span title={latest.label ?? latest.metric}>
+      <span>
         {latest.boolean === true
           ? formatBoolean(latest.value === 1, latest.metric, t)
           : formatReading(latest.value, latest.unit, locale, latest.metric)}
       </span>
-      <time class="why" dateTime={latest.at}>
-        {t.ago(roundDuration((now.value - Date.parse(latest.at)) / 1000))}
-      </time>
+      <span class="why">
+        {titleOf(latest.metric, latest.label)} · <Age at={latest.at} />
+      </span>
     </>
   );
 }

@@ -89,9 +89,9 @@ after(async () => {
 test('the list shows the latest value with its sign and age, and the most severe active alert', async () => {
   const cell = (device: string, selector: string) => textOf(page, `tr:has([href="/devices/${device}"]) ${selector}`);
   await says(page, 'north-1');
-  assert.match(await cell('north-1', '.value'), /^−5\.1\s°C\d+\s\w+ ago$/);
+  assert.match(await cell('north-1', '.value'), /^−5\.1\s°CTemperature · \d+\s\w+ ago$/);
   assert.match(await cell('south-1', '.value'), /^11\.5\s°C/);
-  assert.match(await cell('nowhere-1', '.value'), /^−18\.25\s°C2\sh ago$/);
+  assert.match(await cell('nowhere-1', '.value'), /^−18\.25\s°CTemperature · 2\sh ago$/);
   assert.equal(await cell('south-1', '.alert-mark'), 'Severe Too warm');
   assert.equal(await cell('north-1', '.alert-mark'), '');
   await assertForEverybody(page);
