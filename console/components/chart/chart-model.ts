@@ -191,17 +191,28 @@ export function valueScaleOf(
 /** An interval longer than this many median intervals is a gap. */
 const GAP_INTERVALS = 3.5;
 
+/** This many similar intervals in a row are a slower rhythm, such as that of imported history, and not gaps. */
+const STEADY_INTERVALS = 5;
+const STEADY_RATIO = 1.5;
+
+function isInSteadyRun(intervals: readonly number[], index: number): boolean {
+  for (let start = Math.max(0, index - STEADY_INTERVALS + 1); start <= index; start++) {
+    const run = intervals.slice(start, start + STEADY_INTERVALS);
+    if (run.length === STEADY_INTERVALS && Math.max(...run) <= Math.min(...run) * STEADY_RATIO) return true;
+  }
+  return false;
+}
+
 /** Splits a line at its gaps. */
 export function segmentsOf({ points, bucketMs }: ChartLine): ChartPoint[][] {
   const intervals = points.slice(1).map(({ atMs }, index) => atMs - (points[index]?.atMs ?? 0));
-  intervals.sort((a, b) => a - b);
-  const maxMs = Math.max(bucketMs, intervals[Math.floor((intervals.length - 1) / 2)] ?? 0) * GAP_INTERVALS;
+  const medianMs = intervals.toSorted((a, b) => a - b)[Math.floor((intervals.length - 1) / 2)] ?? 0;
+  const maxMs = Math.max(bucketMs, medianMs) * GAP_INTERVALS;
+  const isGap = (index: number): boolean => (intervals[index] ?? 0) > maxMs && !isInSteadyRun(intervals, index);
   const segments: ChartPoint[][] = [];
-  let previousMs = -Infinity;
-  for (const point of points) {
-    if (point.atMs - previousMs > maxMs) segments.push([]);
+  for (const [index, point] of points.entries()) {
+    if (index === 0 || isGap(index - 1)) segments.push([]);
     segments.at(-1)?.push(point);
-    previousMs = point.atMs;
   }
   return segments;
 }

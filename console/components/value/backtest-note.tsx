@@ -45,9 +45,11 @@ interface BacktestNoteProps {
 /** How often the draft would have alerted on this device last week, or why that is not known. */
 export function BacktestNote(props: BacktestNoteProps) {
   const { headline, detail } = describeBacktest(props);
+  const problem = problemOf(props.draft);
+  const isInvalid = problem !== undefined && problem !== 'empty';
   return (
-    <div class="value-backtest" role="status">
-      <Icon name="clock" />
+    <div class="value-backtest" data-invalid={isInvalid || undefined} role="status">
+      <Icon name={isInvalid ? 'moderate' : 'clock'} />
       <p>
         {headline !== undefined && <b>{headline}</b>} <span class="soft">{detail}</span>
       </p>

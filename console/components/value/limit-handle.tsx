@@ -1,5 +1,6 @@
 import { useRef } from 'preact/hooks';
 import { decimalsForStep, formatDisplayValue } from '../../format/measures.ts';
+import { limitTexts } from '../../i18n/limits.ts';
 import { userLocale } from '../../i18n/texts.ts';
 import { valueTexts } from '../../i18n/value.ts';
 import type { ValueScale } from '../chart/chart-model.ts';
@@ -40,6 +41,7 @@ export function LimitHandle({ side, bound, unit, scale, onMove, onDragChange }: 
   const round = (value: number): number => Number((Math.round(value / step) * step).toFixed(decimalsForStep(step)));
   const position = bound ?? low + span * RESTING_SHARES[side];
   const text = bound === undefined ? t.names[side] : formatDisplayValue(bound, unit, userLocale.value.locale);
+  const label = bound === undefined ? text : limitTexts.value.conditions[side](text);
   return (
     <div
       class="limit-handle"
@@ -77,7 +79,7 @@ export function LimitHandle({ side, bound, unit, scale, onMove, onDragChange }: 
         onDragChange(false);
       }}
     >
-      <span>↕ {text}</span>
+      <span>↕ {label}</span>
     </div>
   );
 }

@@ -76,7 +76,8 @@ test('a mistyped metric and a test reading are corrected on the device page', as
   await press(page, 'Delete readings');
   await press(page, 'Highest: 999');
   await shows(page, '1 reading (999 °C) will disappear', '.void-effects');
-  await page.keyboard.press('Escape');
+  await press(page, 'Cancel');
+  await page.waitForSelector('.void-effects', { hidden: true });
   await closePanel(page);
   await shows(page, LABEL, '.chart-lane');
 

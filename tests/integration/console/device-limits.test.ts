@@ -153,7 +153,7 @@ test('a formula shows its result and its mistakes while it is typed, keeps its l
   await browser.go(page, '/rules#new=dry-running-pump');
   await shows(page, 'No matching device has sent pump yet');
   await pick('Metric', 'motor');
-  await shows(page, /south-1 true pump yes \(1\).* flow 0 l\/min/, '.current-result');
+  await shows(page, /south-1 true pump on \(1\).* flow 0 l\/min/, '.current-result');
   await shows(page, /1 device already meets .* unknown for 1 device.* south-1 true \S+ unknown/, '.watched');
   await pick('Current result for', 'north-1');
   await shows(page, /unknown pump this device has sent no value/, '.current-result');

@@ -36,6 +36,20 @@ test('the axes of one sensor have the same span, each around its own level', () 
   );
 });
 
+test('a period with a slower rhythm is drawn as a line', () => {
+  const slow = Array.from({ length: 5 }, (_, index) => index * 600_000);
+  const fast = Array.from({ length: 20 }, (_, index) => 3_000_000 + index * 10_000);
+  const times = [...slow, ...fast];
+  const [line] = laneOf(
+    'level',
+    'm',
+    times.map(() => 2),
+    times,
+  ).lines;
+  assert.ok(line);
+  assert.equal(segmentsOf(line).length, 1);
+});
+
 test('a line breaks at a gap, where the pointer finds nothing', () => {
   const [line] = laneOf('level', 'm', [2, 2, 2, 9, 2, 2], [0, 10_000, 20_000, 110_000, 200_000, 210_000]).lines;
   assert.ok(line);
