@@ -25,7 +25,7 @@ export const people = {
   authenticator: 'Authenticator',
   noTwoFactor: 'None',
   allZones: 'Everywhere',
-  sameZonesAs: (account: string) => `same access as ${account}`,
+  sameZonesAs: (account: string) => `same sites and zones as ${account}`,
   noZones: 'No access',
   zonesOf: (name: string) => `Access of ${name}`,
   save: 'Save',

@@ -24,7 +24,7 @@ export const people: typeof english = {
   authenticator: 'Autenticador',
   noTwoFactor: 'Sin activar',
   allZones: 'Acceso a todo',
-  sameZonesAs: (account) => `mismo acceso que ${account}`,
+  sameZonesAs: (account) => `mismos sitios y zonas que ${account}`,
   noZones: 'Sin acceso',
   zonesOf: (name) => `Acceso de ${name}`,
   save: 'Guardar',

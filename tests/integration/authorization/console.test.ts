@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { says, WIDE } from '../../../testbed/browser/console-browser.ts';
-import { openConsoleBrowser, press, textOf } from '../../support/console-browser.ts';
+import { chooseTemplate, openConsoleBrowser, textOf } from '../../support/console-browser.ts';
 import { PLACES } from '../../support/observed-region.ts';
 import { openPlatform } from './platform.ts';
 import { raiseQuake, seedTwoZones } from './two-zones.ts';
@@ -29,7 +29,7 @@ test('the console offers a zone admin only what the API allows', async () => {
   }
 
   await browser.go(page, '/rules#add');
-  await press(page, 'Cold');
+  await chooseTemplate(page, 'Cold chain');
   await page.waitForSelector('main.rule .page-head .btn.main');
 
   await browser.go(page, `/alerts/${await raiseQuake(platform)}`);
@@ -51,7 +51,7 @@ test('the console shows a zone admin accurate, readable labels', async () => {
   await using browser = await openConsoleBrowser(api.url, 'full');
   const page = await browser.open(`/settings/people#welcome=${await api.createLink('north-admin')}`);
   await page.waitForSelector('.tokens tbody tr');
-  assert.match(await textOf(page, '.tokens tbody tr'), /Full access, same zones as north-admin/);
+  assert.match(await textOf(page, '.tokens tbody tr'), /Full access, same sites and zones as north-admin/);
 
   const id = await raiseQuake(platform, { origin: PLACES.south, magnitude: 7 });
   await browser.go(page, `/alerts/${id}`);
