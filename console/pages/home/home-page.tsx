@@ -121,7 +121,14 @@ export function HomePage({ active, platform, onSetupChange }: Props) {
         )}
       </div>
       {opened && (
-        <ValuePanel {...opened} onClose={() => setOpened(undefined)} onChange={() => (valueEdits.value += 1)} />
+        <ValuePanel
+          {...opened}
+          onClose={() => setOpened(undefined)}
+          onChange={() => {
+            valueEdits.value += 1;
+            onSetupChange();
+          }}
+        />
       )}
     </main>
   );

@@ -1,6 +1,7 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import type { MapDevice } from '../../../contracts/api/devices.ts';
+import type { SystemStatus } from '../../../contracts/api/platform.ts';
 import { serverNowMs } from '../../api/clock.ts';
 import { loadSystemStatus } from '../../api/load-platform-status.ts';
 import { useResource, type AsyncResource } from '../../api/use-resource.ts';
@@ -12,7 +13,7 @@ import { loadLandmarks } from '../../components/load-landmarks.ts';
 import { overviewTexts } from '../../i18n/overview.ts';
 import { texts } from '../../i18n/texts.ts';
 import { refreshHealth } from '../../live/health.ts';
-import { fleetViews, loadOverview } from '../../live/overview.ts';
+import { fleetViews, loadOverview, overview } from '../../live/overview.ts';
 import { MIN_DEVICES_TO_CLUSTER } from '../../map/clustering.ts';
 import { areMapDevicesEqual, loadMapDevices } from '../../map/load-devices.ts';
 import { HomePage } from '../home/home-page.tsx';
@@ -23,6 +24,16 @@ import './views.css';
 
 /** Home needs the list of devices only for their names. */
 const NAMES_INTERVAL_MS = 60_000;
+
+const POLL_INTERVAL_MS = 5000;
+/** Home polls its sensors itself, so these replies rarely tell it anything new. */
+const SETTLED_INTERVAL_MS = 15_000;
+
+const intervalOf = (isSettled: boolean): number =>
+  isSettled && frontPage.peek() === 'home' ? SETTLED_INTERVAL_MS : POLL_INTERVAL_MS;
+const platformIntervalMs = (status: SystemStatus | undefined): number =>
+  intervalOf(status !== undefined && status.demo_state !== 'installed' && status.demo_state !== 'removing');
+const fleetIntervalMs = (): number => intervalOf((overview.peek()?.sensors ?? 0) > 0);
 
 /** Poll a large fleet less often: the response is several megabytes. */
 const devicePollIntervalMs = (devices: readonly MapDevice[] | undefined): number =>
@@ -52,8 +63,8 @@ function useMapOnEarthquake(earthquakes: readonly Alert[]): void {
 
 /** Loads what Home and the map share, so that switching between them keeps the alerts on screen. */
 export function OverviewPage() {
-  const platform = useResource('platform', loadSystemStatus, 5000);
-  const fleet = useResource('overview', loadOverview, 5000);
+  const platform = useResource('platform', loadSystemStatus, platformIntervalMs);
+  const fleet = useResource('overview', loadOverview, fleetIntervalMs);
   useHealthInStep(platform.data.value?.devices);
   const [hasLocatedAlert, setHasLocatedAlert] = useState(false);
   // Home also works while the fleet cannot be loaded: it shows the alerts of the stream.

@@ -19,7 +19,7 @@ const METRICS = { temperature: 'Cel', humidity: '%RH', pressure: 'Pa', co2: 'ppm
 const READINGS_PER_DAY = 288;
 /** Reporting period longer than the bench, so that devices stay online without sending. */
 const PERIOD_US = 600_000_000;
-const SETTLE_MS = 10_000;
+const SETTLE_MS = 5000;
 /** Long enough to contain every poll and the expiry of every cache. */
 const WINDOW_MS = 60_000;
 const TIMES = 5;
