@@ -76,8 +76,8 @@ const MAX_PAINT_SIGNATURES = referenceSignatures(2000);
 const MAX_FRAME_SIGNATURES = referenceSignatures(200);
 /** Maximum age of the newest sample on screen, not counting the interval between a station's messages. */
 const MAX_TRACE_SIGNATURES = referenceSignatures(1000);
-/** What ten open consoles may cost the server. */
-const MAX_CORE_SHARE = 0.1;
+/** What ten open consoles may cost the server each second: a tenth of the reference core. */
+const MAX_CONSOLES_SIGNATURES = referenceSignatures(100);
 const MESSAGE_INTERVAL_MS = 1000;
 const TIMES = 3;
 
@@ -149,7 +149,7 @@ export async function runConsole(context: BenchContext): Promise<Report> {
     ...calibration.fields,
   };
   const information = {
-    ten_consoles_core_share: { atMost: MAX_CORE_SHARE },
+    ten_consoles_core_share: { atMost: Math.floor(calibration.toMs(MAX_CONSOLES_SIGNATURES)) / 1000 },
     first_useful_paint_signatures: { atMost: MAX_PAINT_SIGNATURES },
     longest_frame_signatures: { atMost: MAX_FRAME_SIGNATURES },
     'trace_age_ms.max': { atMost: MESSAGE_INTERVAL_MS + Math.floor(calibration.toMs(MAX_TRACE_SIGNATURES)) },
