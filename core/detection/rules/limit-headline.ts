@@ -15,7 +15,7 @@ const HEADLINES = {
     high: `${label} por encima del límite`,
     low: `${label} por debajo del límite`,
     range: `${label} fuera de rango`,
-    state: `Alarma de ${label}`,
+    state: `${label}: alarma`,
     exempt: `${label}: sin límite`,
     offline: 'Sensor sin datos',
     offlineExempt: 'Sin alerta por desconexión',
