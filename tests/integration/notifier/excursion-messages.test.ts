@@ -282,7 +282,8 @@ test('with PostgreSQL down, the first message after an edit or a mute has the tr
     await apply(before);
     await sendAt(agoMs(510), 4);
     await sendAt(agoMs(500), 11);
-    await sendAt(agoMs(1), 12);
+    // The alert is dated at this reading. If that were over 10 s old, a backlog could still move the start.
+    await sendAt(Date.now() - 1000, 12);
     const changed = await apply({ version: 2, duration_s: 60 });
     await sendAt(Date.now(), 12);
     const { tracked } = await alertOf(id);
