@@ -25,7 +25,7 @@ export interface Pack {
   /** The unit of all metrics, unless the pack has `formats`. */
   readonly unit?: string;
   readonly metrics: readonly string[];
-  /** One for each metric. */
+  /** The format of each metric in the pack. */
   readonly formats?: readonly MetricFormat[];
   readonly readings: readonly PackReading[];
   /** Whether to send one compact waveform record per metric instead of one record per reading. */

@@ -21,7 +21,7 @@ import type { ShownValue } from './shown-value.ts';
 const PERIODS = ['day', 'week', 'month'] as const;
 type Period = (typeof PERIODS)[number];
 
-/** A week, like the backtest, unless the readings would fill only its last sliver. */
+/** A week, to match the backtest, or a day for a device that is less than two days old. */
 function initialPeriodOf({ device, probe }: ShownValue): Period {
   const isNew = serverNowMs() - Date.parse(device.created_at) < 2 * RANGES.day.lengthMs;
   return isNew || typeof probe.value !== 'number' ? 'day' : 'week';

@@ -8,7 +8,7 @@ interface SavedTownsProps {
   readonly chosen: NamedRef | undefined;
 }
 
-/** The choice of a town for users who may not save a new one. */
+/** Lets users who may not add a town choose one of the saved towns. */
 export function SavedTowns({ places, chosen }: SavedTownsProps) {
   const t = planTexts.value;
   if (chosen === undefined) return <p>{t.noSavedTown}</p>;

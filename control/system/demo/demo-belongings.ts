@@ -5,7 +5,7 @@ import { siteUsersSql } from '../../fleet/zones/site-users.ts';
 const NEWEST_RULES = '(SELECT DISTINCT ON (id) id, definition FROM rules ORDER BY id, version DESC)';
 const SHIPPED_SITES = DEMO_SITES.map(({ id, name }) => `('${id}', '${name}')`).join(', ');
 
-/** Selects the `id` and `name` of the demo's sites, except one that the user has renamed or uses for anything but a limit. */
+/** Selects the `id` and `name` of each demo site that still has its name, and that nothing of the user's refers to except limits. */
 export const DEMO_ONLY_SITES_SQL = `
   SELECT z.id, z.name FROM zones z
   WHERE z.is_site AND (z.id, z.name) IN (${SHIPPED_SITES})
