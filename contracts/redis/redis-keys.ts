@@ -289,6 +289,10 @@ export const redisChannels = {
   alerts: 'tt:{alerts}',
   /** Message: the nonce of a health probe, sent over the same Pub/Sub connection as alerts. */
   probes: 'tt:{alerts}:proofs',
+  /** Message: a request for the notifiers to word some alerts. See preview-request.ts. */
+  previewRequests: 'tt:{alerts}:notify:previews',
+  /** Message: a notifier's answer to that request. */
+  previewReply: (request: string) => `tt:{alerts}:notify:preview:${request}`,
 } as const;
 
 export const consumerGroups = {

@@ -10,6 +10,7 @@ import type { Stores } from '../../control/stores.ts';
 import type { JobService } from '../../control/system/jobs/job-service.ts';
 import type { GeoIpLookup } from '../../platform/geoip/geoip-lookup.ts';
 import type { Logger } from '../../platform/log/logger.ts';
+import { openSubscriber } from '../../platform/redis/open-redis.ts';
 import { addAlertRoutes } from './alerting/alert-routes.ts';
 import { addDataCentreRoutes } from './alerting/data-centre-routes.ts';
 import { addPlaceRoutes } from './alerting/place-routes.ts';
@@ -91,7 +92,10 @@ export async function addApiRoutes(server: FastifyInstance, parts: ApiParts): Pr
     sender: config.TELLTALE_API_CAP_SENDER,
     senderName: config.TELLTALE_API_CAP_SENDER_NAME,
   });
-  addChannelRoutes(operations, stores);
+  addChannelRoutes(operations, {
+    ...stores,
+    openSubscriber: () => openSubscriber({ url: config.REDIS_URL, name: 'api preview' }, parts.log),
+  });
   addNotificationRoutingRoutes(operations, stores);
   addDeliveryRoutes(operations, stores);
   addDrillRoutes(operations, stores);

@@ -1,4 +1,5 @@
 import { channelUpdateSchema } from '../../operations/channels.ts';
+import { channelPreviewQuerySchema, channelPreviewSchema } from '../channel-preview.ts';
 import { pageQuerySchema } from '../common.ts';
 import { declareEndpoints } from '../endpoint.ts';
 import {
@@ -43,5 +44,10 @@ export const channelsApi = {
     query: channelTestQuerySchema,
     reply: channelTestResponseSchema,
     status: 202,
+  }),
+  preview: operator('GET /v1/channel-preview', 'Get the messages that a phone shows for the latest alerts', {
+    query: channelPreviewQuerySchema,
+    reply: channelPreviewSchema,
+    shared: true,
   }),
 };

@@ -9,6 +9,7 @@ import {
   type SavedChannel,
 } from '../../../control/notifications/channels/change-channels.ts';
 import { findChannel, listChannels } from '../../../control/notifications/channels/list-channels.ts';
+import { previewMessages, type PreviewStores } from '../../../control/notifications/channels/preview-messages.ts';
 import { sendTestNotification } from '../../../control/notifications/channels/send-test.ts';
 import type { ChannelStores } from '../../../control/notifications/channels/stored-channel.ts';
 import { successResult } from '../../../core/result.ts';
@@ -16,7 +17,7 @@ import type { OperationRouter } from '../http/operation.ts';
 import { andThen } from '../http/outcomes.ts';
 import { withVersionEtag } from '../http/versions.ts';
 
-export function addChannelRoutes(operations: OperationRouter, stores: ChannelStores): void {
+export function addChannelRoutes(operations: OperationRouter, stores: ChannelStores & PreviewStores): void {
   const withSecret = async (actor: Actor, { id, secret }: SavedChannel, reply: FastifyReply) => {
     const channel = withVersionEtag(reply, await findChannel(stores, actor, id));
     return channel.ok ? successResult({ channel: channel.value, secret }) : channel;
@@ -40,5 +41,6 @@ export function addChannelRoutes(operations: OperationRouter, stores: ChannelSto
         withSecret(actor, saved, reply),
       ),
     test: ({ actor, params, query }) => sendTestNotification(stores, actor, params.id, undefined, query.earthquake),
+    preview: ({ actor, query }) => previewMessages(stores, actor, query),
   });
 }

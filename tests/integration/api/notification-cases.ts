@@ -28,6 +28,16 @@ export const NOTIFICATION_CASES: Readonly<Record<string, RouteCases>> = {
     right: { path: '/v1/channels/mail', check: is('mail') },
     bad: { path: '/v1/channels/No%20id', pointer: '/id' },
   },
+  'GET /v1/channel-preview': {
+    needs: 'operator',
+    right: {
+      path: '/v1/channel-preview?language=es',
+      // There is no notifier here.
+      status: 503,
+      check: ({ detail }: { detail: string }) => assert.match(detail, /^no notifier answered/),
+    },
+    bad: { path: '/v1/channel-preview?language=xx', pointer: '/language' },
+  },
   'POST /v1/channels': {
     needs: 'admin',
     right: {
