@@ -25,7 +25,13 @@ export function needsAcknowledgement({ state, acknowledged }: Alert): boolean {
   return state === 'active' && acknowledged === null;
 }
 
-/** An alert's severity banner: solid while unacknowledged, muted afterwards, and grey once the alert has ended. */
+/** A band is solid while its alert is unacknowledged, muted afterwards, and grey once the alert has ended. */
+export function bandClassOf(alert: Alert): string {
+  const actualVariant = alert.state === 'active' ? alert.severity.toLowerCase() : 'ended';
+  const variant = alert.status === 'Actual' ? actualVariant : alert.status.toLowerCase();
+  return `band band-${variant}${needsAcknowledgement(alert) ? '' : ' muted'}`;
+}
+
 export function AlertBanner({
   alert,
   alwaysShowState = false,
@@ -38,15 +44,13 @@ export function AlertBanner({
   const raisedAt = alert.past === true ? alertStartedAt(alert) : alert.raised_at;
   const raisedMs = Date.parse(raisedAt);
   const isUnacknowledged = needsAcknowledgement(alert);
-  const actualVariant = alert.state === 'active' ? alert.severity.toLowerCase() : 'ended';
-  const variant = alert.status === 'Actual' ? actualVariant : alert.status.toLowerCase();
   const timeLabel = isRaiseTimeUnknown(alert)
     ? t.alert.updatedAt
     : t.earthquake[alert.past === true ? 'beganAt' : 'raisedAt'];
   const isOld = now.value - raisedMs > 86_400_000;
   const clock = `${isOld ? `${formatShortDate(raisedMs, localeSettings, now.value)}, ` : ''}${formatTimeOfDay(raisedMs, localeSettings)}`;
   return (
-    <div class={`band band-${variant}${isUnacknowledged ? '' : ' muted'}`}>
+    <div class={bandClassOf(alert)}>
       {alert.status !== 'Actual' && (
         <span class={`status status-${alert.status.toLowerCase()}`}>{t.status[alert.status]}</span>
       )}

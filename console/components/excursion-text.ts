@@ -82,7 +82,7 @@ export function describeExcursion(
   return [...facts, ...describeEnding(excursion, t)].filter(Boolean).join(' ');
 }
 
-const describeEnding = (period: AlertPeriod, t: Texts) => [
+export const describeEnding = (period: AlertPeriod, t: Texts) => [
   period.ended_by_rule_change === true && t.excursion.endedByRuleChange,
   period.ended_beyond_other_limit === true && t.excursion.endedBeyondOtherLimit,
 ];

@@ -5,7 +5,6 @@ import { useApi } from '../api/use-api.ts';
 import { formatNumber } from '../format/measures.ts';
 import { roundDuration } from '../format/times.ts';
 import type { Texts } from '../i18n/texts.ts';
-import { medianFirstDeliveryAt } from './half-notified.ts';
 
 const REFRESH_INTERVAL_MS = 5000;
 const MAX_DELIVERIES = 2000;
@@ -31,7 +30,7 @@ interface DeliveryStatistics {
  * Whether a delivery is planned for later, such as an escalation or a daily summary. A pending retry counts as overdue
  * instead.
  */
-export const isDeliveryScheduled = ({ state, attempts, due_at: dueAt }: Delivery): boolean =>
+const isDeliveryScheduled = ({ state, attempts, due_at: dueAt }: Delivery): boolean =>
   state === 'waiting' && attempts.length === 0 && dueAt !== null && Date.parse(dueAt) > serverNowMs();
 
 /** Whether a delivery should have arrived by now. */
@@ -46,10 +45,6 @@ export function summariseDeliveries(deliveries: readonly Delivery[]): DeliverySt
     .sort((a, b) => a - b);
   return { all: deliveries.length, arrived: times.length, medianS: times[Math.floor((times.length - 1) / 2)] };
 }
-
-/** Like `medianFirstDeliveryAt`, but undefined if the list was truncated and so lacks the oldest deliveries. */
-export const medianNotifiedAt = (deliveries: readonly Delivery[]): number | undefined =>
-  deliveries.length < MAX_DELIVERIES ? medianFirstDeliveryAt(deliveries.filter(isDeliveryDue)) : undefined;
 
 /** Formats a delay, with tenths of a second below 10 s. */
 export const formatDelay = (seconds: number, t: Texts, locale: string): string =>

@@ -246,7 +246,6 @@ export const en = {
     causes: ['Earthquake', 'Lorry', 'Fireworks', 'Blasting', 'Storm', 'Sensor disturbed'],
     causeSave: 'Save',
     causeSaved: 'Saved',
-    comments: 'Comments',
     comment: 'Comment',
     commentHint: 'Add a comment',
     postComment: 'Send',

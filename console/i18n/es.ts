@@ -255,7 +255,6 @@ export const es: Texts = {
     causes: ['Terremoto', 'Camión', 'Fuegos artificiales', 'Voladura', 'Tormenta', 'Dispositivo manipulado'],
     causeSave: 'Guardar',
     causeSaved: 'Guardado',
-    comments: 'Comentarios',
     comment: 'Comentario',
     commentHint: 'Añadir un comentario',
     postComment: 'Enviar',

@@ -36,6 +36,8 @@ export interface ChartLane {
   readonly isBoolean: boolean;
   readonly lines: readonly ChartLine[];
   readonly thresholds: readonly number[];
+  /** A reading to mark, such as the worst of an alert. */
+  readonly peak?: { readonly atMs: number; readonly value: number; readonly label: string } | undefined;
   /** Further values that the axis must reach. */
   readonly covered?: readonly number[];
   /** The calibration offsets that the values include. */

@@ -101,7 +101,31 @@ export function LanePlot({ lane, scale, geometry, range, timeTicks, spans }: Lan
           </g>
         );
       })}
+      {lane.peak && <PeakMark peak={lane.peak} geometry={geometry} />}
     </>
+  );
+}
+
+/** Nothing for a peak outside the plot, as after zooming. The label goes to the side that has more room. */
+function PeakMark({
+  peak,
+  geometry,
+}: {
+  readonly peak: NonNullable<ChartLane['peak']>;
+  readonly geometry: LaneGeometry;
+}) {
+  const { left, right, height } = geometry;
+  const x = geometry.x(peak.atMs);
+  const y = geometry.y(peak.value);
+  if (x < left || x > right || y < 0 || y > height) return null;
+  const side = x > (left + right) / 2 ? -1 : 1;
+  return (
+    <g class="peak">
+      <circle cx={x} cy={y} r={4} />
+      <text class="halo" x={x + side * 8} y={Math.max(LABEL_PX - 3, y - 2)} text-anchor={side > 0 ? 'start' : 'end'}>
+        {peak.label}
+      </text>
+    </g>
   );
 }
 

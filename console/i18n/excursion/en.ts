@@ -1,8 +1,8 @@
 export const excursion = {
   /** What an alert's period is called. */
   terms: {
-    plain: { title: 'What happened', started: 'Condition started', ended: 'Condition ended' },
-    coldStore: { title: 'Excursion', started: 'Excursion started', ended: 'Excursion ended' },
+    plain: 'What happened',
+    coldStore: 'Excursion',
   },
   device: 'Device',
   metric: 'Metric',

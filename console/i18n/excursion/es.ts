@@ -2,8 +2,8 @@ import type { excursion as en } from './en.ts';
 
 export const excursion: typeof en = {
   terms: {
-    plain: { title: 'Qué ocurrió', started: 'Inicio de la condición', ended: 'Fin de la condición' },
-    coldStore: { title: 'Desviación', started: 'Inicio de la desviación', ended: 'Fin de la desviación' },
+    plain: 'Qué ocurrió',
+    coldStore: 'Desviación',
   },
   device: 'Dispositivo',
   metric: 'Métrica',

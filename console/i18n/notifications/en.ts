@@ -15,23 +15,10 @@ export const notifications = {
     title: (delivered: number, all: number) =>
       `${delivered} of ${all} ${plural(all, 'notification', 'notifications')} delivered`,
     medianSuffix: (time: string) => `, median delay ${time}`,
-    halfNotified: 'Half of the recipients notified',
-    scheduled: (count: number, what: string, when: string) =>
-      `${what} to ${count} ${plural(count, 'recipient', 'recipients')} scheduled for ${when}.`,
-    heldCancellation: 'Webhooks get this cancellation when the alert that took over has ended.',
-    scheduledKinds: { escalation: 'Escalation', reminder: 'Reminder', summary: 'Daily summary', other: 'Notification' },
-    none: 'No notifications sent',
-    noneHint: 'No notification route matches this alert.',
-    viewRoutes: 'View routes',
     channel: 'Channel',
     deliveredColumn: 'Delivered',
     medianDelay: 'Median delay',
-    typicalDelay: 'Typical delay',
     deliveredOfTotal: (count: string, all: string) => `${count} of ${all}`,
-    failed: 'Not delivered',
-    retrying: (reason: string) => `Retrying: ${reason}`,
-    fallbackUsed: (reason: string) => `Fallback channel used: ${reason}`,
-    channelRecipients: 'channel recipients',
   },
   channels: {
     title: 'Channels and routes',

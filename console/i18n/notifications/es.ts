@@ -14,28 +14,10 @@ export const notifications: typeof english = {
     title: (arrived, all) =>
       `${arrived} de ${all} ${plural(all, 'notificación entregada', 'notificaciones entregadas')}`,
     medianSuffix: (time) => `, demora mediana de ${time}`,
-    halfNotified: 'Mitad de los destinatarios notificada',
-    scheduled: (count, what, when) =>
-      `${what} a ${count} ${plural(count, 'destinatario', 'destinatarios')}. Envío programado: ${when}.`,
-    heldCancellation: 'Los webhooks recibirán esta cancelación cuando termine la alerta que la sustituye.',
-    scheduledKinds: {
-      escalation: 'Escalado',
-      reminder: 'Recordatorio',
-      summary: 'Resumen diario',
-      other: 'Notificación',
-    },
-    none: 'No se enviaron notificaciones',
-    noneHint: 'Ninguna ruta de notificación coincide con esta alerta.',
-    viewRoutes: 'Ver rutas',
     channel: 'Canal',
     deliveredColumn: 'Entregadas',
     medianDelay: 'Demora mediana',
-    typicalDelay: 'Demora típica',
     deliveredOfTotal: (count, all) => `${count} de ${all}`,
-    failed: 'No entregadas',
-    retrying: (reason) => `Reintentando: ${reason}`,
-    fallbackUsed: (reason) => `Se usó el canal de respaldo: ${reason}`,
-    channelRecipients: 'destinatarios del canal',
   },
   channels: {
     title: 'Canales y rutas',

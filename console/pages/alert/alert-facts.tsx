@@ -3,6 +3,7 @@ import type { AlertPeriod } from '../../../contracts/alerts/alert-period.ts';
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import { now } from '../../api/clock.ts';
 import { qualifyDuration } from '../../components/excursion-text.ts';
+import { deviceLinkOfAlert } from '../../components/story/story-footer.tsx';
 import { formatDateTimeWithSeconds } from '../../format/times.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
 
@@ -20,13 +21,14 @@ export const formatFactTime = (at: string): string =>
   formatDateTimeWithSeconds(Date.parse(at), userLocale.value, now.value);
 
 /** Lists the device, the given facts, and the times of the period. */
-export function AlertFacts({ alert: { device, state }, period, facts, startLabel }: AlertFactsProps) {
+export function AlertFacts({ alert, period, facts, startLabel }: AlertFactsProps) {
+  const { device, state } = alert;
   const t = texts.value;
   const words = t.excursion;
   const { started_at: startedAt, ended_at: endedAt, ended_after: endedAfter } = period;
   const durationS = state === 'active' ? (now.value - Date.parse(startedAt)) / 1000 : period.duration_s;
   const all: readonly AlertFact[] = [
-    [words.device, device && <a href={`/devices/${encodeURIComponent(device.id)}`}>{device.name}</a>],
+    [words.device, device && <a href={deviceLinkOfAlert(device.id, alert)}>{device.name}</a>],
     ...facts,
     [startLabel ?? words.started, formatFactTime(startedAt)],
     [

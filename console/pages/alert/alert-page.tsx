@@ -2,8 +2,8 @@ import { useEffect, useMemo } from 'preact/hooks';
 import { periodOf } from '../../../contracts/alerts/alert-period.ts';
 import type { Alert, AlertDetails } from '../../../contracts/api/alerts.ts';
 import { alertsApi } from '../../../contracts/api/endpoints/alerts.ts';
-import type { Delivery } from '../../../contracts/api/notifications.ts';
 import type { Place } from '../../../contracts/api/zones-and-rules.ts';
+import { isEarthquakeAlert } from '../../../core/alerts/is-earthquake.ts';
 import { distanceM } from '../../../core/geo/position.ts';
 import { PUBLIC_DRILL_RULE, REHEARSAL_RULES } from '../../../core/residents/audience.ts';
 import { fetchApiText } from '../../api/api.ts';
@@ -22,13 +22,11 @@ import { downloadFile } from '../../components/files.ts';
 import { severityIcon } from '../../components/icon.tsx';
 import { useDocumentTitle, Panel } from '../../components/layout.tsx';
 import { loadLandmarks } from '../../components/load-landmarks.ts';
-import { useAlertDeliveries, medianNotifiedAt } from '../../components/use-deliveries.ts';
+import { useIncident } from '../../components/story/use-incident.ts';
 import { IntensityBadge } from '../../components/warned-places.tsx';
 import { formatKm, formatPosition } from '../../format/measures.ts';
-import { formatTimeOfDay, formatTimeZone } from '../../format/times.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
 import { publicDrillTexts } from '../../i18n/public-drill.ts';
-import { alertChangeCount } from '../../live/live-alerts.ts';
 import { showsSeismic } from '../../live/overview.ts';
 import { toScenePlaces, toStationMarkers } from '../../map/alert-scene.ts';
 import { boundingBox, earthquakeBounds } from '../../map/bounds.ts';
@@ -37,14 +35,12 @@ import { MapView } from '../../map/map-view.tsx';
 import type { MapScene } from '../../map/scene.ts';
 import { AlertHeader } from './alert-header.tsx';
 import { CausePanel } from './cause-panel.tsx';
-import { CommentsPanel } from './comments-panel.tsx';
 import { DeliveriesPanel } from './deliveries-panel.tsx';
 import { DownloadsPanel } from './downloads-panel.tsx';
 import { ExcursionPanel } from './excursion-panel.tsx';
 import { FormulaPanel } from './formula-panel.tsx';
-import { useIncidentAlerts } from './incident.tsx';
 import { RecordSection } from './record-section.tsx';
-import { buildTimeline } from './timeline-events.ts';
+import { StoryPanel } from './story-panel.tsx';
 import { TriggeredStationsPanel } from './triggered-stations-panel.tsx';
 import { findFirstWarningForPlace, formatWarningTime } from './warning-times.ts';
 import './alert.css';
@@ -110,59 +106,12 @@ function pointOf({ lat, lon }: { readonly lat: number; readonly lon: number }) {
   return { type: 'Point' as const, coordinates: [lon, lat] as [number, number] };
 }
 
-interface TimelineProps {
-  readonly alert: AlertDetails;
-  readonly incident: readonly Alert[];
-  readonly deliveries: readonly Delivery[];
-}
-
-function AlertTimeline({ alert, incident, deliveries }: TimelineProps) {
-  const t = texts.value;
-  const localeSettings = userLocale.value;
-  const events = buildTimeline(
-    { alert, incident, halfNotifiedMs: showsSeismic.value ? medianNotifiedAt(deliveries) : undefined },
-    t,
-    localeSettings.locale,
-  );
-  return (
-    <Panel id="line" title={t.alertPage.timeline} aside={formatTimeZone(Date.parse(alert.began_at), localeSettings)}>
-      <ol class="line">
-        {events.map(({ atMs, text, more, href, isKey }) => {
-          const clock = formatTimeOfDay(atMs, localeSettings, periodOf(alert) === undefined ? 'tenth' : 'second');
-          return (
-            <li key={`${atMs} ${text}`} class={isKey ? 'key' : undefined}>
-              <time dateTime={new Date(atMs).toISOString()}>{clock}</time>
-              <i />
-              <span>
-                {href === undefined ? (
-                  text
-                ) : (
-                  <a class="link" href={href}>
-                    {text}
-                  </a>
-                )}{' '}
-                {more !== undefined && <small>{more}</small>}
-              </span>
-            </li>
-          );
-        })}
-      </ol>
-    </Panel>
-  );
-}
-
 /** Waveforms are polled because readings are still being stored while an alert is active. */
 const WAVEFORMS_INTERVAL_MS = 10_000;
 
-/** The peak of an excursion grows without a new version of the alert, and its last readings are stored after the end. */
-function detailsIntervalMs(alert: AlertDetails | undefined): number {
-  if (alert?.excursion === undefined) return 30_000;
-  return alert.state === 'active' || serverNowMs() - Date.parse(alert.updated_at) < 15_000 ? 5000 : 30_000;
-}
-
 export function AlertPage({ id }: { readonly id: string }) {
   const t = texts.value;
-  const details = useApi(alertsApi.get, { params: { id }, intervalMs: detailsIntervalMs });
+  const { details, incident, isLoaded, refresh } = useIncident(id);
   const enabled = details.data.value === undefined || periodOf(details.data.value) === undefined;
   const waveforms = useApi(alertsApi.getWaveforms, { params: { id }, enabled, intervalMs: WAVEFORMS_INTERVAL_MS });
   const isComplete = waveforms.data.value?.complete === true;
@@ -170,17 +119,12 @@ export function AlertPage({ id }: { readonly id: string }) {
     if (isComplete) details.refresh();
   }, [isComplete]);
   const places = useResource('places', loadLandmarks);
-  const deliveries = useAlertDeliveries(id);
-  const changes = alertChangeCount.value;
-  useEffect(() => {
-    if (changes > 0) details.refresh();
-  }, [changes]);
-  const alert = details.data.value;
-  const incident = useIncidentAlerts(alert);
+  const alert = details.current();
   const title = alert && formatAlertTitle(alert, t);
   useDocumentTitle(title ?? t.frame.alerts);
 
-  if (alert === undefined) return <LoadingPage error={details.error.value} reload={details.reload} />;
+  if (alert === undefined || incident === undefined)
+    return <LoadingPage error={details.error.value} reload={details.reload} />;
   const onAlertChange = (changed: Alert): void => details.mutate((known) => ({ ...known, ...changed }));
   const traces = waveforms.data.value;
   const known = places.data.value ?? [];
@@ -190,7 +134,7 @@ export function AlertPage({ id }: { readonly id: string }) {
       <div class="page">
         <AlertHeader
           alert={alert}
-          incident={incident}
+          incident={incident.alerts}
           hasAllStations={traces?.complete === true}
           onAlertChange={onAlertChange}
         />
@@ -208,10 +152,9 @@ export function AlertPage({ id }: { readonly id: string }) {
           </div>
           <div>
             <LocationPanel alert={alert} places={known} />
-            <CommentsPanel alert={alert} reload={details.reload} />
+            {isEarthquakeAlert(alert) && <DeliveriesPanel alertId={id} />}
+            <StoryPanel {...{ alert, incident, isLoaded, refresh }} />
             <CausePanel alert={alert} onAlertChange={onAlertChange} />
-            <DeliveriesPanel deliveries={deliveries} isHandedOver={alert.replaced_by !== undefined} />
-            <AlertTimeline alert={alert} incident={incident} deliveries={deliveries ?? []} />
           </div>
         </div>
       </div>

@@ -1,8 +1,6 @@
 import type { AlertDetails, FormulaExcursion } from '../../../contracts/api/alerts.ts';
-import type { ReadingsResponse } from '../../../contracts/api/devices.ts';
 import type { FormulaResult } from '../../../core/alerts/formula-result.ts';
 import { formatFormulaInput, formatFormulaValue } from '../../../core/text/formula-words.ts';
-import { toChartLane, type ChartLane } from '../../components/chart/chart-model.ts';
 import { describeFormulaLimit, describeFormulaPeak, formulaStyleOf } from '../../components/excursion-text.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
 import { AlertChartPanel } from './alert-chart-panel.tsx';
@@ -13,20 +11,13 @@ interface FormulaPanelProps {
   readonly formula: FormulaExcursion;
 }
 
-/** A formula's results, and a chart of its inputs. The limit applies to the result, so no lane has it. */
+/** A formula's results, and a chart of its inputs. */
 export function FormulaPanel({ alert, formula }: FormulaPanelProps) {
   const words = texts.value.excursion;
   const { raised, latest } = formula;
-  const readMetrics = alert.transitions.flatMap(({ evidence }) => evidence.readings.map(({ metric }) => metric));
-  const metrics = [...new Set([...raised.inputs.map(({ metric }) => metric), ...readMetrics])];
-  const lanesOf = (readings: ReadingsResponse): ChartLane[] =>
-    readings.series.map((series) => {
-      const input = raised.inputs.find(({ metric }) => metric === series.metric);
-      return toChartLane([{ readings, series }], [], input?.unit);
-    });
   const hasLaterResult = JSON.stringify(latest) !== JSON.stringify(raised);
   return (
-    <AlertChartPanel {...{ alert, metrics, lanesOf }} title={words.formula.title}>
+    <AlertChartPanel alert={alert} title={words.formula.title}>
       {(labelOf) => (
         <>
           <AlertFacts alert={alert} period={formula} facts={factsOf(formula, alert.state === 'active')} />

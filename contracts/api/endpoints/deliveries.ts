@@ -1,4 +1,5 @@
 import { newWebPushSubscriptionSchema } from '../../operations/channels.ts';
+import { noticesSchema } from '../alert-notices.ts';
 import { declareEndpoints } from '../endpoint.ts';
 import {
   addedPushSubscriptionSchema,
@@ -18,6 +19,14 @@ export const deliveriesApi = {
     reply: deliveriesSchema,
   }),
   get: viewer('GET /v1/deliveries/:id', 'Get a delivery with its attempts', { params, reply: deliverySchema }),
+  listNotices: viewer(
+    'GET /v1/alerts/:id/notifications',
+    "Summarise who was notified of an alert's incident, and how",
+    {
+      params,
+      reply: noticesSchema,
+    },
+  ),
   resend: operator('POST /v1/deliveries/:id/repeat', 'Resend a notification with the same id', {
     params,
     reply: deliverySchema,

@@ -60,7 +60,7 @@ const noSuchDelivery = (id: string): Outcome<never> => errorOutcome('not-found',
  * zones. For an earthquake that only warns the zones, escalations are hidden: they could name the person who
  * acknowledged it.
  */
-const IS_VISIBLE = `CASE WHEN $1::text[] IS NULL THEN true
+export const IS_DELIVERY_VISIBLE_SQL = `CASE WHEN $1::text[] IS NULL THEN true
   WHEN a.id IS NULL THEN 'operator:' || p.handle = $2 OR (d.purpose = 'test' AND c.zones <@ $1)
   ELSE (${alertVisibleSql('$1')} OR (d.purpose IN ('alert', 'summary') AND d.route_id IN (SELECT id FROM routes) AND ${OUTSIDE_ALERT_AFFECTS_ZONES_SQL}))
     AND ${channelVisibleSql('$1')} AND ${sharesZoneSql('$1', 'p.zones')}
@@ -90,7 +90,7 @@ async function loadDeliveries(
         FROM delivery_attempts t WHERE t.delivery_id = d.id) AS attempts
      FROM deliveries d JOIN channels c ON c.id = d.channel_id LEFT JOIN alerts a ON a.id = d.alert_id
      LEFT JOIN accounts p ON 'account:' || p.id = d.recipient
-     WHERE ${IS_VISIBLE}
+     WHERE ${IS_DELIVERY_VISIBLE_SQL}
        AND ($3::uuid IS NULL OR d.id = $3)
        AND ($4::bigint IS NULL OR (d.created_at, d.id) < (timestamptz 'epoch' + $4 * interval '1 microsecond', $5::uuid))
        AND ($6::uuid IS NULL OR d.alert_id = $6) AND ($7::text IS NULL OR d.channel_id = $7)

@@ -6,6 +6,7 @@ import {
 } from '../../../control/notifications/channels/push-subscriptions.ts';
 import type { ChannelStores } from '../../../control/notifications/channels/stored-channel.ts';
 import { findDelivery, listDeliveries, resendDelivery } from '../../../control/notifications/deliveries/deliveries.ts';
+import { listNotices } from '../../../control/notifications/deliveries/list-notices.ts';
 import type { OperationRouter } from '../http/operation.ts';
 import { andThen } from '../http/outcomes.ts';
 
@@ -13,6 +14,7 @@ export function addDeliveryRoutes(operations: OperationRouter, stores: ChannelSt
   operations.bind(deliveriesApi, {
     list: ({ actor, query }) => listDeliveries(stores, actor, query),
     get: ({ actor, params }) => findDelivery(stores, actor, params.id),
+    listNotices: ({ actor, params }) => listNotices(stores, actor, params.id),
     resend: ({ actor, params: { id } }) =>
       andThen(resendDelivery(stores, actor, id), () => findDelivery(stores, actor, id)),
   });

@@ -56,6 +56,7 @@ export const ALERT_CASES: Readonly<Record<string, RouteCases>> = {
   'GET /v1/alerts/{id}/waveforms': ofAlert('/waveforms', 'viewer', {
     check: (body) => assert.deepEqual(body, { complete: false, items: [] }),
   }),
+  'GET /v1/alerts/{id}/notifications': ofAlert('/notifications', 'viewer', {}),
   'GET /v1/alerts/{id}/cap': ofAlert('/cap', 'viewer', {
     check: (text: string) => assert.match(text, /<msgType>Alert<\/msgType>/),
   }),

@@ -52,7 +52,7 @@ async function showsPlainly(expected: string): Promise<void> {
 test('the pages of room thermometers fold away the words of earthquakes, cold stores and the API', async () => {
   await showsPlainly('Latest value');
   await clickOn(page, '.alert-mark');
-  await showsPlainly('Condition started');
+  await showsPlainly('Began');
   await browser.go(page, '/devices/north-1');
   await showsPlainly('Too warm');
   await browser.go(page, '/rules#add');

@@ -96,7 +96,7 @@ test('a growing earthquake: sites only, then an epicentre, with the named place 
 
   await browser.load(page, `/alerts/${id}`);
   await says(page, '<b>Cholula had');
-  const revisions = (await textsOf('.line span')).flatMap((text) => /Estimated at (\S+)/.exec(text)?.[1] ?? []);
+  const revisions = (await textsOf('.story b')).flatMap((text) => /Estimated at (\S+)/.exec(text)?.[1] ?? []);
   assert.deepEqual(revisions, ['M5.5', 'M6.0', 'M6.5', 'M7.0', 'M7.2']);
   assert.match(await textOf(page, '.band time'), /^Raised \d/);
   assert.match(await textOf(page, '.expected'), /CholulaIV Light\d+\ssinitial estimate: weak shaking/);

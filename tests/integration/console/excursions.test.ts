@@ -349,7 +349,7 @@ test('a leak that was acknowledged, put in maintenance and dried is one row, and
   await browser.go(page, `/alerts/${first}`);
   await says(page, 'Paused for maintenance');
   await says(page, 'The incident went on in a later alert. Resolved:');
-  assert.ok(await page.$(`.line a[href="/alerts/${second}"]`));
+  assert.ok(await page.$(`.story a[href="/alerts/${second}"]`));
   await browser.go(page, `/alerts/${second}`);
   await says(page, 'Still acknowledged by ana, from the earlier alert');
 });
@@ -375,7 +375,7 @@ test('the timeline of an alert that took over has the handover, and both limits'
   );
   await openAlert('tight', 'south-1');
   await says(page, `Threshold until then: above 8${NBSP}°C. From then on: above 6${NBSP}°C.`);
-  await clickOn(page, '.line a');
+  await clickOn(page, '.story a');
   await says(page, 'Moved to another rule');
   await says(page, 'The incident went on in a later alert. It is still active.');
 });

@@ -87,8 +87,8 @@ test('the acknowledge link asks first; messages that are not due are not missing
 
   await page.goto(origin + link);
   await says(page, 'Acknowledge “Too warm at Freezer”?');
-  await says(page, '1 of 1 notification delivered');
-  await says(page, 'Escalation to 1 recipient scheduled for ');
+  await says(page, 'Delivered by email.');
+  await says(page, 'Escalation to ben scheduled');
   assert.deepEqual(await query('SELECT acknowledged_by FROM alerts'), [{ acknowledged_by: null }]);
   await clickOn(page, 'dialog button.main');
   await eventually(async () => {

@@ -1,0 +1,77 @@
+import { periodOf } from '../../../contracts/alerts/alert-period.ts';
+import { hasRole } from '../../api/permissions.ts';
+import { formatShortDate, formatTimeOfDay } from '../../format/times.ts';
+import { Icon, severityIcon, type IconName } from '../icon.tsx';
+import { buildStory } from './story-lines.ts';
+import type { Incident, StoryLine, StoryLineKind } from './story-model.ts';
+import { currentWording } from './use-incident.ts';
+import './story.css';
+
+/** The other kinds have the icon of the severity. */
+const ICONS: Partial<Record<StoryLineKind, IconName>> = {
+  peak: 'peak',
+  notified: 'bell',
+  escalated: 'escalate',
+  scheduled: 'clock',
+  unreached: 'cross',
+  nobody: 'warning',
+  acknowledged: 'user',
+  comment: 'text',
+  handover: 'merge',
+  fact: 'wave',
+  resolved: 'check',
+  ended: 'minus',
+};
+
+interface StoryListProps {
+  readonly incident: Incident;
+  readonly isLoaded: boolean;
+  /** The alert whose page this is. A handover links to the other alert. */
+  readonly shownId?: string;
+}
+
+export function StoryList({ incident, isLoaded, shownId }: StoryListProps) {
+  const wording = currentWording();
+  const { words, settings, nowMs } = wording;
+  const { first, newest, notices } = incident;
+  const lines = buildStory(incident, wording);
+  const precision = periodOf(first) === undefined ? 'tenth' : 'minute';
+  const dateOf = (ms: number): string => formatShortDate(ms, settings, nowMs);
+  const colour = newest.status === 'Actual' ? newest.severity.toLowerCase() : 'exercise';
+  return (
+    <>
+      {isLoaded && first.follows !== undefined && <p class="small soft">{words.earlierAlerts}</p>}
+      <ol class={`story is-${precision}`} style={{ '--ink': `var(--${colour})`, '--tint': `var(--${colour}-soft)` }}>
+        {lines.map((line, index) => (
+          <li key={index} class={`is-${line.kind}`}>
+            <time dateTime={new Date(line.atMs).toISOString()}>
+              {formatTimeOfDay(line.atMs, settings, precision)}
+              {dateOf(line.atMs) !== dateOf(lines[index - 1]?.atMs ?? nowMs) && <small> {dateOf(line.atMs)}</small>}
+            </time>
+            <span class="story-mark">
+              <Icon name={ICONS[line.kind] ?? severityIcon(newest.severity, newest.status)} />
+            </span>
+            <LineText line={line} shownId={shownId} />
+          </li>
+        ))}
+      </ol>
+      {isLoaded && notices === undefined && <p class="small soft">{words.noticesUnknown}</p>}
+      {notices?.length === 0 && hasRole('operator') && (
+        <p class="small">
+          <a href="/settings/channels">{words.viewRoutes}</a>
+        </p>
+      )}
+    </>
+  );
+}
+
+function LineText({ line, shownId }: { readonly line: StoryLine; readonly shownId: string | undefined }) {
+  const { title, detail, between } = line;
+  const linkedId = between?.findLast((id) => id !== shownId);
+  return (
+    <div>
+      <b>{linkedId === undefined ? title : <a href={`/alerts/${linkedId}`}>{title}</a>}</b>
+      {detail !== undefined && <p>{detail}</p>}
+    </div>
+  );
+}

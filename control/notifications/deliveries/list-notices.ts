@@ -1,0 +1,107 @@
+/** Who was notified of an incident. PostgreSQL folds the deliveries, since an earthquake has thousands. */
+import type { Notice, Notices } from '../../../contracts/api/alert-notices.ts';
+import { successResult } from '../../../core/result.ts';
+import { hasRole, type Actor } from '../../actor.ts';
+import { inIncidentSql } from '../../alerting/alerts/incidents.ts';
+import { alertNotFound, alertVisibleSql } from '../../alerting/alerts/stored-alert.ts';
+import { findReadableAlert } from '../../alerting/alerts/warned-alert.ts';
+import type { Outcome } from '../../outcome.ts';
+import type { DatabaseStore } from '../../stores.ts';
+import { IS_DELIVERY_VISIBLE_SQL } from './deliveries.ts';
+
+const MAX_NAMES = 5;
+const MAX_NOTICES = 500;
+
+const OCCASION_SQL = `CASE WHEN d.purpose IN ('escalation', 'reminder') THEN d.purpose
+  WHEN d.about->>'reason' = 'missed' THEN 'missed'
+  WHEN d.kind IN ('cleared', 'cancelled') THEN 'end'
+  WHEN d.about->>'reason' IN ('worsened', 'updated') THEN 'update' ELSE 'start' END`;
+
+/** A message that was given up after a failed attempt, as when a fallback channel delivered it, has failed. */
+const OUTCOME_SQL = `CASE WHEN d.state = 'delivered' OR tried.arrived_at IS NOT NULL THEN 'delivered'
+  WHEN d.about->'addresses'->'accepted'->0 IS NOT NULL THEN 'partial'
+  WHEN d.state = 'waiting' THEN CASE WHEN d.attempts > 0 THEN 'retrying' ELSE 'waiting' END
+  WHEN d.state = 'failed' OR tried.failure IS NOT NULL THEN 'failed' ELSE 'skipped' END`;
+
+/** See `toChannelColumns` for where a channel's type is stored. */
+const CHANNEL_SETTINGS_SQL = `coalesce(c.settings->'extended', c.settings->'added', c.settings)`;
+
+/**
+ * $1 zones, $2 actor's name, $3 incident, $4 whether the actor is an operator, $5 alert. A channel is often named after its
+ * address or topic, and a failure can quote one, so only operators get either. Deliveries to other zones are counted, or the
+ * answer would say that nobody was notified. For an earthquake that only warns the actor's zones, they are left out.
+ */
+const SELECT_MESSAGES = `
+  SELECT d.alert_id AS alert, ${OCCASION_SQL} AS occasion, d.purpose = 'summary' AS in_summary, judged.outcome, d.wanted_at,
+    coalesce(${CHANNEL_SETTINGS_SQL}->>'preset', ${CHANNEL_SETTINGS_SQL}->>'kind', c.kind) AS via,
+    CASE judged.outcome WHEN 'delivered' THEN coalesce(tried.arrived_at, d.done_at, d.wanted_at)
+      WHEN 'waiting' THEN d.due_at ELSE d.wanted_at END AS at,
+    split_part(d.recipient, ':', 1) AS audience, who.recipient,
+    CASE WHEN d.recipient = 'channel' AND $4 AND judged.is_visible THEN c.name
+      WHEN ($4 AND judged.is_visible) OR 'operator:' || p.handle = $2 THEN p.name END AS name,
+    CASE WHEN $4 AND judged.is_visible AND judged.outcome <> 'delivered' THEN coalesce(tried.failure, d.reason) END AS reason,
+    bool_or(judged.outcome <> 'skipped') OVER (PARTITION BY who.recipient) OR d.about->>'isCovered' = 'true' AS was_tried
+  FROM alerts a JOIN deliveries d ON d.alert_id = a.id JOIN channels c ON c.id = d.channel_id
+  LEFT JOIN accounts p ON 'account:' || p.id = d.recipient
+  CROSS JOIN LATERAL (
+    SELECT min(t.at) FILTER (WHERE t.failure IS NULL) AS arrived_at, (array_agg(t.failure ORDER BY t.attempt DESC))[1] AS failure
+    FROM delivery_attempts t WHERE t.delivery_id = d.id AND (d.state = 'skipped' OR d.repeated_at IS NOT NULL)) tried
+  CROSS JOIN LATERAL (SELECT ${OUTCOME_SQL} AS outcome, ${IS_DELIVERY_VISIBLE_SQL} AS is_visible) judged
+  CROSS JOIN LATERAL (SELECT coalesce(nullif(d.recipient, 'channel'), 'channel:' || c.id) AS recipient) who
+  WHERE ${inIncidentSql('$3::uuid')} AND (${alertVisibleSql('$1')} OR (a.id = $5 AND judged.is_visible))`;
+
+const SAME_KIND_SQL = 'alert, occasion, in_summary, outcome, via';
+
+/**
+ * A pause of a minute, or the next escalation step, starts a new round of messages. All reminders are one round, and so are all
+ * updates. A skipped message matters only if it was a recipient's first, and nothing else was tried.
+ */
+const SELECT_NOTICES = `
+  WITH messages AS (${SELECT_MESSAGES}),
+  marked AS (
+    SELECT *, occasion NOT IN ('reminder', 'update') AND (at - lag(at) OVER earlier > interval '1 minute'
+      OR (occasion = 'escalation' AND wanted_at - lag(wanted_at) OVER earlier >= interval '1 second')) AS starts_round
+    FROM messages WHERE outcome <> 'skipped' OR (occasion = 'start' AND was_tried IS NOT TRUE)
+    WINDOW earlier AS (PARTITION BY ${SAME_KIND_SQL} ORDER BY at)),
+  rounds AS (
+    SELECT *, count(*) FILTER (WHERE starts_round) OVER (PARTITION BY ${SAME_KIND_SQL} ORDER BY at) AS round FROM marked)
+  SELECT ${SAME_KIND_SQL}, min(at) AS at, max(at) AS last_at, count(*)::int AS messages,
+    CASE WHEN min(reason) = max(reason) THEN min(reason) END AS reason,
+    count(DISTINCT recipient) FILTER (WHERE audience = 'account')::int AS people,
+    count(DISTINCT recipient) FILTER (WHERE audience = 'channel')::int AS channels,
+    count(DISTINCT recipient) FILTER (WHERE audience = 'subscriber')::int AS subscribers,
+    (array_agg(DISTINCT name) FILTER (WHERE audience = 'account' AND name IS NOT NULL))[1:${MAX_NAMES}] AS people_names,
+    (array_agg(DISTINCT name) FILTER (WHERE audience = 'channel' AND name IS NOT NULL))[1:${MAX_NAMES}] AS channel_names
+  FROM rounds GROUP BY ${SAME_KIND_SQL}, round, CASE WHEN audience = 'subscriber' THEN NULL ELSE reason END
+  ORDER BY min(at), via LIMIT ${MAX_NOTICES}`;
+
+type NoticeRow = Omit<Notice, 'at' | 'last_at' | 'names' | 'unnamed'> &
+  Notice['unnamed'] & {
+    readonly at: Date;
+    readonly last_at: Date;
+    readonly people_names: readonly string[] | null;
+    readonly channel_names: readonly string[] | null;
+  };
+
+/** Lists the notifications of the incident that the alert belongs to, oldest first. */
+export async function listNotices({ database }: DatabaseStore, actor: Actor, id: string): Promise<Outcome<Notices>> {
+  const alert = await findReadableAlert(database, actor, id);
+  if (alert === undefined) return alertNotFound(id);
+  const incident = alert.incident_id ?? id;
+  const parameters = [actor.zones, actor.name, incident, hasRole(actor, 'operator'), id];
+  const { rows } = await database.query<NoticeRow>(SELECT_NOTICES, parameters);
+  return successResult({ items: rows.map(describeNotice) });
+}
+
+function describeNotice(row: NoticeRow): Notice {
+  const { people, channels, subscribers, people_names: peopleNames, channel_names: channelNames, ...notice } = row;
+  const namedChannels = channelNames ?? [];
+  const namedPeople = (peopleNames ?? []).slice(0, MAX_NAMES - namedChannels.length);
+  return {
+    ...notice,
+    at: row.at.toISOString(),
+    last_at: row.last_at.toISOString(),
+    names: [...namedPeople, ...namedChannels],
+    unnamed: { people: people - namedPeople.length, channels: channels - namedChannels.length, subscribers },
+  };
+}
