@@ -168,6 +168,8 @@ export const redisKeys = {
   notifyDirectoryVersions: 'tt:{alerts}:notify:directory-versions',
   /** Hash: what each FCM topic was last sent for this alert: see topic-ledger.ts. Expires after a day. */
   notifyTopics: (channel: string, alert: string) => `tt:{alerts}:notify:topics:${channel}:${alert}`,
+  /** How many pushes about other alerts a Firebase project has had lately: see alert-allowance.ts. Expires. */
+  notifyAlertAllowance: (project: string) => `tt:{alerts}:notify:allowance:${project}`,
 
   /** Hash: id of a resident's push subscription to its record. See contracts/residents/push-subscriber.ts. */
   pushSubscribers: 'tt:{push}:subscribers',

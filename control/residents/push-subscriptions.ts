@@ -12,10 +12,10 @@ import { HOUR_S } from '../../core/time/units.ts';
 import { parseIpAddress, rateLimitKeyOfAddress } from '../../platform/http/client-address.ts';
 import { readNamedPlaces } from '../../platform/redis/read-projection.ts';
 import { readResidentSettings } from '../../platform/redis/resident-settings.ts';
+import { isKnownPushService } from '../../platform/sending/web/push-services.ts';
 import { findNearestTown } from '../alerting/places/gazetteer.ts';
 import { errorOutcome, type Outcome } from '../outcome.ts';
 import type { PushStores } from './push-key.ts';
-import { isKnownPushService } from './push-services.ts';
 import { pushSubscriberId, PushSubscriberStore, sealPushSubscription } from './push-store.ts';
 
 export interface PushLimits {

@@ -19,6 +19,7 @@ import { awaitWithTimeout } from '../../platform/lifecycle/await-with-timeout.ts
 import { Activity } from '../../platform/lifecycle/ticks.ts';
 import { TallyWriter } from '../../platform/redis/tallies.ts';
 import { BacklogMetrics } from './backlog.ts';
+import { createAlertAllowance } from './channels/fcm/alert-allowance.ts';
 import { createTopicLedger } from './channels/fcm/topic-ledger.ts';
 import { createChannelSenders } from './channels/open-senders.ts';
 import type { NotifierConfig } from './config.ts';
@@ -99,16 +100,6 @@ export async function startNotifier({
   resources.defer('database changes', () => listener[Symbol.dispose]());
 
   const stores = { database, keyRing };
-  const sender = createChannelSenders({
-    config,
-    resources,
-    publicUrl,
-    topicLedger: createTopicLedger(redis),
-    tallies: new TallyWriter(redis),
-    // Best effort: if PostgreSQL is down, the next send detects the expired subscription again.
-    onPushTargetGone: (id) =>
-      void database.query('DELETE FROM push_subscriptions WHERE id = $1', [id]).catch(() => undefined),
-  });
   const preloader = new Preloader(publicUrl, log);
   const shared = {
     log,
@@ -116,6 +107,17 @@ export async function startNotifier({
     directory: new RoutingDirectory(redis, keyRing, log, (channels) => preloader.loadForChannels(channels)),
     registry: new NotifierRegistryCache(redis, log, (rules) => preloader.loadForRules(rules)),
   };
+  const sender = createChannelSenders({
+    config,
+    resources,
+    publicUrl,
+    topicLedger: createTopicLedger(redis),
+    alertAllowance: createAlertAllowance(redis, shared.registry),
+    tallies: new TallyWriter(redis),
+    // Best effort: if PostgreSQL is down, the next send detects the expired subscription again.
+    onPushTargetGone: (id) =>
+      void database.query('DELETE FROM push_subscriptions WHERE id = $1', [id]).catch(() => undefined),
+  });
   const maps = createAlertMapCache({ ...shared, config, resources });
   // Preloading blocks the event loop, so it should happen before this process takes a job or a lease.
   await awaitWithTimeout(

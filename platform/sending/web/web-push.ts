@@ -3,6 +3,7 @@ import type { WebPushSubscription } from '../../../contracts/operations/channels
 import type { VapidKeys } from '../../crypto/vapid-keys.ts';
 import { sendFailure, type Sent } from '../sent.ts';
 import { classifyHttpReply, describeHttpError, type HttpReply } from './http-reply.ts';
+import { pushServiceOf } from './push-services.ts';
 import type { SsrfSafeHttpClient } from './ssrf-safe-http-client.ts';
 import { createPushSecret, encryptWebPush, type PushSecret } from './web-push-encryption.ts';
 
@@ -10,7 +11,7 @@ export interface WebPush {
   readonly payload: object;
   /** How long the push service keeps the message for a device that is offline. */
   readonly ttlS: number;
-  /** Replaces an undelivered message with the same topic. At most 32 base64url characters. */
+  /** Replaces an undelivered message with the same topic, except at Google. At most 32 base64url characters. */
   readonly topic: string;
 }
 
@@ -44,17 +45,18 @@ export class WebPushClient {
     } catch {
       return sendFailure("the browser's subscription has an invalid key", 'recipient', { isFinal: true });
     }
-    const { origin, pathname } = new URL(endpoint);
+    const url = new URL(endpoint);
     const headers = {
       // Apple and Microsoft refuse 0.
       TTL: String(Math.max(1, ttlS)),
       Urgency: 'high',
-      Topic: topic,
+      // Google delivers 20 messages with a topic to a phone, and then only one every 3 minutes.
+      ...(pushServiceOf(url) !== 'Google' && { Topic: topic }),
       'Content-Type': 'application/octet-stream',
       'Content-Encoding': 'aes128gcm',
-      Authorization: this.#authorize(origin),
+      Authorization: this.#authorize(url.origin),
     };
-    const secrets = [pathname.split('/').at(-1)];
+    const secrets = [url.pathname.split('/').at(-1)];
     return await this.#http.post({ url: endpoint, headers, body, secrets }, classifyResponse);
   }
 

@@ -22,6 +22,8 @@ export interface SenderOptions {
   readonly resources: ResourceStack;
   readonly publicUrl: string;
   readonly topicLedger: ChannelContext['topicLedger'];
+  /** Unlimited by default. */
+  readonly alertAllowance?: ChannelContext['alertAllowance'];
   readonly tallies?: SirenTallies;
   /** Called when a push service reports that a subscription has expired. */
   readonly onPushTargetGone: (id: string) => void;
@@ -39,6 +41,7 @@ export function createChannelSenders({
   resources,
   publicUrl,
   topicLedger,
+  alertAllowance = () => Promise.resolve(0),
   tallies,
   onPushTargetGone,
   resolve,
@@ -65,6 +68,7 @@ export function createChannelSenders({
     poster,
     sirens,
     topicLedger,
+    alertAllowance,
     smtpProxy: proxyAt(config.TELLTALE_NOTIFIER_SMTP_PROXY),
     publicUrl,
     onPushTargetGone,

@@ -6,6 +6,7 @@ import type { Position } from '../../../core/geo/position.ts';
 import type { TopicLedger } from '../../../services/notifier/channels/fcm/topic-ledger.ts';
 import { jsonOf, type HookReply, type ReceivedPost } from '../hook-receiver.ts';
 import { shakingOfMagnitude } from '../../../testbed/alerts/shaking.ts';
+import { deliveredOf, type Accepted } from './google-throttle.ts';
 
 const SECRET = 'Fc3sEcReTsEcReTsEcReTsEcReT9zX';
 const TOPIC = String.raw`[\w.~%-]+`;
@@ -41,7 +42,7 @@ const messageSchema = z
     android: z.strictObject({
       priority: z.enum(['NORMAL', 'HIGH']),
       ttl: z.string().regex(/^\d+s$/),
-      collapse_key: z.string(),
+      collapse_key: z.string().optional(),
       notification: z.object({ channel_id: z.string().optional(), tag: z.string() }).optional(),
     }),
     apns: z.strictObject({
@@ -118,17 +119,27 @@ export const fcmError = (code: number, message: string, headers: Record<string, 
   body: JSON.stringify({ error: { code, message, details: [] } }),
 });
 
-/** Accepts only the latest token, and delivers a message once to a phone whose topic it names. */
+const isCollapsible = ({ notification, android }: FcmMessage): boolean =>
+  (notification ?? android.notification ?? android.collapse_key) !== undefined;
+
+/** Accepts only the latest token, and delivers a message once to a phone whose topic it names, within Google's limit. */
 export class FcmModel {
-  readonly messages: FcmMessage[] = [];
+  readonly #accepted: Accepted<FcmMessage>[] = [];
   tokens = 0;
   /** Messages left in this minute's quota. */
   quota = Infinity;
   /** A topic whose own rate is too high. */
   busyTopic: string | undefined;
 
-  receivedBy(topic: string): readonly FcmMessage[] {
-    return this.messages.filter((each) => each.topic === topic || each.condition?.includes(`'${topic}'`));
+  get messages(): readonly FcmMessage[] {
+    return this.#accepted.map(({ message }) => message);
+  }
+
+  /** What has arrived at an Android phone that joined these topics. */
+  receivedBy(...topics: readonly string[]): readonly FcmMessage[] {
+    const isForPhone = ({ message }: Accepted<FcmMessage>): boolean =>
+      topics.some((topic) => message.topic === topic || message.condition?.includes(`'${topic}'`));
+    return deliveredOf(this.#accepted.filter(isForPhone));
   }
 
   handle(post: ReceivedPost): HookReply {
@@ -137,8 +148,9 @@ export class FcmModel {
     if (this.quota-- <= 0) return fcmError(429, 'Quota exceeded.');
     if (this.busyTopic !== undefined && post.body.includes(this.busyTopic))
       return fcmError(429, 'Topic quota exceeded.');
-    this.messages.push(messageSchema.parse(jsonOf(post)['message']));
-    return { status: 200, body: JSON.stringify({ name: `projects/town-app/messages/${this.messages.length}` }) };
+    const message = messageSchema.parse(jsonOf(post)['message']);
+    this.#accepted.push({ message, atMs: Date.now(), isCollapsible: isCollapsible(message) });
+    return { status: 200, body: JSON.stringify({ name: `projects/town-app/messages/${this.#accepted.length}` }) };
   }
 }
 

@@ -136,7 +136,10 @@ export const PROVIDERS = {
       z
         .object({
           ttl: z.string(),
-          topic: z.string().regex(/^[\w-]{1,32}$/),
+          topic: z
+            .string()
+            .regex(/^[\w-]{1,32}$/)
+            .optional(),
           authorization: z.string().startsWith('vapid t='),
         })
         .parse(request(post, /./, 4096).headers),

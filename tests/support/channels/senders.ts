@@ -12,7 +12,7 @@ import { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { ResourceStack } from '../../../platform/lifecycle/resource-stack.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import type { SendFailure, Sent } from '../../../platform/sending/sent.ts';
-import { createChannelSenders } from '../../../services/notifier/channels/open-senders.ts';
+import { createChannelSenders, type SenderOptions } from '../../../services/notifier/channels/open-senders.ts';
 import { loadNotifierConfig } from '../../../services/notifier/config.ts';
 import type { AlertMessageContent } from '../../../services/notifier/messages/alert-content.ts';
 import type { AppMessage } from '../../../services/notifier/messages/earthquake/details.ts';
@@ -25,6 +25,7 @@ export const ALERT_ID = 'daf9823d-0319-8a07-99e7-7676e891eaf2';
 export function openTestSenders(
   settings: Readonly<Record<string, string>> = {},
   publicUrl = 'https://alerts.example.org',
+  more: Partial<SenderOptions> = {},
 ) {
   const resources = new ResourceStack(createLogger('notifier', 'silent'));
   const config = loadNotifierConfig({
@@ -43,6 +44,7 @@ export function openTestSenders(
     topicLedger,
     onPushTargetGone: () => undefined,
     resolve,
+    ...more,
   });
   return { ...senders, topicLedger, [Symbol.asyncDispose]: () => resources.close() };
 }

@@ -12,30 +12,43 @@ type Settings = ChannelOf<'fcm'>['configuration'];
 const ANDROID_CHANNELS = { active: 'alerts', ended: 'alerts-silent' };
 
 const WORDS = {
-  en: { active: 'Alert', ended: 'Alert ended', details: 'Open the app for details.' },
-  es: { active: 'Alerta', ended: 'Alerta finalizada', details: 'Abra la app para ver los detalles.' },
+  en: { active: 'Alert', ended: 'Alert ended', more: 'More alerts', details: 'Open the app for details.' },
+  es: {
+    active: 'Alerta',
+    ended: 'Alerta finalizada',
+    more: 'Más alertas',
+    details: 'Abra la app para ver los detalles.',
+  },
 };
 
+export interface AlertPush {
+  readonly settings: Settings;
+  readonly topic: string;
+  readonly content: AlertMessageContent;
+  readonly language: Language;
+}
+
+/** @param form Android does not show a `hidden` message. A `summary` stands for those, and has the data of the latest. */
 export function alertMessage(
-  settings: Settings,
-  topic: string,
-  { alert, severity, urgency }: AlertMessageContent,
-  language: Language,
+  { settings, topic, content: { alert, severity, urgency }, language }: AlertPush,
+  form: 'alert' | 'hidden' | 'summary',
 ): object {
   const words = WORDS[language];
   const state = alert.state === 'active' ? 'active' : 'ended';
   const activeLoudness = urgency === 'emergency' ? 'act' : 'aware';
+  const title = state === 'active' ? `${words.active}: ${severity}` : words.ended;
   return toMessage(settings, {
     topics: [topic],
     text: {
-      title: state === 'active' ? `${words.active}: ${severity}` : words.ended,
+      title: form === 'summary' ? words.more : title,
       body: exerciseDisclaimer(alert.status, language) ?? words.details,
     },
-    tag: alert.id,
+    tag: form === 'summary' ? 'more-alerts' : alert.id,
     expiresMs: Date.now() + DAY_MS,
     androidChannel: ANDROID_CHANNELS[state],
     loudness: state === 'active' ? activeLoudness : 'silent',
     isCritical: false,
+    isHiddenOnAndroid: form === 'hidden',
     data: {
       alert_id: alert.id,
       version: alert.version,

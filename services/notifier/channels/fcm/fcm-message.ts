@@ -26,6 +26,8 @@ interface Notification {
   readonly androidChannel: string | undefined;
   readonly loudness: Loudness;
   readonly isCritical: boolean;
+  /** Android gets only `data`, whatever the channel's settings. */
+  readonly isHiddenOnAndroid?: boolean;
   readonly data: Readonly<Record<string, string | number | undefined>>;
 }
 
@@ -120,7 +122,8 @@ function compactEvidence({ evidence: { origin, shaking } }: PublicEarthquakeView
 }
 
 export function toMessage({ data_only: isDataOnly }: Settings, notification: Notification): object {
-  const { topics, text, tag, expiresMs, androidChannel, loudness, isCritical, data } = notification;
+  const { topics, text, tag, expiresMs, androidChannel, loudness, isCritical, isHiddenOnAndroid, data } = notification;
+  const isShownByAndroid = !isDataOnly && isHiddenOnAndroid !== true;
   const isSilent = loudness === 'silent';
   const nowMs = Date.now();
   const forApp = isDataOnly && { ...text, android_channel: androidChannel };
@@ -132,21 +135,23 @@ export function toMessage({ data_only: isDataOnly }: Settings, notification: Not
       ? { topic: topics[0] }
       : { condition: topics.map((topic) => `'${topic}' in topics`).join(' || ') }),
     // With either `notification`, Android shows the message itself, and an app in the background never sees it.
-    notification: isDataOnly ? undefined : text,
+    notification: isShownByAndroid ? text : undefined,
     data: Object.fromEntries(fields.map(([name, value]) => [name, String(value)])),
     android: {
-      priority: isSilent ? 'NORMAL' : 'HIGH',
+      // Android demotes an app whose urgent messages show nothing.
+      priority: isSilent || isHiddenOnAndroid === true ? 'NORMAL' : 'HIGH',
       ttl: `${Math.max(0, Math.floor((expiresMs - nowMs) / 1000))}s`,
-      collapse_key: tag,
-      notification: isDataOnly
-        ? undefined
-        : {
+      // Google rations collapsible messages, which those with a `notification` always are: see alert-allowance.ts.
+      collapse_key: isShownByAndroid ? tag : undefined,
+      notification: isShownByAndroid
+        ? {
             channel_id: androidChannel,
             tag,
             default_sound: !isSilent,
             notification_priority: PRIORITIES[loudness].android,
             visibility: 'PUBLIC',
-          },
+          }
+        : undefined,
     },
     apns: {
       headers: {
@@ -157,7 +162,7 @@ export function toMessage({ data_only: isDataOnly }: Settings, notification: Not
       },
       payload: {
         aps: {
-          alert: isDataOnly ? text : undefined,
+          alert: isShownByAndroid ? undefined : text,
           'interruption-level': isCritical ? 'critical' : PRIORITIES[loudness].ios,
           sound: isCritical ? { critical: 1, name: 'default', volume: 1 } : isSilent ? undefined : 'default',
           // Lets a notification service extension reword the countdown on arrival.

@@ -11,7 +11,9 @@ import {
   type ChannelTypeDefinition,
   type SenderContext,
 } from '../type-definition.ts';
-import { alertMessage, alertTestMessage } from './alert-message.ts';
+import type { AlertAllowance } from './alert-allowance.ts';
+import { alertTestMessage } from './alert-message.ts';
+import { FcmAlertSender } from './alert-sender.ts';
 import { FcmApi } from './fcm-api.ts';
 import { earthquakeMessage, isCancellation, testMessage } from './fcm-message.ts';
 import { sendRequests } from './send-requests.ts';
@@ -24,12 +26,13 @@ const CLOSING_ROUND_MS = 20_000;
 
 export interface FcmContext extends SenderContext {
   readonly topicLedger: TopicLedger;
+  readonly alertAllowance: AlertAllowance;
 }
 
 export const fcmChannelType: ChannelTypeDefinition<'fcm', FcmContext> = {
   // A machine gets every significant version, and any of them can reach more topics.
   traits: () => MACHINE_CHANNEL_TRAITS,
-  open({ poster, topicLedger }) {
+  open({ poster, topicLedger, alertAllowance }) {
     const apis = new Map<string, { readonly settings: string; readonly api: FcmApi }>();
     const apiOf = ({ id, configuration: { service_account: account, api_url: url } }: ChannelOf<'fcm'>): FcmApi => {
       const [known, settings] = [apis.get(id), JSON.stringify([account, url])];
@@ -38,6 +41,7 @@ export const fcmChannelType: ChannelTypeDefinition<'fcm', FcmContext> = {
       return api;
     };
     const rounds = new Set<NodeJS.Timeout>();
+    const alerts = new FcmAlertSender(alertAllowance);
 
     async function publish(
       channel: ChannelOf<'fcm'>,
@@ -94,7 +98,7 @@ export const fcmChannelType: ChannelTypeDefinition<'fcm', FcmContext> = {
         if (earthquake === undefined && content !== undefined && typeof topic === 'string') {
           // A push for an acknowledgement or a lower severity would bring back a dismissed notification.
           if (content.reason === 'updated' && content.alert.state === 'active') return { ok: true };
-          return (await apiOf(channel).send(() => alertMessage(settings, topic, content, language))).sent;
+          return await alerts.send(apiOf(channel), channel.id, { settings, topic, content, language });
         }
         // A failure lets the route fall back to its next channel.
         if (earthquake === undefined || !isForApps(earthquake.view, channel))
@@ -103,6 +107,7 @@ export const fcmChannelType: ChannelTypeDefinition<'fcm', FcmContext> = {
       },
       close() {
         for (const round of rounds) clearTimeout(round);
+        alerts.close();
       },
     };
   },

@@ -269,6 +269,35 @@ test('only a channel that opts in sends Android nothing but data, and adds the t
   assert.equal((await receive({ clock_time: true })).notification?.body, `${text?.body} Expected at ${time} GMT-6.`);
 });
 
+test('one notification follows the alerts that Android did not show, as soon as the allowance permits', async () => {
+  await using fcm = await open();
+  const waitsMs = [60_000, 60_000, 1000];
+  await using rationed = openTestSenders({}, undefined, {
+    alertAllowance: () => Promise.resolve(waitsMs.shift() ?? 0),
+  });
+  const channel = channelOf({ ...fcmProvider.channel(fcm.url), alert_topic: 'staff' });
+  using clock = new ManualClock('setTimeout');
+  for (const id of ['first', 'second']) await rationed.send(channel, messageOf({ contents: [contentOf({ id })] }));
+  clock.advance(60_000);
+  await eventually(() => assert.deepEqual(waitsMs, []));
+  assert.equal(fcm.model.messages.length, 2);
+  clock.advance(1000);
+  await eventually(() =>
+    assert.deepEqual(
+      fcm.model.messages.map(({ notification, android, data }) => [
+        notification?.title,
+        android.priority,
+        data['alert_id'],
+      ]),
+      [
+        [undefined, 'NORMAL', 'first'],
+        [undefined, 'NORMAL', 'second'],
+        ['More alerts', 'HIGH', 'second'],
+      ],
+    ),
+  );
+});
+
 test('errors are retried as Google documents, and a rejected token is renewed', async () => {
   await using fcm = await open();
   const sendTest = () => fcm.send(undefined, { purpose: 'test' });

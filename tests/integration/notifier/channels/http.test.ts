@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
 import { after, test } from 'node:test';
 import type { OutgoingMessage } from '../../../../services/notifier/messages/message.ts';
+import { GooglePushModel } from '../../../support/channels/google-throttle.ts';
 import { browser, formOf, PROVIDERS, startProvider, type Provider } from '../../../support/channels/providers.ts';
 import {
   ALERT_ID,
@@ -189,4 +191,18 @@ test('a pushed cancellation replaces the alarm, under the same VAPID token', asy
     ],
   );
   assert.equal(new Set(server.posts.map(({ headers }) => headers.authorization)).size, 1);
+});
+
+test('after 50 alerts, Google delivers the next web push at once', async () => {
+  const google = new GooglePushModel();
+  await using server = await startProvider(PROVIDERS.push, google);
+  const channel = channelOf(PROVIDERS.push.channel(server.url));
+  // These senders resolve every name to loopback.
+  const pushTargets = [browser.target(`http://fcm.googleapis.com:${server.port}/phone`)];
+  const alerts = [...Array.from({ length: 50 }, () => randomUUID()), ALERT_ID];
+  for (const id of alerts) await senders.send(channel, messageOf({ pushTargets, contents: [contentOf({ id })] }));
+  assert.deepEqual(
+    google.receivedBy('/phone').map((post) => browser.read(post).tag),
+    alerts,
+  );
 });

@@ -26,7 +26,8 @@ test('what is stored is found under the same names by every release', () => {
     ingestCounts: intake,
     ...others
   } = redisKeys;
-  const { idempotentResponse: createdBy, serviceNonce, notifyTopics, ...names } = others;
+  const { idempotentResponse: createdBy, serviceNonce, notifyTopics, notifyAlertAllowance, ...names } = others;
+  assert.equal(notifyAlertAllowance('app'), 'tt:{alerts}:notify:allowance:app');
   assert.equal(notifyTopics('app', 'id'), 'tt:{alerts}:notify:topics:app:id');
   assert.deepEqual(
     [readings, epoch, barrier, trust, deadLetters, detect, heard, heardVersion, ownTimes, contacts, intake].map(
@@ -160,7 +161,10 @@ test('what is stored is found under the same names by every release', () => {
     blocksEnd: 'tt:{security}:blocks-end',
     blockChanges: 'tt:{security}:block-changes',
   });
-  assert.deepEqual(redisChannels, {
+  const { previewReply, ...channels } = redisChannels;
+  assert.equal(previewReply('id'), 'tt:{alerts}:notify:preview:id');
+  assert.deepEqual(channels, {
+    previewRequests: 'tt:{alerts}:notify:previews',
     demo: 'tt:{demo}:requests',
     registryChanged: 'tt:{registry}:changed',
     databaseSnapshot: 'tt:{registry}:snapshot',

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Transition } from '../../../../contracts/alerts/alert-transition.ts';
 import type { ResidentPushPayload } from '../../../../contracts/residents/push-payload.ts';
-import { isKnownPushService } from '../../../../control/residents/push-services.ts';
+import { isKnownPushService } from '../../../../platform/sending/web/push-services.ts';
 import { accumulateEvidence } from '../../../../core/alerts/warned-area.ts';
 import { EMPTY_HISTORY } from '../../../../core/place-warning/history.ts';
 import {

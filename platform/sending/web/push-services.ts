@@ -16,6 +16,6 @@ export function isKnownPushService(endpoint: string, otherOrigins: readonly stri
 }
 
 /** The name of a push service, which may have many hosts. */
-export function pushServiceOf({ origin, host }: URL): string {
-  return KNOWN_SERVICES.find(([, hosts]) => hosts.test(host))?.[0] ?? origin;
+export function pushServiceOf({ origin, hostname }: URL): string {
+  return KNOWN_SERVICES.find(([, hosts]) => hosts.test(hostname))?.[0] ?? origin;
 }
