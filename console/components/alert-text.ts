@@ -107,7 +107,10 @@ export function withIncidentPeriod(alert: Alert): Alert {
 }
 
 /** How an ended alert ended. The public view has no reason, and a drill that is stopped early is no false alarm. */
-export function describeEnd({ state, end_reason: reason, rule }: Alert, t: Texts): string {
+export function describeEnd(
+  { state, end_reason: reason, rule }: Pick<Alert, 'state' | 'end_reason' | 'rule'>,
+  t: Texts,
+): string {
   if (reason !== undefined && !REHEARSAL_RULES.includes(rule.id)) return t.endReasons[reason];
   return state === 'cancelled' ? t.alert.cancelled : t.endReasons.recovered;
 }

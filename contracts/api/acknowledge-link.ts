@@ -1,13 +1,14 @@
 import { z } from 'zod';
 import { alertNoteSchema } from '../operations/alerts.ts';
+import { alertSchema } from './alerts.ts';
 
-/** Body of `POST /v1/acknowledgements`: the token from an email's acknowledge link. Needs no sign-in. */
+/** Body of `POST /v1/acknowledgements`: the token from an acknowledge link. Needs no sign-in. */
 export const acknowledgeByLinkSchema = alertNoteSchema.extend({ token: z.string().max(400) });
 export type AcknowledgeByLinkRequest = z.output<typeof acknowledgeByLinkSchema>;
 
 export const acknowledgedByLinkSchema = z.object({
   headline: z.string(),
-  /** Username of whoever has acknowledged the alert. */
+  /** The username or channel that has acknowledged the alert. */
   acknowledged_by: z.string(),
   /** True if the alert was acknowledged before. Nothing is changed then, and the note is not saved. */
   already: z.boolean(),
@@ -15,13 +16,43 @@ export const acknowledgedByLinkSchema = z.object({
 export type AcknowledgedByLink = z.infer<typeof acknowledgedByLinkSchema>;
 
 /** Body of `POST /v1/acknowledgements/preview`. A POST keeps the token out of URLs and logs. */
-export const acknowledgeLinkPreviewRequestSchema = acknowledgeByLinkSchema.pick({ token: true });
+export const acknowledgeLinkPreviewRequestSchema = acknowledgeByLinkSchema.pick({ token: true }).extend({
+  /** Adds `alert` and `can_sign_in` to the reply, and answers for an ended alert too. */
+  with_alert: z.boolean().optional(),
+});
+
+/** What a link discloses: no comments, notes, recipients or other alerts. */
+export const linkedAlertSchema = alertSchema.pick({
+  state: true,
+  severity: true,
+  status: true,
+  headline: true,
+  rule: true,
+  device: true,
+  site: true,
+  near: true,
+  began_at: true,
+  ended_at: true,
+  end_reason: true,
+  past: true,
+  acknowledged: true,
+  agreement: true,
+  strongest: true,
+  excursion: true,
+  formula: true,
+  wave: true,
+  shaking: true,
+});
+export type LinkedAlert = z.infer<typeof linkedAlertSchema>;
 
 export const acknowledgeLinkPreviewSchema = z.object({
   headline: z.string(),
   /** Name or id of the alert's device; null for an alert that is not about one device. */
   device: z.string().nullable(),
-  /** Username of whoever has acknowledged the alert. */
+  /** The username or channel that has acknowledged the alert. */
   acknowledged_by: z.string().nullable(),
+  alert: linkedAlertSchema.optional(),
+  /** False if the link is that of an account which has no password and has never signed in. */
+  can_sign_in: z.boolean().optional(),
 });
 export type AcknowledgeLinkPreview = z.infer<typeof acknowledgeLinkPreviewSchema>;

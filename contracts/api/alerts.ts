@@ -170,7 +170,7 @@ export const alertSchema = z.object({
   ended_at: timestampSchema.nullable(),
   acknowledged: z
     .object({
-      /** Username of the operator who acknowledged the alert, or `token:<id>`. */
+      /** Username of the operator who acknowledged the alert, `token:<id>`, or the name of an ntfy channel. */
       by: z.string(),
       ...tokenNameField,
       at: timestampSchema,

@@ -78,7 +78,7 @@ export const notificationRouteSchema = z.strictObject({
    * replacement.
    */
   all_clear: z.boolean().optional(),
-  /** Whether recipients can acknowledge an alert with the link in their email, without signing in and with any role. */
+  /** Whether recipients can acknowledge an alert with the link in their email or the button in ntfy, without signing in and with any role. */
   acknowledge_by_link: z.boolean().optional(),
   /** Whether an earthquake message is an emergency only if the expected shaking calls for taking cover. */
   urgency_by_shaking: z.boolean().optional(),

@@ -30,7 +30,7 @@ export const TEST_GROUPS: readonly TestGroup[] = [
   { name: 'systemd', suite: 'release', load: 'platform', paths: /^e2e\/systemd\./ },
   { name: 'plain senders', suite: 'release', load: 'platform', paths: /^e2e\/plain-senders\./ },
   { name: 'InfluxDB', suite: 'release', load: 'servers', paths: /^integration\/gateway\/influxdb\./ },
-  { name: 'ntfy', suite: 'release', load: 'servers', paths: /^integration\/notifier\/channels\/ntfy\./ },
+  { name: 'ntfy', suite: 'release', load: 'servers', paths: /^integration\/notifier\/channels\/ntfy[.-]/ },
   { name: 'other browsers', suite: 'release', load: 'browser', paths: /^integration\/console\/other-browsers\./ },
   {
     name: 'packaging',

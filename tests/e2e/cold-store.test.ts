@@ -240,7 +240,7 @@ test('a cold store is set up and run from the browser', async (t) => {
   await shows(bensPage, `${HEADLINE} at Fridge 2`);
   await fill(bensPage, 'Note', 'Door was ajar');
   await click(bensPage, 'Acknowledge');
-  await shows(bensPage, `Acknowledged: ${HEADLINE} at Fridge 2 Recorded as ben.`);
+  await shows(bensPage, 'Acknowledged Recorded as ben.');
   await bensPage.close();
 
   // Get the all-clear.

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import type { AcknowledgedByLink } from '../../../contracts/api/acknowledge-link.ts';
+import type { AcknowledgedByLink, LinkedAlert } from '../../../contracts/api/acknowledge-link.ts';
 import { emailLinksApi } from '../../../contracts/api/endpoints/email-links.ts';
 import { ApiError } from '../../api/api-error.ts';
 import { request } from '../../api/request.ts';
@@ -10,26 +10,35 @@ import { Form, TextField } from '../../components/form.tsx';
 import { useDocumentTitle } from '../../components/layout.tsx';
 import { getFormText } from '../../format/form-data.ts';
 import { routeFormTexts } from '../../i18n/route-form.ts';
+import { LinkedAlertCard } from './linked-alert.tsx';
 import './link-page.css';
 
-/** Landing page of an email's personal acknowledge link. Only the button acts, because email scanners follow links. */
+/** Why the alert cannot be acknowledged; undefined if it can. */
+function describeObstacle(alert: LinkedAlert | undefined): string | undefined {
+  const t = routeFormTexts.value.link;
+  if (alert === undefined) return undefined;
+  if (alert.state !== 'active') return t.ended;
+  return alert.acknowledged === null ? undefined : t.taken(alert.acknowledged.token_name ?? alert.acknowledged.by);
+}
+
+/** Landing page of the link in an email or an ntfy message. Only the button acts, because email scanners follow links. */
 export function AcknowledgePage({ token }: { readonly token: string }) {
   const t = routeFormTexts.value.link;
   const [result, setResult] = useState<AcknowledgedByLink>();
   const [failure, setFailure] = useState<string>();
   useDocumentTitle(t.title);
   const preview = useResource(
-    token,
-    async (signal) => (await request(emailLinksApi.preview, { body: { token }, signal })).data,
+    `${token} ${result?.acknowledged_by ?? ''}`,
+    async (signal) => (await request(emailLinksApi.preview, { body: { token, with_alert: true }, signal })).data,
   );
-  const alert = preview.data.value;
-  const titleOf = (headline: string): string => (alert?.device ? t.atDevice(headline, alert.device) : headline);
+  const { alert, can_sign_in: canSignIn = true } = preview.data.value ?? {};
   const describeRefusal = (error: unknown): string | undefined => {
     const code = error instanceof ApiError ? error.problem?.code : undefined;
     return code === 'not-found' ? t.invalid : code === 'alert-over' ? t.ended : undefined;
   };
   // Any other failure of the preview must not prevent acknowledging.
-  const obstacle = alert?.acknowledged_by ? t.taken(alert.acknowledged_by) : describeRefusal(preview.error.value);
+  const obstacle = describeObstacle(alert) ?? describeRefusal(preview.error.value);
+  const heading = obstacle === undefined ? t.title : t.viewTitle;
   const acknowledge = async (form: FormData): Promise<void> => {
     const note = getFormText(form, 'note').trim();
     const body = { token, ...(note !== '' && { note }) };
@@ -42,21 +51,21 @@ export function AcknowledgePage({ token }: { readonly token: string }) {
   return (
     <main id="main" class="link-page" tabIndex={-1}>
       <div role="status">
-        <h1>{result === undefined ? t.title : t.done(titleOf(result.headline))}</h1>
-        {result === undefined && alert !== undefined && <h2>{titleOf(alert.headline)}</h2>}
+        <h1>{result === undefined ? heading : t.done}</h1>
         <p>
           {result === undefined
             ? (failure ?? obstacle ?? t.text)
             : (result.already ? t.already : t.doneBy)(result.acknowledged_by)}
         </p>
       </div>
+      {alert !== undefined && <LinkedAlertCard alert={alert} />}
       {result === undefined && obstacle === undefined && (
         <Form class="link-form" onSubmit={acknowledge}>
           <TextField label={t.note} name="note" maxLength={200} autocomplete="off" />
           <button class="btn main">{t.button}</button>
         </Form>
       )}
-      <a href={currentUrl.value.pathname}>{t.open}</a>
+      {canSignIn && <a href={currentUrl.value.pathname}>{t.open}</a>}
     </main>
   );
 }

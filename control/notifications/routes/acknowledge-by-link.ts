@@ -1,13 +1,15 @@
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
-import type {
-  AcknowledgedByLink,
-  AcknowledgeByLinkRequest,
-  AcknowledgeLinkPreview,
+import {
+  linkedAlertSchema,
+  type AcknowledgedByLink,
+  type AcknowledgeByLinkRequest,
+  type AcknowledgeLinkPreview,
 } from '../../../contracts/api/acknowledge-link.ts';
 import { isInAudience } from '../../../core/notifications/routing.ts';
 import { successResult } from '../../../core/result.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { Actor } from '../../actor.ts';
+import { findAlert } from '../../alerting/alerts/find-alert.ts';
 import { listActiveAlerts, acknowledgeAlert } from '../../alerting/alerts/operate-alerts.ts';
 import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
@@ -15,6 +17,7 @@ import type { ZoneScope } from '../../zone-scope.ts';
 import { bindToAddress, isBoundTo } from '../address-binding.ts';
 import type { ChannelStores } from '../channels/stored-channel.ts';
 import { signLinkToken, verifyLinkToken } from '../link-token.ts';
+import { resolveChannelLink } from './channel-link.ts';
 import { loadRoutes } from './stored-route.ts';
 
 const PURPOSE = 'acknowledge-alert';
@@ -33,8 +36,11 @@ export function createAcknowledgeToken(
 
 interface ResolvedLink {
   readonly alertId: string;
+  /** The account's username, or the channel's name. */
   readonly handle: string;
   readonly actor: Actor;
+  /** False for an account that has no password and has never signed in. */
+  readonly canSignIn: boolean;
   /** Undefined if the alert has ended. */
   readonly active: Transition | undefined;
 }
@@ -43,36 +49,62 @@ interface LinkAccount extends Pick<Actor, 'role' | 'zones'> {
   readonly handle: string;
   readonly email_hash: Buffer | null;
   readonly email_changed_at: Date | null;
+  readonly can_sign_in: boolean;
+}
+
+const INVALID_LINK = errorOutcome('not-found', 'this link is no longer valid: sign in to acknowledge the alert');
+
+const actorOf = (handle: string, zones: ZoneScope, from: string | null): Actor => ({
+  name: `operator:${handle}`,
+  via: 'api',
+  from,
+  role: 'operator',
+  zones,
+});
+
+const findActiveAlert = async (stores: Stores, actor: Actor, alertId: string): Promise<Transition | undefined> =>
+  (await listActiveAlerts(stores, { ...actor, zones: null })).find(({ alert_id: id }) => id === alertId);
+
+async function resolveLink(
+  stores: ChannelStores & Stores,
+  token: string,
+  from: string | null,
+): Promise<Outcome<ResolvedLink>> {
+  const personalId = verifyLinkToken(stores.keyRing, PURPOSE, token);
+  if (personalId !== undefined) return await resolvePersonalLink(stores, personalId, from);
+  const link = await resolveChannelLink(stores, token);
+  if (link === undefined) return INVALID_LINK;
+  const { alertId, name, zones } = link;
+  const actor = actorOf(name, zones, from);
+  const active = await findActiveAlert(stores, actor, alertId);
+  if (active !== undefined && !isInZones(active, zones)) return INVALID_LINK;
+  return successResult({ alertId, handle: name, actor, canSignIn: true, active });
 }
 
 /**
  * A link works only while the account is enabled and has the same address, and the route is enabled, allows such links
  * and still names the account.
  */
-async function resolveLink(
-  stores: ChannelStores & Stores,
-  token: string,
-  from: string | null,
-): Promise<Outcome<ResolvedLink>> {
-  const invalid = errorOutcome('not-found', 'this link is no longer valid: sign in to acknowledge the alert');
-  const [alertId = '', routeId, accountId, binding] =
-    verifyLinkToken(stores.keyRing, PURPOSE, token)?.split(SEPARATOR) ?? [];
-  if (routeId === undefined) return invalid;
+async function resolvePersonalLink(stores: Stores, id: string, from: string | null): Promise<Outcome<ResolvedLink>> {
+  const [alertId = '', routeId, accountId, binding] = id.split(SEPARATOR);
+  if (routeId === undefined) return INVALID_LINK;
   const [stored] = await loadRoutes(stores.database, { id: routeId });
   const { rows } = await stores.database.query<LinkAccount>(
-    'SELECT handle, role, zones, email_hash, email_changed_at FROM accounts WHERE id = $1 AND NOT disabled',
+    `SELECT handle, role, zones, email_hash, email_changed_at, password_hash IS NOT NULL OR last_seen_at IS NOT NULL AS can_sign_in
+     FROM accounts WHERE id = $1 AND NOT disabled`,
     [accountId],
   );
   const [account] = rows;
-  if (account === undefined || stored?.route.acknowledge_by_link !== true || stored.disabled) return invalid;
-  if (binding !== undefined && !isBoundTo(binding, account.email_hash)) return invalid;
-  if (![stored.route, ...stored.route.escalation].some(({ to }) => isInAudience(to, account))) return invalid;
-  const actor: Actor = { name: `operator:${account.handle}`, via: 'api', from, role: 'operator', zones: account.zones };
-  const alert = (await listActiveAlerts(stores, { ...actor, zones: null })).find(({ alert_id: id }) => id === alertId);
+  if (account === undefined || stored?.route.acknowledge_by_link !== true || stored.disabled) return INVALID_LINK;
+  if (binding !== undefined && !isBoundTo(binding, account.email_hash)) return INVALID_LINK;
+  if (![stored.route, ...stored.route.escalation].some(({ to }) => isInAudience(to, account))) return INVALID_LINK;
+  const actor = actorOf(account.handle, account.zones, from);
+  const alert = await findActiveAlert(stores, actor, alertId);
   // A zone admin's route also delivers earthquakes that only warn the zone, which that admin may not acknowledge.
-  if (alert !== undefined && !(isInZones(alert, stored.reach) && isInZones(alert, account.zones))) return invalid;
-  if (alert !== undefined && binding === undefined && (await hasNewAddress(stores, account, alert))) return invalid;
-  return successResult({ alertId, handle: account.handle, actor, active: alert });
+  if (alert !== undefined && !(isInZones(alert, stored.reach) && isInZones(alert, account.zones))) return INVALID_LINK;
+  if (alert !== undefined && binding === undefined && (await hasNewAddress(stores, account, alert)))
+    return INVALID_LINK;
+  return successResult({ alertId, handle: account.handle, actor, canSignIn: account.can_sign_in, active: alert });
 }
 
 /** Links of 0.3.0 name no address. They are known to have gone to the current one only if it is older than the alert. */
@@ -89,6 +121,25 @@ const isInZones = (alert: Transition, zones: ZoneScope): boolean =>
 
 const currentAcknowledger = (alert: Transition): string | undefined =>
   (alert.acknowledged_until_us ?? Infinity) > Date.now() * 1000 ? alert.acknowledged_by : undefined;
+
+/** Shows the alert of a link, also after it has ended. Changes nothing. */
+export async function showLinkedAlert(
+  stores: ChannelStores & Stores,
+  token: string,
+): Promise<Outcome<AcknowledgeLinkPreview>> {
+  const link = await resolveLink(stores, token, null);
+  if (!link.ok) return link;
+  const found = await findAlert(stores, link.value.actor, link.value.alertId);
+  if (!found.ok) return INVALID_LINK;
+  const { headline, device, acknowledged } = found.value;
+  return successResult({
+    headline,
+    device: device?.name ?? null,
+    acknowledged_by: acknowledged?.by ?? null,
+    alert: linkedAlertSchema.parse(found.value),
+    can_sign_in: link.value.canSignIn,
+  });
+}
 
 /** Names the alert that a link would acknowledge. Changes nothing. */
 export async function previewAcknowledgeLink(
@@ -111,7 +162,7 @@ export async function previewAcknowledgeLink(
 }
 
 /**
- * Acknowledges one alert as the recipient of an email, without a session and whatever their role.
+ * Acknowledges one alert as the recipient of a message, without a session and whatever their role.
  *
  * @param from the client's IP address
  */

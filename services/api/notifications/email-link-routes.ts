@@ -4,6 +4,7 @@ import type { ChannelStores } from '../../../control/notifications/channels/stor
 import {
   acknowledgeByLink,
   previewAcknowledgeLink,
+  showLinkedAlert,
 } from '../../../control/notifications/routes/acknowledge-by-link.ts';
 import { isOptOutToken, setRouteEmailsEnabled } from '../../../control/notifications/routes/email-opt-out.ts';
 import { endSubscription } from '../../../control/notifications/subscribers/subscriptions.ts';
@@ -21,15 +22,26 @@ function acceptUnsubscribeForms(server: FastifyInstance): void {
   });
 }
 
+/** ntfy's web app posts from its own origin. That is safe, because the token is the only credential. */
+function allowAcknowledgingFromAnyOrigin(server: FastifyInstance): void {
+  server.addHook('onRequest', ({ url, method }, reply, done) => {
+    if (url !== emailLinksApi.acknowledge.path) return done();
+    void reply.header('access-control-allow-origin', '*');
+    if (method !== 'OPTIONS') return done();
+    void reply.header('access-control-allow-headers', 'content-type').status(204).send();
+  });
+}
+
 export function addEmailLinkRoutes(
   server: FastifyInstance,
   operations: OperationRouter,
   stores: ChannelStores & Stores,
 ): void {
   acceptUnsubscribeForms(server);
+  allowAcknowledgingFromAnyOrigin(server);
   operations.bind(emailLinksApi, {
     acknowledge: ({ body, address }) => acknowledgeByLink(stores, body, address()),
-    preview: ({ body }) => previewAcknowledgeLink(stores, body.token),
+    preview: ({ body }) => (body.with_alert === true ? showLinkedAlert : previewAcknowledgeLink)(stores, body.token),
     // Email clients post here for one-click unsubscribe (RFC 8058); the form body is ignored.
     unsubscribe: ({ params: { token }, address }) =>
       isOptOutToken(token)

@@ -85,7 +85,6 @@ class EmailSender implements ChannelTypeSender<'email'> {
       sentMs: Date.now(),
       unsubscribeUrl: message.unsubscribeUrl,
       reason: routeName ? NOTIFICATION_TEXTS[language].routeReason(routeName) : '',
-      acknowledgeUrl: message.acknowledgeUrl,
       map,
     };
     if (notice !== undefined) return renderNoticeEmail(notice, frame);

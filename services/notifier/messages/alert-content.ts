@@ -54,6 +54,8 @@ export interface AlertMessageContent extends ContentSlots {
   readonly isContinuation?: boolean;
   /** Whether to offer the acknowledge link, `${url}#take`. */
   readonly canAcknowledge: boolean;
+  /** The recipient's own way to see and acknowledge this alert without a sign-in. Only email and ntfy disclose it. */
+  readonly link?: { readonly token: string; readonly pageUrl: string; readonly postUrl: string };
 }
 
 export type AlertDraft = Omit<AlertMessageContent, 'text'>;

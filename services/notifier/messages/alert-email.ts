@@ -42,8 +42,6 @@ export interface EmailContext {
   /** Footer text that explains why the recipient gets the email. */
   readonly reason: string;
   readonly unsubscribeUrl: string | undefined;
-  /** Personal link that acknowledges the alert without a sign-in, if the route allows it. */
-  readonly acknowledgeUrl?: string | undefined;
   readonly map?: AttachedMap | undefined;
 }
 
@@ -71,15 +69,15 @@ export function writeSubject({ alert, title, followUpTitle = title, severity }: 
 
 function writeText(
   content: AlertMessageContent,
-  { language, timeZone, sentMs, reason, unsubscribeUrl, acknowledgeUrl }: EmailContext,
+  { language, timeZone, sentMs, reason, unsubscribeUrl }: EmailContext,
 ): string {
   const texts = NOTIFICATION_TEXTS[language];
-  const { title, text, url, canAcknowledge } = content;
+  const { title, text, url, link, canAcknowledge } = content;
   const blocks = [
     title,
     text,
-    canAcknowledge ? `${texts.acknowledge}:\n${acknowledgeUrl ?? `${url}#take`}` : undefined,
-    `${texts.details}:\n${url}`,
+    canAcknowledge ? `${texts.acknowledge}:\n${link?.pageUrl ?? `${url}#take`}` : undefined,
+    `${texts.details}:\n${link?.pageUrl ?? url}`,
     [
       '-- ',
       `${texts.sentAt(formatTime(sentMs, timeZone, language))} ${reason}`,
@@ -93,7 +91,7 @@ function writeText(
 function writeHtml(content: AlertMessageContent, body: EmailWording['body'], frame: EmailContext): string {
   const { language, timeZone, sentMs, reason, unsubscribeUrl, map } = frame;
   const texts = NOTIFICATION_TEXTS[language];
-  const { title, url, canAcknowledge, disclaimer } = content;
+  const { title, url, link, canAcknowledge, disclaimer } = content;
   return renderEmailLayout({
     language,
     title,
@@ -104,8 +102,8 @@ function writeHtml(content: AlertMessageContent, body: EmailWording['body'], fra
         <td style="padding:20px 20px 0">${emailHeading(title)}${body}</td>
       </tr>`,
       emailButtonRow([
-        ...(canAcknowledge ? [emailButton(texts.acknowledge, frame.acknowledgeUrl ?? `${url}#take`, true)] : []),
-        emailButton(texts.details, url, !canAcknowledge),
+        ...(canAcknowledge ? [emailButton(texts.acknowledge, link?.pageUrl ?? `${url}#take`, true)] : []),
+        emailButton(texts.details, link?.pageUrl ?? url, !canAcknowledge),
       ]),
       ...(map === undefined
         ? []

@@ -31,8 +31,6 @@ export interface OutgoingMessage {
   /** A finished email, such as a report, in place of `contents` and `notice`. */
   readonly rendered?: { readonly subject: string; readonly text: string; readonly html: string };
   readonly unsubscribeUrl?: string | undefined;
-  /** Personal link that acknowledges the alert without a sign-in, if the route allows it. */
-  readonly acknowledgeUrl?: string | undefined;
   /** Addresses that earlier attempts completed or that were permanently rejected. */
   readonly addresses?: SendResultsByAddress | undefined;
   /** Resolves to undefined if the map is not ready in time. Never rejects. */

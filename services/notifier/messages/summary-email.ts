@@ -31,7 +31,7 @@ export function renderSummaryEmail(all: readonly AlertMessageContent[], frame: E
   );
   const blocks = [
     texts.summary(all.length),
-    ...shown.map(({ title, text, url }) => `${title}\n${text}\n${url}`),
+    ...shown.map(({ title, text, url, link }) => `${title}\n${text}\n${link?.pageUrl ?? url}`),
     rest,
     [
       '-- ',
@@ -40,12 +40,12 @@ export function renderSummaryEmail(all: readonly AlertMessageContent[], frame: E
       ...credit.text,
     ].join('\n'),
   ];
-  const rows = shown.map(({ alert, outcome, title, text, url }) => {
+  const rows = shown.map(({ alert, outcome, title, text, url, link }) => {
     const { fill } = outcome === undefined ? alertStyleOf(alert.status, alert.severity) : ENDED_ALERT_STYLE;
     const cell = html`padding:10px 16px;border-top:1px solid #dde1e5;border-left:4px solid ${fill}`;
     return html`<tr>
       <td style="${cell};${EMAIL_FONT}font-size:15px;line-height:20px">
-        ${emailLink(title, url)}
+        ${emailLink(title, link?.pageUrl ?? url)}
         ${text.split('\n').map((line) => html`<br /><span class="t2" style="color:#434d57;font-size:13px">${line}</span>`)}
       </td>
     </tr>`;

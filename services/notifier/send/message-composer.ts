@@ -1,7 +1,6 @@
 import { emailSealContext as placeOfAccountEmail } from '../../../control/identity/accounts/stored-account.ts';
 import { decryptPushSubscription } from '../../../control/notifications/channels/push-subscriptions.ts';
 import type { StoredChannel } from '../../../control/notifications/channels/stored-channel.ts';
-import { createAcknowledgeToken } from '../../../control/notifications/routes/acknowledge-by-link.ts';
 import { createOptOutToken } from '../../../control/notifications/routes/email-opt-out.ts';
 import {
   subscriberSealContext as placeOfSubscriberEmail,
@@ -21,6 +20,7 @@ import type { OutgoingMessage } from '../messages/message.ts';
 import { isFullAlert } from '../messages/recipient-alert.ts';
 import type { SendJobDelivery, SendJobAlertItem, SendJob } from '../send-job.ts';
 import type { ComposedAlert, ComposeRequest, ComposeSources } from './alert-composer.ts';
+import { withAlertLink } from './alert-link.ts';
 import { chooseComposer, type ComposerResources } from './choose-composer.ts';
 import type { ExcursionLookup } from './excursion-lookup.ts';
 import { localeOf } from './recipient-locale.ts';
@@ -124,15 +124,7 @@ export class MessageComposer {
     const unsubscribeToken = subscriber
       ? createSubscriberToken(keyRing, subscriber.id)
       : account && route && createOptOutToken(keyRing, route.id, account.id, email);
-    const alertId = message.items[0]?.alert;
-    // A personal link is a credential, and a zone admin may control the server of an unreviewed channel.
-    const acknowledgeUrl =
-      route?.route.acknowledge_by_link === true &&
-      !channel.needs_review &&
-      account !== undefined &&
-      alertId !== undefined
-        ? `${publicUrl}/alerts/${alertId}#acknowledge=${createAcknowledgeToken(keyRing, alertId, route.id, account.id, email)}`
-        : undefined;
+    const linkRecipient = { route, channel, accountId: account?.id, email };
     return {
       id,
       // A resent escalation or reminder reports the end instead, if the alert has ended.
@@ -147,9 +139,8 @@ export class MessageComposer {
         channel.configuration.kind === 'push'
           ? (account?.push ?? []).map((row) => decryptPushSubscription(row, keyRing))
           : [],
-      contents: rendered.map(({ content }) => content),
+      contents: rendered.map(({ content }) => withAlertLink(content, linkRecipient, this.#context)),
       unsubscribeUrl: unsubscribeToken && `${publicUrl}/leave/${unsubscribeToken}`,
-      acknowledgeUrl,
       ...rendered[0]?.attachments,
       ...(purpose === 'summary' && { drawMap: undefined }),
     };
