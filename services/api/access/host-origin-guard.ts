@@ -1,4 +1,5 @@
 import type { IncomingMessage } from 'node:http';
+import { emailLinksApi } from '../../../contracts/api/endpoints/email-links.ts';
 
 export interface HostOriginGuardOptions {
   /** The API's public URL; undefined allows local access only. */
@@ -40,6 +41,8 @@ export class HostOriginGuard {
     const host = headers.host ?? '';
     const isLocal = isLocalRequest(request);
     if (!isLocal && !this.#isPublicHost(host)) return this.#denyHost(host, request.url ?? '/');
+    // ntfy's web app posts from its own origin. This endpoint ignores cookies: its token is the only credential.
+    if (request.url === emailLinksApi.acknowledge.path) return undefined;
     const own = isLocal ? `http://${host.toLowerCase()}` : this.#publicUrl?.origin;
     const { origin } = headers;
     if (origin !== undefined && origin !== own) {

@@ -22,7 +22,7 @@ function acceptUnsubscribeForms(server: FastifyInstance): void {
   });
 }
 
-/** ntfy's web app posts from its own origin. That is safe, because the token is the only credential. */
+/** For the button in ntfy's web app. `HostOriginGuard` makes the same exception. */
 function allowAcknowledgingFromAnyOrigin(server: FastifyInstance): void {
   server.addHook('onRequest', ({ url, method }, reply, done) => {
     if (url !== emailLinksApi.acknowledge.path) return done();

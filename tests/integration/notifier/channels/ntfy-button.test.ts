@@ -122,8 +122,8 @@ test("ntfy's web app may post from its own origin, to that endpoint only", { ski
     ];
   };
   assert.deepEqual(await allowed('OPTIONS', '/v1/acknowledgements'), [204, '*', 'content-type']);
-  assert.equal((await allowed('POST', '/v1/acknowledgements'))[1], '*');
-  assert.deepEqual(await allowed('OPTIONS', '/v1/alerts'), [404, null, null]);
+  assert.deepEqual(await allowed('POST', '/v1/acknowledgements'), [400, '*', null]);
+  assert.deepEqual(await allowed('OPTIONS', '/v1/alerts'), [403, null, null]);
 });
 
 test('a button ends with its topic, its channel, or the option of its route', { skip }, async () => {
