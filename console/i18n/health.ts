@@ -30,7 +30,6 @@ const en = {
     rules: 'View rules',
     channels: 'View channels and routes',
     devices: 'View devices',
-    profile: 'View profile',
   },
 };
 
@@ -63,7 +62,6 @@ const es: typeof en = {
     rules: 'Ver reglas',
     channels: 'Ver canales y rutas',
     devices: 'Ver dispositivos',
-    profile: 'Ver perfil',
   },
 };
 

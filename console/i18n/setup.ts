@@ -45,7 +45,7 @@ const en = {
   },
   notices: {
     title: 'Get health notices',
-    hint: 'Nobody is told if detection fails. Add an email channel, and your email address in your profile.',
+    hint: 'Nobody is told if detection fails. Turn on health notices for a channel. For email, add your address in your profile.',
   },
   test: 'Send a test alert',
   testNeedsChannel: 'Needs a channel.',
@@ -101,7 +101,7 @@ const es: typeof en = {
   },
   notices: {
     title: 'Recibir avisos de estado',
-    hint: 'Nadie se entera si falla la detección. Añada un canal de correo, y su dirección en su perfil.',
+    hint: 'Nadie se entera si falla la detección. Active los avisos de estado en un canal. Para el correo, añada su dirección en su perfil.',
   },
   test: 'Enviar una alerta de prueba',
   testNeedsChannel: 'Requiere un canal.',

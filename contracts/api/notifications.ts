@@ -49,6 +49,8 @@ export const channelSchema = z.object({
   /** Display text: the host of the SMTP server or receiver or, for push, the number of subscribed devices. */
   where: z.string(),
   disabled: z.boolean(),
+  /** Whether it carries health notices while enabled. Without fixed recipients, they go to the global admins' addresses. */
+  health_notices: z.boolean(),
   /** `untried` until the first delivery; `well` means healthy. */
   state: z.enum(['untried', 'well', 'failing', 'disabled']),
   failing_since: timestampSchema.nullable(),

@@ -3,7 +3,7 @@ import type { ChannelDeclaration, ChannelFields, ShapeOf } from './channel-types
 import { mergeFields, valueSchemaOf, withoutChecks, withoutDefault } from './channel-types/derive-fields.ts';
 import { emailChannel } from './channel-types/email.ts';
 import { fcmChannel } from './channel-types/fcm.ts';
-import { deliveryLimitFields, textLineSchema } from './channel-types/fields.ts';
+import { commonSettingFields, textLineSchema } from './channel-types/fields.ts';
 import { mqttChannel } from './channel-types/mqtt.ts';
 import { pagerdutyChannel } from './channel-types/pagerduty.ts';
 import { pushChannel } from './channel-types/push.ts';
@@ -11,7 +11,7 @@ import { pushoverChannel } from './channel-types/pushover.ts';
 import { telegramChannel } from './channel-types/telegram.ts';
 import { twilioChannel } from './channel-types/twilio.ts';
 import { webhookChannel } from './channel-types/webhook.ts';
-import { isRelayPreset } from './siren-channels.ts';
+import { isRelayPreset, isSirenChannel, type ChannelKind } from './siren-channels.ts';
 
 export { slugSchema } from './channel-types/fields.ts';
 
@@ -43,6 +43,10 @@ export function storedFieldsOf(kind: ChannelType): ChannelFields {
   const { fields, generated } = channelDeclarationOf(kind);
   return { ...fields, ...generated };
 }
+
+/** A notice must not sound a siren, or go to a topic that anybody can join. Nor does a zone's channel carry notices. */
+export const canCarryHealthNotices = (channel: ChannelKind): boolean =>
+  channel.kind !== 'fcm' && !isSirenChannel(channel);
 
 const [firstType, ...otherTypes] = DECLARATIONS;
 
@@ -94,7 +98,7 @@ const updateShape = mergeFields(enteredFields.map(([name, { schema }]) => [name,
 export const channelUpdateSchema = z
   .strictObject({
     name: textLineSchema(100),
-    ...deliveryLimitFields,
+    ...commonSettingFields,
     disabled: z.boolean(),
     /** Zones whose admins manage it; null for a shared channel. Setting it also clears `needs_review`. */
     zones: z.array(z.string().max(64)).min(1, 'must name at least one zone, or be null').max(100).nullable(),

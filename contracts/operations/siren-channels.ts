@@ -2,7 +2,7 @@
 export const RELAY_PRESETS = ['tasmota', 'shelly'] as const;
 export type RelayPresetName = (typeof RELAY_PRESETS)[number];
 
-interface ChannelKind {
+export interface ChannelKind {
   readonly kind: string;
   readonly preset?: string | undefined;
 }

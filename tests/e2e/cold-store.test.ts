@@ -208,7 +208,8 @@ test('a cold store is set up and run from the browser', async (t) => {
   );
 
   // The admin has no address yet, so health notices reach nobody.
-  await click(page, 'Get health notices');
+  await shows(page, 'Get health notices');
+  await page.goto(new URL('/settings/profile', page.url()).href);
   await click(page, 'Add address');
   await fill(page, 'Email', 'admin@example.org');
   await click(page, 'Save');

@@ -18,6 +18,7 @@ export const FINDING_ICONS = {
   info: 'clock',
 } as const;
 const ROUTING_CODES = new Set([
+  'notices-unreachable',
   'no-channel',
   'no-route',
   'no-recipient',
@@ -93,7 +94,6 @@ function linkOf({ code, subject }: HealthFinding): { readonly to: string; readon
     };
   }
   if (DEVICE_CODES.has(code) || /^(voter|calibration)/.test(code)) return { to: '/devices', text: t.devices };
-  if (code === 'notices-unreachable') return { to: '/settings/profile', text: t.profile };
   if (code === 'no-rule') return { to: '/rules', text: t.rules };
   return subject === null ? undefined : { to: `/rules/${encodeURIComponent(subject.id)}`, text: t.rule };
 }

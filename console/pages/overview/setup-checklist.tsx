@@ -86,7 +86,7 @@ function GeneralChecklist({ setup, onChange }: { readonly setup: SetupProgress; 
       ) : (
         <TestStep setup={setup} onSent={onChange} />
       )}
-      {needsNotices.value && <Step state="todo" href="/settings/profile" {...t.notices} />}
+      {needsNotices.value && <Step state="todo" href={LINKS.channel.todo} {...t.notices} />}
       {setup.report === 'done' && <Step state="done" title={report.title} />}
       {setup.report === 'todo' && <Step state="todo" href="/records" {...report} />}
     </Checklist>

@@ -19,11 +19,18 @@ export const deliveryLimitFields = {
   rate_per_minute: z.int('must be an integer').min(1).max(100_000).nullish(),
 };
 
+/** The settings that every type has. They are stored in plain text. */
+export const commonSettingFields = {
+  ...deliveryLimitFields,
+  /** Whether health notices go through the channel. Null or absent: only if it reaches admins anyway. */
+  health_notices: z.boolean().nullish(),
+};
+
 export const commonChannelFields = {
   /** Derived from the name by default. */
   id: slugSchema.optional(),
   name: textLineSchema(100),
-  ...deliveryLimitFields,
+  ...commonSettingFields,
 };
 
 const ESCAPE_HINT = '; in a password, write #, / and ? as %23, %2F and %3F';

@@ -16,6 +16,7 @@ import { parseInput, errorOutcome, type Outcome } from '../../outcome.ts';
 import { diffFields, type AuditedFields } from '../../security/audit/audit-entry.ts';
 import { lockAndAuthorizeChannel, authorizeChannelZones } from './channel-scope.ts';
 import { isSealedField, type ChannelConfiguration } from './configuration.ts';
+import { rejectHealthNotices } from './health-notices.ts';
 import {
   loadChannels,
   channelNotFound,
@@ -44,13 +45,18 @@ export async function addChannel(
     const { zones } = actor;
     const allowed = await authorizeChannelZones(client, actor, { kind: channel.kind, zones });
     if (!allowed.ok) return allowed;
+    const unfit = rejectHealthNotices({ configuration, zones });
+    if (unfit !== undefined) return unfit;
     const id = channel.id ?? (await deriveId(client, channel));
     const { kind, settings, sealed } = encryptChannelConfiguration(keyRing, id, configuration);
     const { rowCount } = await client.query(
       `INSERT INTO channels (id, kind, name, settings, sealed, zones) VALUES ($1, $2, $3, $4, $5, $6) ON CONFLICT DO NOTHING`,
       [id, kind, name, settings, sealed, zones],
     );
-    if (rowCount === 0) return errorOutcome('channel-exists', `the channel ${id} already exists: choose another id`);
+    if (rowCount === 0) {
+      const error = { pointer: channel.id === undefined ? '/name' : '/id', detail: 'is taken by another channel' };
+      return errorOutcome('channel-exists', `the channel ${id} already exists: choose another id`, [error]);
+    }
     const after = { name, zones, ...auditedFields(configuration) };
     return successResult({
       result: { id, secret: configuration.kind === 'webhook' ? (configuration.secrets[0]?.secret ?? null) : null },
@@ -102,6 +108,9 @@ export async function changeChannel(
     }
     const oldOwner = { zones: before.zones, needs_review: before.needs_review };
     const owner = zones === undefined ? oldOwner : { zones, needs_review: false };
+    const unfit = rejectHealthNotices({ configuration: next, zones: owner.zones });
+    // Whatever its settings, a channel can be disabled.
+    if (unfit !== undefined && (next !== old || zones !== undefined)) return unfit;
     const [was, is] = [
       { name: before.name, disabled: before.disabled, ...oldOwner, ...auditedFields(old) },
       { name, disabled: disabled ?? before.disabled, ...owner, ...auditedFields(next) },
@@ -259,8 +268,9 @@ function rejectDestinationChange(
   const credentials = Object.keys(fields).filter((field) => fields[field]?.access === 'credential');
   const [stored, given]: readonly [Fields, Fields] = [configuration, change];
   const changed = destination.find((field) => given[field] !== undefined && given[field] !== (stored[field] ?? null));
-  const missing = credentials.find((field) => (stored[field] ?? null) !== null && given[field] === undefined);
-  if (changed === undefined || missing === undefined) return undefined;
+  const missing = credentials.filter((field) => (stored[field] ?? null) !== null && given[field] === undefined);
+  if (changed === undefined || missing.length === 0) return undefined;
   const detail = `is required when ${changed} changes: enter it again`;
-  return errorOutcome('schema-invalid', `${missing} ${detail}`, [{ pointer: `/${missing}`, detail }]);
+  const errors = missing.map((field) => ({ pointer: `/${field}`, detail }));
+  return errorOutcome('schema-invalid', missing.map((field) => `${field} ${detail}`).join('; '), errors);
 }

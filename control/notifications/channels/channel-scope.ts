@@ -64,7 +64,8 @@ export async function authorizeChannelZones(
     (each) => id !== undefined && channelsUsedBy(each.route).includes(id) && !coversZones(zones, zonesOfRoute(each)),
   );
   if (route !== undefined) {
-    return errorOutcome('channel-used', `the route ${route.id} uses ${id} for other zones: change the route first`);
+    const detail = `the route ${route.id} uses ${id} for other zones: change the route first`;
+    return errorOutcome('channel-used', detail, [{ pointer: '/zones', detail }]);
   }
   return actor.zones === null ? await checkZonesExist(client, zones) : successResult(undefined);
 }

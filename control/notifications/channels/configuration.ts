@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { shapeOf, type ChannelFields, type ShapeOf } from '../../../contracts/operations/channel-types/declaration.ts';
 import { withoutChecks } from '../../../contracts/operations/channel-types/derive-fields.ts';
 import { formatMailbox, parseMailbox } from '../../../contracts/operations/channel-types/email.ts';
-import { deliveryLimitFields } from '../../../contracts/operations/channel-types/fields.ts';
+import { commonSettingFields } from '../../../contracts/operations/channel-types/fields.ts';
 import {
   CHANNEL_TYPES,
   channelDeclarationOf,
@@ -24,7 +24,7 @@ export type ChannelConfigurationOf<Kind extends ChannelType> = Extract<ChannelCo
 
 const kindSchema = z.enum(CHANNEL_TYPES);
 const storedSchemaOf = (kind: ChannelType) =>
-  withoutChecks(z.object({ kind: kindSchema, ...deliveryLimitFields, ...shapeOf(storedFieldsOf(kind)) }));
+  withoutChecks(z.object({ kind: kindSchema, ...commonSettingFields, ...shapeOf(storedFieldsOf(kind)) }));
 const storedSchemas = new Map(CHANNEL_TYPES.map((kind) => [kind, storedSchemaOf(kind)]));
 
 /** The columns of `channels`, with `sealed` decrypted. */
@@ -35,7 +35,7 @@ interface Columns {
 }
 
 export const isSealedField = (kind: ChannelType, field: string): boolean =>
-  !(field in deliveryLimitFields) && storedFieldsOf(kind)[field]?.access !== 'readable';
+  !(field in commonSettingFields) && storedFieldsOf(kind)[field]?.access !== 'readable';
 
 /**
  * Provider channels and other presets are stored as a `webhook` row, under the key `extended` or `added` of both columns.

@@ -5,8 +5,10 @@ import { hasRole, checkRole, type Actor } from '../../actor.ts';
 import { idCursorSchema, pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
 import type { Outcome } from '../../outcome.ts';
 import { coversZones, intersectZones } from '../../zone-scope.ts';
+import { loadRoutes } from '../routes/stored-route.ts';
 import { channelVisibleSql } from './channel-scope.ts';
 import { channelUrlOf, isSealedField, type ChannelConfiguration } from './configuration.ts';
+import { carriesHealthNotices } from './health-notices.ts';
 import { loadChannels, channelNotFound, type ChannelStores, type StoredChannel } from './stored-channel.ts';
 
 const RECENT_ATTEMPTS = 24;
@@ -63,14 +65,18 @@ async function describeChannels(
   );
   const statsById = new Map(rows.map((row) => [row.channel_id, row]));
   const channels = await loadChannels(database, keyRing, [...statsById.keys()]);
-  return channels.map((channel) => describe(actor, channel, statsById.get(channel.id)));
+  const routes = await loadRoutes(database);
+  return channels.map((channel) => ({
+    ...describe(actor, channel, statsById.get(channel.id)),
+    health_notices: carriesHealthNotices(channel, routes),
+  }));
 }
 
 function describe(
   actor: Actor,
   { configuration, ...channel }: StoredChannel,
   stats: DeliveryStatsRow | undefined,
-): Channel {
+): Omit<Channel, 'health_notices'> {
   const recent = stats?.recent ?? [];
   const [last] = recent;
   const isFailing = channel.failing_since !== null;
@@ -98,7 +104,7 @@ export function describeConfiguration(
   configuration: ChannelConfiguration,
   showsRecipients: boolean,
 ): Pick<Channel, 'where' | 'settings' | 'unconfirmed'> {
-  const { kind, ...fields } = configuration;
+  const { kind, health_notices: _healthNotices, ...fields } = configuration;
   const readable = Object.entries(fields).filter(([field, value]) => !isSealedField(kind, field) && value !== null);
   const showsTo = showsRecipients && storedFieldsOf(kind)['to']?.access !== 'credential';
   const settings: Channel['settings'] = {

@@ -316,8 +316,8 @@ export const englishFindingTexts: FindingTranslations = {
   ],
   'notices-unreachable': () => [
     'health notices reach nobody',
-    'if Telltale cannot raise or send alerts, no admin is told: none has an address on a shared email or push channel',
-    'add an email channel, and your address in your profile; or route a chat to the role admin alone',
+    'if Telltale cannot raise or send alerts, no admin is told: no channel carries the notices to anybody',
+    'turn on health notices for a channel, such as ntfy; for email or web push, add your address or browser in your profile',
   ],
 
   'no-rule': () => [

@@ -325,8 +325,8 @@ export const spanishFindingTexts: FindingTranslations = {
   ],
   'notices-unreachable': () => [
     'los avisos de estado no llegan a nadie',
-    'si Telltale no puede emitir o enviar alertas, no se avisa a ningún administrador: ninguno tiene dirección en un canal compartido de correo o push',
-    'añada un canal de correo, y su dirección en su perfil; o dirija un chat solo al rol admin',
+    'si Telltale no puede emitir o enviar alertas, no se avisa a ningún administrador: ningún canal lleva los avisos a nadie',
+    'active los avisos de estado en un canal, como ntfy; para correo o push web, añada su dirección o su navegador en su perfil',
   ],
 
   'no-rule': () => [

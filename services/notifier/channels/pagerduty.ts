@@ -5,8 +5,8 @@ import { sendFailure, type Sent } from '../../../platform/sending/sent.ts';
 import { describeHttpError, classifyHttpReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
 import type { AlertMessageContent } from '../messages/alert-content.ts';
 import { siteOf } from '../messages/recipient-alert.ts';
-import type { OutgoingMessage } from '../messages/message.ts';
 import { isFullAlert } from '../messages/recipient-alert.ts';
+import { healthPagerDutyEvent, type HealthMessage } from './health-events.ts';
 import { escapeAndTruncate, toMessageText } from './message-text.ts';
 import { joinUrl, JSON_HEADERS, sendInSteps } from './requests.ts';
 import { MACHINE_CHANNEL_TRAITS, ratePerMinute, type ChannelTypeDefinition } from './type-definition.ts';
@@ -37,7 +37,7 @@ export const pagerdutyChannelType: ChannelTypeDefinition<'pagerduty'> = {
       const events =
         message.notice === undefined
           ? message.contents.flatMap((content) => eventsOf(content, source))
-          : [testEvent(message, source)];
+          : [noticeEvent(message, source)];
       const post = (path: string, event: object) =>
         poster.post(
           {
@@ -90,7 +90,8 @@ function eventsOf(
   return isAcknowledged ? [trigger, event('acknowledge')] : [trigger];
 }
 
-function testEvent(message: OutgoingMessage, source: string): Event {
+function noticeEvent(message: HealthMessage, source: string): Event {
+  if (message.health !== undefined) return ['health', EVENTS, healthPagerDutyEvent(message, message.health, source)];
   const { title, text } = toMessageText(message);
   const payload = { summary: escapeAndTruncate(title, 1024), source, severity: 'info', custom_details: { text } };
   return ['trigger', EVENTS, { event_action: 'trigger', dedup_key: message.id, payload }];

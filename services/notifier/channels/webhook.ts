@@ -7,6 +7,7 @@ import type { Sent } from '../../../platform/sending/sent.ts';
 import { classifyHttpReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
 import type { AlertMessageContent } from '../messages/alert-content.ts';
 import { isFullAlert } from '../messages/recipient-alert.ts';
+import { healthWebhookBody, type HealthMessage } from './health-events.ts';
 import { apprisePreset } from './presets/apprise.ts';
 import { discordPreset } from './presets/discord.ts';
 import { homeAssistantPreset } from './presets/home-assistant.ts';
@@ -36,7 +37,7 @@ export const webhookChannelType: ChannelTypeDefinition<'webhook'> = {
   open({ poster, sirens }) {
     const quota = new NtfyQuota();
     return {
-      async send({ id, version, configuration }, message) {
+      async send({ id, version, configuration }, message: HealthMessage) {
         if (isRelayPreset(configuration.preset)) return await sirens.send({ id, version }, message);
         const { token, ca, secrets } = configuration;
         const preset = PRESETS[configuration.preset];
@@ -45,7 +46,10 @@ export const webhookChannelType: ChannelTypeDefinition<'webhook'> = {
         const hidden = [token, authorization?.split(' ')[1], ...secretsIn(url)];
         [url.username, url.password] = ['', ''];
         const isPlain = preset.traits.isMachine && configuration.follows_maintenance !== true;
-        const body = preset.write(isPlain ? { ...message, contents: message.contents.map(asNewAlert) } : message, url);
+        const body =
+          preset.traits.isMachine && message.health !== undefined
+            ? healthWebhookBody(message, message.health, configuration.preset)
+            : preset.write(isPlain ? { ...message, contents: message.contents.map(asNewAlert) } : message, url);
         const headers = {
           ...JSON_HEADERS,
           ...sign(secrets, message.id, body),

@@ -1,10 +1,6 @@
-import { randomUUID } from 'node:crypto';
 import type { Pool } from 'pg';
 import { z } from 'zod';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { emailSealContext } from '../../../control/identity/accounts/stored-account.ts';
-import { decryptPushSubscription } from '../../../control/notifications/channels/push-subscriptions.ts';
-import type { StoredChannel } from '../../../control/notifications/channels/stored-channel.ts';
 import type { HealthReport } from '../../../control/system/health/report.ts';
 import type { RuleNames } from '../../../core/health/describe-finding.ts';
 import { calibratedProbes } from '../../../core/health/calibrations.ts';
@@ -18,16 +14,11 @@ import {
   type HealthNoticeState,
 } from '../../../core/health/notices.ts';
 import { isOverdue } from '../../../core/records/calibration.ts';
-import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { channelTraitsOf, type ChannelSender } from '../channels/channel-type.ts';
-import type { RoutingDirectory } from '../directory/directory.ts';
-import type { DirectoryAccount } from '../directory/parts.ts';
-import type { NotifierRegistryCache } from '../directory/registry-cache.ts';
-import type { SystemNotice } from '../messages/notice.ts';
-import type { Language } from '../messages/texts.ts';
+import type { HealthEvent } from '../channels/health-events.ts';
 import { buildHealthNotice } from './notice-text.ts';
+import { findNoticeRecipients, sendToAdmins, type AdminSenderContext } from './send-to-admins.ts';
 import { tellOfFailures } from './track-record-notice.ts';
 
 const stateSchema = z.object({
@@ -85,7 +76,7 @@ export class AdminHealthNotifier {
     );
     const { state, notice } = advanceHealthNoticeState(this.#state, problems.flatMap(problemKeysOf), isCertain);
     const listed = notice?.kind === 'recovered' ? warningAndSetupFindings(findings, this.#state) : problems;
-    const isSent = notice !== undefined && (await this.#send(listed, ruleNames));
+    const isSent = notice !== undefined && (await this.#send(notice.kind, listed, ruleNames));
     if (isSent) log.info({ problems: problems.map(findingKey) }, `admins were notified: health has ${notice.kind}`);
     else if (notice !== undefined && !this.#isUnreachable)
       log.warn({ problems: problems.map(findingKey) }, 'no admin can be notified about health');
@@ -103,7 +94,7 @@ export class AdminHealthNotifier {
     const added = await Promise.all(keys.map((key) => redis.sadd(redisKeys.overdueNotices, key)));
     const facts = truncateDeviceList(overdue.filter((_, at) => added[at]));
     // Any lower level would read as a recovery.
-    if (facts.total > 0 && !(await this.#send([{ code: 'calibration-overdue', level: 'problem', facts }])))
+    if (facts.total > 0 && !(await this.#send('notice', [{ code: 'calibration-overdue', level: 'problem', facts }])))
       await redis.srem(
         redisKeys.overdueNotices,
         keys.filter((_, at) => added[at]),
@@ -112,100 +103,20 @@ export class AdminHealthNotifier {
 
   async tellOfFailures(database: Pool): Promise<void> {
     const { isCoordinator, publicUrl } = this.#context;
-    if (isCoordinator()) await tellOfFailures(database, publicUrl, (build) => sendToAdmins(this.#context, build));
+    if (isCoordinator())
+      await tellOfFailures(database, publicUrl, (build) => sendToAdmins(this.#context, { health: 'notice', build }));
   }
 
   /** @param findings the problems or, for a recovery, the lesser findings that remain */
-  #send(findings: readonly Finding[], ruleNames?: RuleNames): Promise<boolean> {
-    return sendToAdmins(this.#context, (language) =>
-      buildHealthNotice(findings, language, this.#context.publicUrl, ruleNames),
-    );
+  #send(health: HealthEvent, findings: readonly Finding[], ruleNames?: RuleNames): Promise<boolean> {
+    return sendToAdmins(this.#context, {
+      health,
+      build: (language) => buildHealthNotice(findings, language, this.#context.publicUrl, ruleNames),
+    });
   }
 
   async #save(state: HealthNoticeState): Promise<void> {
     // Ignore write errors: a full Redis must not block the notices about it.
     await this.#context.redis.set(redisKeys.healthNotices, JSON.stringify(state)).catch(() => undefined);
   }
-}
-
-interface AdminSenderContext {
-  readonly directory: RoutingDirectory;
-  readonly registry: Pick<NotifierRegistryCache, 'settings'>;
-  readonly sender: ChannelSender;
-  readonly keyRing: KeyRing;
-  readonly publicUrl: string;
-}
-
-type NoticeBuilder = (language: Language) => SystemNotice;
-
-interface NoticeRecipient {
-  /** In order of preference. Never empty. */
-  readonly chain: readonly StoredChannel[];
-  readonly account?: DirectoryAccount;
-}
-
-/**
- * Each global admin who has an address, and the chats of admin routes. Machine channels are excluded: a notice must not
- * trigger a siren.
- */
-function findNoticeRecipients({ accounts, channels, routes }: RoutingDirectory): readonly NoticeRecipient[] {
-  const shared = [...channels.values()]
-    .filter(
-      ({ disabled, zones, configuration }) => !disabled && zones === null && !channelTraitsOf(configuration).isMachine,
-    )
-    .sort((a, b) => Number(a.failing_since !== null) - Number(b.failing_since !== null));
-  const personal = shared.filter(
-    ({ configuration, needs_review }) => !channelTraitsOf(configuration).hasRecipients && !needs_review,
-  );
-  const forAdmins = new Set(
-    [...routes.values()]
-      .filter(({ route: { to }, reach, disabled }) => !disabled && reach === null && to.roles.join() === 'admin')
-      .flatMap(({ route }) => route.channels),
-  );
-  const hasAddress = ({ email_sealed: email, push }: DirectoryAccount, { configuration }: StoredChannel): boolean =>
-    channelTraitsOf(configuration).isMail ? email !== null : push.length > 0;
-  return [
-    ...[...accounts.values()]
-      .filter(({ role, zones }) => role === 'admin' && zones === null)
-      .map((account) => ({ account, chain: personal.filter((channel) => hasAddress(account, channel)) }))
-      .filter(({ chain }) => chain.length > 0),
-    ...shared
-      .filter(({ id, configuration }) => forAdmins.has(id) && channelTraitsOf(configuration).hasRecipients)
-      .map((chat) => ({ chain: [chat] })),
-  ];
-}
-
-/**
- * Uses the in-memory directory and bypasses the queue, Redis and PostgreSQL, since any of them may be down.
- *
- * @returns whether at least one send succeeded
- */
-async function sendToAdmins(context: AdminSenderContext, build: NoticeBuilder): Promise<boolean> {
-  const sendFirst = async ({ chain, account }: NoticeRecipient): Promise<boolean> => {
-    for (const channel of chain) if (await send(context, build, channel, account).catch(() => false)) return true;
-    return false;
-  };
-  return (await Promise.all(findNoticeRecipients(context.directory).map(sendFirst))).includes(true);
-}
-
-async function send(
-  { sender, registry, keyRing }: AdminSenderContext,
-  build: NoticeBuilder,
-  channel: StoredChannel,
-  account: DirectoryAccount | undefined,
-): Promise<boolean> {
-  const language = account?.language ?? registry.settings.language;
-  const sent = await sender.send(channel, {
-    id: randomUUID(),
-    purpose: 'test',
-    dueMs: Date.now(),
-    language,
-    timeZone: registry.settings.time_zone,
-    routeName: null,
-    contents: [],
-    email: account?.email_sealed ? keyRing.open(account.email_sealed, emailSealContext(account.id)) : null,
-    pushTargets: (account?.push ?? []).map((row) => decryptPushSubscription(row, keyRing)),
-    notice: build(language),
-  });
-  return sent.ok;
 }

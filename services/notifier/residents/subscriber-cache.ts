@@ -1,9 +1,9 @@
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { pushSubscriberSchema } from '../../../contracts/residents/push-subscriber.ts';
-import { pushServiceOf } from '../../../platform/sending/web/push-services.ts';
 import { openPushSubscription } from '../../../control/residents/push-store.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
+import { pushServiceOf } from '../../../platform/sending/web/push-services.ts';
 import { PreparedSecrets } from './prepared-secrets.ts';
 import type { PushSubscriber } from './push-dispatcher.ts';
 

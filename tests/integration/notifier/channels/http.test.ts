@@ -196,7 +196,7 @@ test('a pushed cancellation replaces the alarm, under the same VAPID token', asy
 test('after 50 alerts, Google delivers the next web push at once', async () => {
   const google = new GooglePushModel();
   await using server = await startProvider(PROVIDERS.push, google);
-  const channel = channelOf(PROVIDERS.push.channel(server.url));
+  const channel = channelOf(PROVIDERS.push.channel());
   // These senders resolve every name to loopback.
   const pushTargets = [browser.target(`http://fcm.googleapis.com:${server.port}/phone`)];
   const alerts = [...Array.from({ length: 50 }, () => randomUUID()), ALERT_ID];

@@ -4,20 +4,31 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { checkHealth } from '../../../../cli/system/doctor/health-check.ts';
-import { channelUpdateSchema } from '../../../../contracts/operations/channels.ts';
+import { channelUpdateSchema, newChannelSchema } from '../../../../contracts/operations/channels.ts';
 import { newDrillSchema } from '../../../../contracts/operations/drills.ts';
-import { changeChannel, removeChannel } from '../../../../control/notifications/channels/change-channels.ts';
+import {
+  addChannel,
+  changeChannel,
+  removeChannel,
+} from '../../../../control/notifications/channels/change-channels.ts';
 import { findChannel } from '../../../../control/notifications/channels/list-channels.ts';
 import { sendTestNotification } from '../../../../control/notifications/channels/send-test.ts';
+import { loadChannels } from '../../../../control/notifications/channels/stored-channel.ts';
 import { findDelivery } from '../../../../control/notifications/deliveries/deliveries.ts';
 import { startDrill } from '../../../../control/notifications/drills/start-drill.ts';
+import type { Outcome } from '../../../../control/outcome.ts';
 import { HealthMonitor } from '../../../../control/system/health/monitor.ts';
 import { toPlatformProblems } from '../../../../control/system/health/present.ts';
+import { createLogger } from '../../../../platform/log/logger.ts';
+import { RoutingDirectory } from '../../../../services/notifier/directory/directory.ts';
+import { NotifierRegistryCache } from '../../../../services/notifier/directory/registry-cache.ts';
+import { sendToAdmins } from '../../../../services/notifier/health/send-to-admins.ts';
 import { PROVIDERS, startProvider } from '../../../support/channels/providers.ts';
+import { openTestSenders } from '../../../support/channels/senders.ts';
 import { runTelltale } from '../../../support/command-line.ts';
-import { ADMIN, valueOf } from '../../../../testbed/registry/control.ts';
+import { ADMIN, refusalOf, valueOf } from '../../../../testbed/registry/control.ts';
 import { eventually } from '../../../support/eventually.ts';
-import { HookReceiver } from '../../../support/hook-receiver.ts';
+import { HookReceiver, jsonOf } from '../../../support/hook-receiver.ts';
 import { MailServer, smtpReply } from '../../../../testbed/stack/mail-server.ts';
 import { openNotifying, type Notifying } from '../../../support/notifying.ts';
 
@@ -164,5 +175,122 @@ test("a denied relay and a 410 are reported as problems, in the server's words",
   assert.match(
     JSON.stringify(await checkHealth(database, platform.stores.server.url, 0)),
     /siren delivers nothing.+channels enable siren/,
+  );
+});
+
+const pointersOf = (outcome: Outcome<unknown>) => refusalOf(outcome).errors?.map(({ pointer }) => pointer);
+
+test('null removes a stored secret, and the next message goes without it', async () => {
+  await using receiver = await new HookReceiver().start();
+  const login = { user: 'ana', password: 'sEcReT' };
+  const oauth = { token_url: receiver.url, client_id: 'app', client_secret: 'sEcReT' };
+  await platform.addChannel({ kind: 'webhook', name: 'Bearer', preset: 'ntfy', url: receiver.url, token: 'sEcReT' });
+  await platform.addChannel({ kind: 'mqtt', name: 'Broker', url: `mqtt://127.0.0.1:${receiver.port}`, ...login });
+  await platform.addMailChannel(receiver.port, { id: 'login', ...login, oauth });
+  valueOf(await change('bearer', { token: null }));
+  valueOf(await change('broker', { password: null }));
+  assert.deepEqual(pointersOf(await change('login', { user: null, password: null })), ['/user']);
+  valueOf(await change('login', { user: null, password: null, oauth: null }));
+
+  const ids = ['bearer', 'broker', 'login'];
+  assert.doesNotMatch(JSON.stringify(await loadChannels(platform.stores.database, platform.keyRing, ids)), /sEcReT/);
+  const [hook, broker, mail] = await Promise.all(ids.map(async (id) => (await find(id)).settings));
+  assert.deepEqual(
+    [hook?.has_token, broker?.has_password, mail?.has_password, mail?.user, mail?.oauth],
+    [false, false, false, null, undefined],
+  );
+  valueOf(await sendTestNotification(platform.stores, ADMIN, 'bearer'));
+  await eventually(() =>
+    assert.deepEqual(
+      receiver.posts.map(({ headers }) => headers.authorization),
+      [undefined],
+    ),
+  );
+  for (const id of ids) valueOf(await removeChannel(platform.accounts, ADMIN, id));
+});
+
+test('a refusal names the fields to correct', async () => {
+  await using server = await new HookReceiver().start();
+  const pushover = { name: 'Taken', ...PROVIDERS.pushover.channel(server.url) };
+  await platform.addChannel(pushover);
+  await platform.addMailChannel(server.port, { id: 'typed' });
+  const add = (channel: object, actor = ADMIN) => addChannel(platform.accounts, actor, newChannelSchema.parse(channel));
+  const notices = { name: 'Notices', health_notices: true };
+  const outcomes = [
+    await add(pushover),
+    await change('taken', { token: null }),
+    await change('taken', { api_url: `${server.url}/other` }),
+    await change('typed', { from: 'Hall', to: ['desk@example.org', 'desk'] }),
+    await add({ ...notices, kind: 'webhook', preset: 'shelly', url: server.url }),
+    await add({ ...notices, kind: 'mqtt', url: `mqtt://127.0.0.1:${server.port}` }),
+    await add({ ...notices, ...PROVIDERS.fcm.channel(server.url) }),
+    await add({ ...pushover, ...notices }, { ...ADMIN, zones: ['north'] }),
+  ];
+  assert.deepEqual(
+    outcomes.map((outcome) => pointersOf(outcome)?.join()),
+    [...['/name', '/token', '/token,/user_key', '/from,/to/1'], ...Array<string>(4).fill('/health_notices')],
+  );
+  for (const id of ['taken', 'typed']) valueOf(await removeChannel(platform.accounts, ADMIN, id));
+});
+
+test('health notices go through the channels that report so, and programs get them as events', async () => {
+  await using server = await new HookReceiver().start();
+  const at = (id: string) => `${server.url}/${id}`;
+  const hook = (preset: string, id: string, more = {}) => ({
+    kind: 'webhook',
+    id,
+    preset,
+    url: `${at(id)}/topic`,
+    ...more,
+  });
+  const channels = [
+    hook('ntfy', 'chosen', { health_notices: true }),
+    hook('ntfy', 'unrouted'),
+    hook('slack', 'admin-chat'),
+    hook('slack', 'muted-chat'),
+    hook('standard', 'admin-program'),
+    hook('standard', 'program', { health_notices: true }),
+    hook('home-assistant', 'home', { health_notices: true }),
+    { ...PROVIDERS.pagerduty.channel(at('duty')), id: 'duty', health_notices: true },
+  ];
+  for (const channel of channels) await platform.addChannel({ name: 'Channel', ...channel });
+  await platform.addRoute({
+    id: 'admins',
+    // Leaves out the active alert of an earlier test.
+    status: ['Test'],
+    to: { roles: ['admin'] },
+    channels: ['admin-chat', 'muted-chat', 'admin-program'],
+  });
+  valueOf(await change('muted-chat', { health_notices: false }));
+  await platform.untilDirectoryIsCurrent();
+
+  await using sender = openTestSenders();
+  const { redis } = platform.stores;
+  const log = createLogger('notifier', 'silent');
+  const directory = new RoutingDirectory(redis, platform.keyRing, log, () => undefined);
+  await directory.refresh();
+  const registry = new NotifierRegistryCache(redis, log);
+  const context = { directory, registry, sender, keyRing: platform.keyRing, publicUrl: 'https://alerts.example.org' };
+  const build = () => ({ title: 'No worker', text: 'Start one.', action: { text: 'Open', url: context.publicUrl } });
+  for (const health of ['degraded', 'recovered'] as const) assert.ok(await sendToAdmins(context, { health, build }));
+
+  const bodiesAt = (id: string) => server.posts.filter(({ path }) => path.startsWith(`/${id}/`)).map(jsonOf);
+  const carriers = ['chosen', 'admin-chat', 'program', 'home', 'duty'];
+  for (const { id } of channels) {
+    const expected = carriers.includes(id) ? [true, 2] : [false, 0];
+    assert.deepEqual([(await find(id)).health_notices, bodiesAt(id).length], expected, id);
+  }
+  const data = { title: 'No worker', message: 'Start one.', url: context.publicUrl };
+  assert.deepEqual(
+    bodiesAt('program').map((body) => [body['type'], body['data']]),
+    [
+      ['health.degraded', data],
+      ['health.recovered', data],
+    ],
+  );
+  assert.deepEqual(bodiesAt('home')[0], { event: 'health.degraded', ...data });
+  assert.deepEqual(
+    bodiesAt('duty').map((body) => [body['event_action'], body['dedup_key']]),
+    ['trigger', 'resolve'].map((action) => [action, 'health-alerts.example.org']),
   );
 });

@@ -231,6 +231,7 @@ const channel = {
 
   zones: null,
   needs_review: false,
+  health_notices: true,
   failing_since: AT,
   failure: 'no answer',
   last: { at: AT, failure: 'no answer' },
