@@ -86,7 +86,7 @@ function Strip({ alerts }: { readonly alerts: readonly Alert[] }) {
           {place === undefined ? t.severity[alert.severity] : describeExpectedShaking(alert, place, now.value, t)}
         </span>
       </a>
-      {alerts.length > 1 && <a href="/alerts">{activeAlertTexts.value.more(alerts.length - 1)}</a>}
+      {alerts.length > 1 && <a href="/alerts?view=list">{activeAlertTexts.value.more(alerts.length - 1)}</a>}
     </aside>
   );
 }

@@ -19,13 +19,16 @@ export function navigate(to: string, mode: 'push' | 'replace' = 'push'): void {
 }
 
 /** Sets query parameters of the current URL and removes empty ones. */
-export function updateQueryParams(parameters: Readonly<Record<string, string | undefined>>): void {
+export function updateQueryParams(
+  parameters: Readonly<Record<string, string | undefined>>,
+  mode: 'push' | 'replace' = 'replace',
+): void {
   const next = new URL(location.href);
   for (const [name, value] of Object.entries(parameters)) {
     if (value === undefined || value === '') next.searchParams.delete(name);
     else next.searchParams.set(name, value);
   }
-  navigate(next.href, 'replace');
+  navigate(next.href, mode);
 }
 
 export function interceptLinks(): void {

@@ -1,4 +1,3 @@
-import { addDays } from '../../core/time/add-days.ts';
 import { DAY_MS, HOUR_MS } from '../../core/time/units.ts';
 
 export const TIME_RANGES = ['day', 'week', 'month', 'year'] as const;
@@ -21,9 +20,12 @@ export function toLocalDate(ms: number, timeZone: string): string {
   return `${of.get('year')}-${of.get('month')}-${of.get('day')}`;
 }
 
-/** The `count` ISO dates up to and including `last`, oldest first. */
-export function datesEndingAt(last: string, count: number): readonly string[] {
-  return Array.from({ length: count }, (_, index) => addDays(last, index + 1 - count));
+const EVENING_HOUR = 18;
+
+/** Yesterday at 18:00 in the browser's time zone. */
+export function lastEveningMs(nowMs: number): number {
+  const today = new Date(nowMs);
+  return new Date(today.getFullYear(), today.getMonth(), today.getDate() - 1, EVENING_HOUR).getTime();
 }
 
 /**

@@ -35,6 +35,8 @@ export const alertsQuerySchema = pageQuerySchema.extend({
   device: z.string().optional(),
   from: timestampSchema.optional(),
   to: timestampSchema.optional(),
+  /** With `from`: also the alerts that began earlier and had not ended by then. */
+  overlapping: z.stringbool().optional(),
   /** Case-insensitive search in the headline, cause, rule id, device, site and nearest place. */
   text: z.string().trim().max(100).optional(),
   /** Only the alerts of the incident with this id. */

@@ -32,7 +32,7 @@ const FLAGS = {
   baseline: textFlag('<file>', 'compare alert times with this --json output of detection-real'),
   only: textFlag(
     '<text>',
-    'only the cases of api, detection-degraded, false-alerts, gates, gateway, seeds or sequences with this in their name, or this size of association',
+    'only the cases of api, console, detection-degraded, false-alerts, gates, gateway, seeds or sequences with this in their name, or this size of association',
   ),
   rows: flag(
     '<count>',

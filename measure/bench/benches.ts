@@ -183,7 +183,8 @@ const BENCH_BY_NAME: Readonly<Record<string, Omit<Bench, 'name'>>> = {
     run: runGrowthBench,
   },
   console: {
-    description: `Home and the map with ${DEVICES} devices, the cost of ten open consoles, and what ${ALERTS_PER_S} alerts a second do to the map's frames, in Chromium`,
+    description: `Home and the map with ${DEVICES} devices, the cost of ten open consoles, and what ${ALERTS_PER_S} alerts a second do to the map's frames (overview), and a busy month of alerts (timeline), in Chromium`,
+    hasCases: true,
     run: runConsole,
   },
   api: {

@@ -254,6 +254,7 @@ test('a cold store is set up and run from the browser', async (t) => {
     'The value recovered to 5 °C. Peak: 12.5 °C, above 8 °C.',
   );
   await click(page, 'Alerts');
+  await click(page, 'List');
   await shows(page, `at Fridge 2 Peak: 12.5 °C (threshold: above 8 °C). Lasted ${duration}. ben, after`, 'tr');
   await click(page, HEADLINE);
   await shows(page, `Threshold above 8 °C Peak 12.5 °C ${clockOf(peakMs)}`);

@@ -60,7 +60,7 @@ async function assertConsoleListsOnly(link: string, alertId: string): Promise<vo
   await using browser = await openConsoleBrowser(new URL(link).origin);
   const page = await browser.open(link);
   await page.waitForSelector('header.top');
-  await browser.go(page, '/alerts?status=practice');
+  await browser.go(page, '/alerts?view=list&status=practice');
   await says(page, 'Earthquake near');
   // The page can name the earthquake before the table has loaded.
   const links = `[...document.querySelectorAll('table a[href^="/alerts/"]')].map((a) => a.pathname)`;

@@ -193,6 +193,7 @@ test('whoever is invited for one zone sees that zone alone, in every page, searc
   });
 
   for (const path of [
+    '/alerts?view=list',
     ...['/alerts', '/devices', `/devices?text=${OWN}`, `/devices/${OTHER}`, '/devices/blind-spots', '/statistics'],
     ...['/rules', '/rules/too-warm', '/settings/people', '/settings/zones', '/settings/jobs', '/settings/channels'],
   ]) {

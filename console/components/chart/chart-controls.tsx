@@ -1,12 +1,12 @@
-import { useState } from 'preact/hooks';
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import { serverNowMs } from '../../api/clock.ts';
-import { currentUrl, updateQueryParams } from '../../app/router.ts';
+import { periodParams } from '../../app/period-link.ts';
+import { updateQueryParams } from '../../app/router.ts';
 import { formatDateTime } from '../../format/times.ts';
 import { chartTexts } from '../../i18n/charts.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
 import { formatAlertTitle } from '../alert-text.ts';
-import { SegmentedControl } from '../segmented-control.tsx';
+import { describePeriod, PeriodControl, periodInAddress, showPeriod } from '../period-control.tsx';
 import type { TimeRange } from './chart-model.ts';
 import { spanOfAlert } from './load-chart-data.ts';
 
@@ -30,36 +30,47 @@ export function rangeUntilNow(name: RangeName): TimeRange {
   return [nowMs - RANGES[name].lengthMs, nowMs];
 }
 
-/** A chart's time range: a preset, which is in the URL and follows the clock, or a fixed period after zooming. */
+const PRESETS = Object.fromEntries(
+  RANGE_NAMES.map((name) => [name, (nowMs: number) => nowMs - RANGES[name].lengthMs]),
+) as Record<RangeName, (nowMs: number) => number>;
+
+function setZoom(zoom: TimeRange | undefined): void {
+  if (zoom === undefined) updateQueryParams(periodParams(undefined));
+  else showPeriod({ fromMs: Math.floor(zoom[0]), toMs: Math.ceil(zoom[1]) });
+}
+
+/** A chart's time range, which is in the URL: a preset that follows the clock, or any other period. */
 export function useChartRange(initial: RangeName) {
   const t = texts.value.device;
-  const [zoom, setZoom] = useState<TimeRange>();
-  const name = RANGE_NAMES.find((each) => each === currentUrl.value.searchParams.get('range')) ?? initial;
+  const period = periodInAddress(PRESETS, initial);
+  const resolve = (): TimeRange => {
+    const { fromMs, toMs } = period.resolve();
+    return [fromMs, toMs];
+  };
+  const [fromMs, toMs] = resolve();
   const controls = (
     <>
-      {zoom !== undefined && (
-        <button class="btn" onClick={() => setZoom(undefined)}>
-          {t.resetZoom}
-        </button>
+      {period.isCustom && (
+        <>
+          <span class="small soft">{describePeriod({ fromMs, toMs }, serverNowMs())}</span>
+          <button class="btn" onClick={() => setZoom(undefined)}>
+            {t.resetZoom}
+          </button>
+        </>
       )}
-      <SegmentedControl
-        label={t.timeRange}
-        value={name}
-        choices={RANGE_NAMES.map((value) => ({ value, text: t.timeRanges[value] }))}
-        onChange={(range) => {
-          setZoom(undefined);
-          updateQueryParams({ range });
-        }}
-      />
+      <PeriodControl period={period} names={t.timeRanges} />
     </>
   );
+  const isGrowing = period.endsNow || toMs > serverNowMs();
   return {
     controls,
-    zoom,
+    zoom: period.isCustom ? resolve() : undefined,
     setZoom,
-    key: zoom?.join() ?? name,
-    refreshMs: zoom === undefined ? RANGES[name].refreshMs : undefined,
-    resolve: (): TimeRange => zoom ?? rangeUntilNow(name),
+    key: period.key,
+    refreshMs: isGrowing ? RANGES[period.isCustom ? rangeCovering(toMs - fromMs) : period.preset].refreshMs : undefined,
+    resolve,
+    /** The query parameters that show the same range on another page. */
+    params: period.isCustom ? periodParams({ fromMs, toMs }) : { range: period.preset },
   };
 }
 

@@ -1,6 +1,5 @@
 import type { ComponentChildren } from 'preact';
 import { useMemo, useRef, useState } from 'preact/hooks';
-import { DAY_MS } from '../../../core/time/units.ts';
 import { serverNowMs } from '../../api/clock.ts';
 import { formatBoolean } from '../../format/booleans.ts';
 import { formatDisplayValue, formatOffset, unitSymbol } from '../../format/measures.ts';
@@ -12,7 +11,6 @@ import {
   extentOf,
   findPointAt,
   segmentsOf,
-  timeTicksOf,
   valueScaleOf,
   type ChartLane,
   type ChartLine,
@@ -21,6 +19,7 @@ import {
   type ValueScale,
 } from './chart-model.ts';
 import { formatValueTick, LanePlot, lineColour, type ChartSpan, type LaneGeometry } from './lane-plot.tsx';
+import { timeAxisOf } from './time-axis.ts';
 import './chart.css';
 
 interface TimeChartProps {
@@ -40,7 +39,6 @@ const MIN_ZOOM_MS = 500;
 const MIN_DRAG_PX = 6;
 const HOVER_TOLERANCE_PX = 12;
 const DIGIT_PX = 7;
-const TIME_LABEL_PX = 84;
 const TIME_AXIS_PX = 20;
 
 const laneHeight = ({ isBoolean }: ChartLane, lanes: number): number =>
@@ -186,13 +184,7 @@ function layOut(
   const left = 8 + DIGIT_PX * Math.max(2, ...labels.map(({ length }) => length));
   const right = Math.max(left + 1, width - 4);
   const x = (ms: number): number => left + ((ms - range[0]) / (range[1] - range[0])) * (right - left);
-  const offsetMs = -new Date(range[1]).getTimezoneOffset() * 60_000;
-  const { stepMs, ticks } = timeTicksOf(range, Math.max(2, (right - left) / TIME_LABEL_PX), offsetMs);
-  const formatTick = (ms: number): string =>
-    // Noon, so that a change to or from daylight saving time within the range cannot shift the date.
-    (ms + offsetMs) % DAY_MS === 0
-      ? formatShortDate(ms + DAY_MS / 2, locale)
-      : formatTimeOfDay(ms, locale, stepMs < 1000 ? 'tenth' : stepMs < 60_000 ? 'second' : 'minute');
+  const { ticks, formatTick } = timeAxisOf(range, right - left, locale);
   const rows = scaled.map(({ lane, height, scale }) => {
     const y = (value: number): number => height - ((value - scale.low) / (scale.high - scale.low)) * height;
     const geometry: LaneGeometry = { left, right, height, x, y };

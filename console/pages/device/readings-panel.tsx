@@ -91,7 +91,7 @@ export function ReadingsPanel({ device, revision, onChanged }: ReadingsPanelProp
       title={t.device.readings}
       header={
         metric !== undefined && (
-          <a class="small" href={withQuery('/compare', { devices: device.id, metric })}>
+          <a class="small" href={withQuery('/compare', { devices: device.id, metric, ...period.params })}>
             {chartTexts.value.compareWith}
           </a>
         )

@@ -27,6 +27,7 @@ import { SetupChecklist } from '../overview/setup-checklist.tsx';
 import { sortForHome } from '../overview/urgency.ts';
 import { MAX_ACTIVE_ALERTS, type ActiveAlerts } from '../overview/use-active-alerts.ts';
 import { Advice, NewSensors } from './advice.tsx';
+import { RecapCard } from './recap-card.tsx';
 import {
   FoldedSections,
   MAX_OPEN_DEVICES,
@@ -37,6 +38,7 @@ import {
 } from './sensor-sections.tsx';
 import { StatusLine } from './status-line.tsx';
 import { POLL_INTERVAL_MS, useOutdatedSince } from './use-outdated-since.ts';
+import '../../styles/levels.css';
 import './home.css';
 
 type Grouping = SensorFilter['group_by'];
@@ -92,7 +94,7 @@ export function HomePage({ active, platform, onSetupChange }: Props) {
         <Advice />
       </header>
       {isOutdated && <OutdatedNotice sinceMs={outdatedSince} />}
-      <Lead alerts={context.alerts} onAlertChange={active.onAlertChange} />
+      <Lead alerts={context.alerts} platform={platform} onAlertChange={active.onAlertChange} />
       <AlertListState active={active} />
       {/* A real alert must not be taken for part of the demo. */}
       {!context.alerts.some(({ status }) => status === 'Actual') && <DemoNotice platform={platform} />}
@@ -134,7 +136,11 @@ export function HomePage({ active, platform, onSetupChange }: Props) {
   );
 }
 
-function Lead({ alerts, onAlertChange }: { readonly alerts: readonly Alert[] } & Pick<ActiveAlerts, 'onAlertChange'>) {
+interface LeadProps extends Pick<ActiveAlerts, 'onAlertChange'>, Pick<Props, 'platform'> {
+  readonly alerts: readonly Alert[];
+}
+
+function Lead({ alerts, platform, onAlertChange }: LeadProps) {
   const drills = useCurrentAndNextDrill()?.running ?? [];
   const unshown = alerts.length - MAX_CARDS;
   return (
@@ -143,10 +149,11 @@ function Lead({ alerts, onAlertChange }: { readonly alerts: readonly Alert[] } &
         <AlertCard key={alert.id} alert={alert} showDeliveries={unshown <= 0} onAlertChange={onAlertChange} isOnHome />
       ))}
       {unshown > 0 && (
-        <a class="more-alerts" href="/alerts">
+        <a class="more-alerts" href="/alerts?view=list">
           {alerts.length < MAX_ACTIVE_ALERTS ? homeTexts.value.moreAlerts(unshown) : texts.value.alerts.showAll}
         </a>
       )}
+      <RecapCard platform={platform} />
       {drills.length > 0 && (
         <ul class="panel">
           {drills.map((drill) => (

@@ -126,7 +126,7 @@ function AlertRows({ alerts }: { readonly alerts: readonly Alert[] }) {
       ))}
       {alerts.length > MAX_ROWS && (
         <li class="row">
-          <a class="act" href="/alerts">
+          <a class="act" href="/alerts?view=list">
             {texts.value.alerts.showAll}
           </a>
         </li>

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { timelineQuerySchema, timelineSchema } from '../alert-timeline.ts';
 import {
   acknowledgeAlertSchema,
   addCommentSchema,
@@ -29,6 +30,11 @@ export const alertsApi = {
   countByDay: viewer('GET /v1/alerts/days', 'Count alerts by day, newest first', {
     query: dailyAlertCountsQuerySchema,
     reply: dailyAlertCountsSchema,
+  }),
+  getTimeline: viewer('GET /v1/alerts/timeline', 'Get the incidents of a period, by device', {
+    query: timelineQuerySchema,
+    reply: timelineSchema,
+    shared: true,
   }),
   get: viewer('GET /v1/alerts/:id', 'Get an alert with its history, station evidence and comments', {
     params,

@@ -8,7 +8,7 @@ import { toApiAlerts } from './to-alert-response.ts';
 import { toIsoTimestamp } from './wire.ts';
 
 /** An alert ends before its successor does. Event times would not do: a successor can have the same or an earlier one. */
-const orderSql = (alias: string): string =>
+export const incidentOrderSql = (alias: string): string =>
   `(${alias}.state = 'active', ${alias}.updated_at, ${alias}.raised_at, ${alias}.id)`;
 
 /**
@@ -18,7 +18,7 @@ const orderSql = (alias: string): string =>
  */
 export const newestOfIncidentSql = (isFound: string, isVisible: string): string => `NOT EXISTS (
   SELECT FROM (SELECT a.* FROM alerts a WHERE a.follows IS NOT NULL AND ${isFound} AND ${isVisible}) later
-  WHERE later.incident_id = coalesce(a.incident_id, a.id) AND ${orderSql('later')} > ${orderSql('a')}
+  WHERE later.incident_id = coalesce(a.incident_id, a.id) AND ${incidentOrderSql('later')} > ${incidentOrderSql('a')}
     AND a.state <> 'active' AND ${isVisible})`;
 
 /** SQL condition: the alert `a` belongs to the incident with this id. */

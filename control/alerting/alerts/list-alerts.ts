@@ -21,6 +21,7 @@ import {
   IS_ACKNOWLEDGED_SQL,
   alertVisibleSql,
   alertInZoneSql,
+  alertLastsUntilSql,
 } from './stored-alert.ts';
 import { waitUntilAlertsPersisted } from './wait-for-stored-alerts.ts';
 import { redactOutsideAlert, OUTSIDE_ALERT_AFFECTS_ZONES_SQL } from './warned-alert.ts';
@@ -44,8 +45,11 @@ const MATCHES_FIELDS = `(${alertVisibleSql('$1')}
   AND ($6::text IS NULL OR ${alertInZoneSql('$6')}) AND ($7::text IS NULL OR a.rule_id = $7)
   AND ($8::text IS NULL OR (${INVOLVES_DEVICE} AND EXISTS (SELECT FROM devices d WHERE d.id = $8 AND ${deviceVisibleSql('$1')})))`;
 
-const MATCHES_STATE_AND_TIME = `($2::text IS NULL OR a.state = $2) AND ($3::boolean IS NULL OR ${IS_ACKNOWLEDGED_SQL} = $3)
-  AND ($9::timestamptz IS NULL OR a.raised_at >= $9) AND ($10::timestamptz IS NULL OR a.raised_at < $10)`;
+function stateAndTimeSql({ overlapping }: AlertSearchFilter): string {
+  const isLateEnough = overlapping === true ? alertLastsUntilSql('$9') : 'a.raised_at >= $9';
+  return `($2::text IS NULL OR a.state = $2) AND ($3::boolean IS NULL OR ${IS_ACKNOWLEDGED_SQL} = $3)
+    AND ($9::timestamptz IS NULL OR ${isLateEnough}) AND ($10::timestamptz IS NULL OR a.raised_at < $10)`;
+}
 
 const has = (column: string): string => `strpos(lower(${column}), $11) > 0`;
 
@@ -60,9 +64,11 @@ const MATCHES_SEARCH = `${MATCHES_FIELDS}
  * SQL condition: the alert `a` is visible to the actor and matches the filter. `alertFilterParams` supplies $1 to $14.
  * An incident is found by any of its alerts, but its state and time are those of the newest that was found.
  */
-function alertFilterSql({ group }: AlertSearchFilter): string {
-  const matches = `${MATCHES_SEARCH} AND ${MATCHES_STATE_AND_TIME}`;
-  return group === undefined ? matches : `${matches} AND ${newestOfIncidentSql(MATCHES_SEARCH, alertVisibleSql('$1'))}`;
+function alertFilterSql(filter: AlertSearchFilter): string {
+  const matches = `${MATCHES_SEARCH} AND ${stateAndTimeSql(filter)}`;
+  return filter.group === undefined
+    ? matches
+    : `${matches} AND ${newestOfIncidentSql(MATCHES_SEARCH, alertVisibleSql('$1'))}`;
 }
 
 /** Alerts recur at the same device positions, so there are few distinct ones. */
@@ -81,7 +87,7 @@ async function alertFilterParams(
   if (text === undefined || text === '') return [...params, null, null, null, incident];
   const { rows } = await database.query<{ lat: number; lon: number }>(
     `SELECT DISTINCT ST_Y(a.position::geometry) AS lat, ST_X(a.position::geometry) AS lon FROM alerts a
-     WHERE a.position IS NOT NULL AND ${MATCHES_FIELDS} AND ${MATCHES_STATE_AND_TIME} LIMIT ${MAX_POSITIONS}`,
+     WHERE a.position IS NOT NULL AND ${MATCHES_FIELDS} AND ${stateAndTimeSql(filter)} LIMIT ${MAX_POSITIONS}`,
     params,
   );
   const named = await listNamedPlaces(database, { zones });

@@ -111,6 +111,12 @@ export const alertInZoneSql = (parameter: string): string => `${parameter} = ANY
 export const alertVisibleSql = (parameter: string): string =>
   `(${parameter}::text[] IS NULL OR ${ZONES} && ${parameter}::text[])`;
 
+/**
+ * SQL condition: the alert `a` had not ended before this time.
+ * @param parameter placeholder of a timestamp
+ */
+export const alertLastsUntilSql = (parameter: string): string => `(a.state = 'active' OR a.ended_at >= ${parameter})`;
+
 /** SQL condition: the alert `a` has an acknowledgement that has not expired. */
 export const IS_ACKNOWLEDGED_SQL = `(a.acknowledged_by IS NOT NULL
   AND (a.state <> 'active' OR a.acknowledged_until IS NULL OR a.acknowledged_until > now()))`;

@@ -9,14 +9,16 @@ import { openChromium } from '../../../testbed/browser/chromium.ts';
 import { ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
 import { AlertGenerator } from '../../../testbed/load/alert-source.ts';
 import { pace } from '../../../testbed/load/timing.ts';
-import type { Report } from '../../../testbed/report/report.ts';
+import { mergeReports, type Report } from '../../../testbed/report/report.ts';
 import { median, percentile } from '../../../testbed/report/statistics.ts';
 import type { Stack } from '../../../testbed/stack/stack.ts';
 import { openBenchStack } from '../bench-stack.ts';
 import type { BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
 import { reportFields } from '../report-fields.ts';
+import { selectCases } from '../select-cases.ts';
 import { measureHome } from './home.ts';
+import { INCIDENTS, measureTimeline } from './timeline.ts';
 import { measureTraceAge } from './trace-age.ts';
 
 /** Reporting period longer than the bench, so that devices stay online without sending. */
@@ -80,6 +82,7 @@ const MAX_TRACE_SIGNATURES = referenceSignatures(1000);
 const MAX_CONSOLES_SIGNATURES = referenceSignatures(100);
 const MESSAGE_INTERVAL_MS = 1000;
 const TIMES = 3;
+const MAX_TIMELINE_MS = 2000;
 
 /** Starts what the console needs, and returns its origin. */
 async function startConsoleServices(stack: Stack): Promise<string> {
@@ -96,7 +99,27 @@ async function runHome(context: BenchContext) {
   return { ...(await measureHome(stack, browser, DEVICES, context.stop)), faults: browser.faults };
 }
 
+async function runTimeline(context: BenchContext): Promise<Report> {
+  await using stack = await openBenchStack(context, { services: ['worker'] });
+  const origin = await startConsoleServices(stack);
+  await using browser = new ConsoleBrowser(await openChromium(), origin, 'full');
+  const timeline = { incidents: INCIDENTS, ...(await measureTimeline(stack, browser)) };
+  const limit = { atMost: MAX_TIMELINE_MS };
+  return reportFields(
+    { fields: { timeline }, problems: browser.faults },
+    { information: { 'timeline.small.paint_ms': limit, 'timeline.large.paint_ms': limit } },
+  );
+}
+
 export async function runConsole(context: BenchContext): Promise<Report> {
+  const cases = selectCases(['overview', 'timeline'], context.only);
+  const reports: Report[] = [];
+  if (cases.includes('overview')) reports.push(await runOverview(context));
+  if (cases.includes('timeline')) reports.push(await runTimeline(context));
+  return mergeReports(reports);
+}
+
+async function runOverview(context: BenchContext): Promise<Report> {
   const { stop, progress } = context;
   const calibration = Calibration.measure();
   const home = await runHome(context);

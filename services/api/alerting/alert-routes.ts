@@ -8,6 +8,7 @@ import { countAlertsByDay, listAlerts } from '../../../control/alerting/alerts/l
 import { acknowledgeAlert, cancelAlert, unacknowledgeAlert } from '../../../control/alerting/alerts/operate-alerts.ts';
 import { setAlertCause } from '../../../control/alerting/alerts/set-alert-cause.ts';
 import { loadWaveforms } from '../../../control/alerting/alerts/station-evidence.ts';
+import { loadTimeline } from '../../../control/alerting/timeline/load-timeline.ts';
 import type { Outcome } from '../../../control/outcome.ts';
 import type { Stores } from '../../../control/stores.ts';
 import type { OperationRouter } from '../http/operation.ts';
@@ -22,6 +23,7 @@ export function addAlertRoutes(operations: OperationRouter, stores: Stores, send
   operations.bind(alertsApi, {
     list: ({ actor, query }) => listAlerts(stores, actor, query),
     countByDay: ({ actor, query }) => countAlertsByDay(stores, actor, query),
+    getTimeline: ({ actor, query }) => loadTimeline(stores, actor, query),
     get: ({ actor, params }) => findAlert(stores, actor, params.id),
     getWaveforms: ({ actor, params }) => loadWaveforms(stores, actor, params.id),
     getCap: ({ actor, params }) => loadAlertCapXml(stores, actor, params.id, sender),

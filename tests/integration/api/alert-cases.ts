@@ -50,6 +50,14 @@ export const ALERT_CASES: Readonly<Record<string, RouteCases>> = {
     },
     bad: { path: '/v1/alerts/days?time_zone=Mars', pointer: '/time_zone' },
   },
+  'GET /v1/alerts/timeline': {
+    needs: 'viewer',
+    right: {
+      path: '/v1/alerts/timeline?from=2000-01-01T00:00:00Z',
+      check: ({ totals }: { totals: { incidents: number } }) => assert.equal(totals.incidents, 1),
+    },
+    bad: { path: '/v1/alerts/timeline?from=2020-01-02T00:00:00Z&to=2020-01-01T00:00:00Z', pointer: '/from' },
+  },
   'GET /v1/alerts/{id}': ofAlert('', 'viewer', {
     check: ({ state }: Told) => assert.equal(state, 'active'),
   }),

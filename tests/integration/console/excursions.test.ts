@@ -11,7 +11,7 @@ import { changeDevices } from '../../../control/fleet/devices/change-devices.ts'
 import type { Reading } from '../../../core/telemetry/reading.ts';
 import { storePastAlerts } from '../../../services/worker/alerts/store-past-alerts.ts';
 import { ExcursionLoop } from '../../../services/worker/evidence/excursion-loop.ts';
-import { says, untilLoaded, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
+import { says, untilLoaded, visibleTexts, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
 import { metricName, numberReading } from '../../../testbed/readings/packs.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { Registry } from '../../../testbed/registry/registry.ts';
@@ -148,7 +148,7 @@ test('an installation without seismic sensors sees no seismic terms', async () =
     '/rules/range',
   ];
   const found: string[] = [];
-  for (const path of [...paths, '/alerts']) {
+  for (const path of ['/alerts', ...paths, '/alerts?view=list']) {
     await browser.go(page, path);
     await page.waitForNetworkIdle({ idleTime: 50 });
     // Unlike the visible text, this includes options and closed menus, dialogs and sections.
@@ -186,6 +186,40 @@ test('the list and its export give each excursion, worst first', async () => {
   const [start, peak, end] = [16, 9, 5].map((minutes) => new Date(minutesAgoUs(minutes) / 1000).toISOString());
   const csv = String(await page.evaluate('exported.text()'));
   assert.ok(csv.includes(`,north-1,temperature,${start},${end},660,above,8,12.25,${peak},°C,resolved,recovered,`), csv);
+});
+
+test('Home leads to the timeline, whose bar tells its story and whose period carries over to the device', async () => {
+  await browser.go(page, '/');
+  await says(page, '4 alerts, 2 still active');
+  assert.match((await textsOf('.recap p')).join(), /north-1: Out of range, 12.25 °C, from .+, for 11 min/);
+  await clickOn(page, '.recap a');
+  await says(page, 'on 3 of');
+  assert.match((await visibleTexts(page, '.timeline-totals dd')).join('|'), /^4 on .+\|2 .+\|0\|2 in 7 min/);
+  const parameter = (name: string) => new URL(page.url()).searchParams.get(name) ?? '';
+
+  const [id] = await query(`SELECT id FROM alerts WHERE rule_id = 'range' AND subject = 'north-1'`);
+  await page.focus('.incident-bar[aria-label^="Out of range 12.25"]');
+  await page.keyboard.press('Enter');
+  await page.waitForSelector('.timeline-story h2');
+  assert.equal(parameter('incident'), id);
+  await assertForEverybody(page);
+
+  const [from, to] = [12, 2].map((minutes) => new Date(minutesAgoUs(minutes) / 1000).toISOString());
+  await browser.load(page, `/alerts?from=${from}&to=${to}`);
+  const track = (await (await page.$('.track'))?.boundingBox()) ?? assert.fail('no lane');
+  await page.mouse.move(track.x + 1, track.y + 2);
+  await page.mouse.down();
+  await page.mouse.move(track.x + track.width / 2, track.y + 2);
+  await page.mouse.up();
+  await eventually(async () => assert.ok(Math.abs(Date.parse(parameter('to')) - minutesAgoUs(7) / 1000) < 3000));
+  const zoomed = parameter('to');
+  const readings = page.waitForRequest((request) => request.url().includes('/north-1/readings'));
+  await clickOn(page, '.lane-name[href^="/devices/north-1"]');
+  assert.equal(new URL((await readings).url()).searchParams.get('to'), zoomed);
+
+  await browser.go(page, '/');
+  await clickOn(page, '.recap .btn');
+  await page.waitForSelector('.recap', { hidden: true });
 });
 
 test('an alert page has the crossing, the peak and the threshold in its chart', async () => {
@@ -244,11 +278,11 @@ test('a saved peak outlives the readings, and without either no peak is claimed'
   const { redis, database } = api.stores;
   await new ExcursionLoop({ redis, read: database, write: database }, [0]).pass();
   await database.query('DELETE FROM readings');
-  await browser.load(page, '/alerts');
+  await browser.load(page, '/alerts?view=list');
   assert.ok((await textsOf('.what small')).includes(WARM_SUMMARY));
   // As an earlier release stored it.
   await database.query(`UPDATE alerts SET excursion = NULL; UPDATE alert_transitions SET evidence = evidence - 'peak'`);
-  await browser.load(page, '/alerts');
+  await browser.load(page, '/alerts?view=list');
   assert.ok(
     (await textsOf('.what small')).includes('Value when raised: 11.2 °C (threshold: above 8 °C). Lasted 11 min.'),
   );
@@ -282,7 +316,7 @@ test("a formula's alert has its result and a chart of its inputs, and is no excu
   assert.deepEqual(await textsOf('.chart .threshold'), []);
   await assertForEverybody(page);
 
-  await browser.go(page, '/alerts');
+  await browser.go(page, '/alerts?view=list');
   await says(page, 'Lasted 5 min');
   await page.evaluate('URL.createObjectURL = (blob) => ((window.exported = blob), "data:,")');
   await press(page, 'Export');
@@ -340,7 +374,7 @@ test('a leak that was acknowledged, put in maintenance and dried is one row, and
   await storePastAlerts(stores.redis, new AlertStore(stores.database), stores.log);
   const second = await eventually(async () => (await idsOfLeak())[1] ?? assert.fail('the recovery is not stored'));
 
-  await browser.load(page, '/alerts?rule=leak');
+  await browser.load(page, '/alerts?view=list&rule=leak');
   await says(page, 'One incident, 2 alerts.');
   const [row = '', ...others] = await textsOf('.past tbody tr:not(.heading)');
   assert.deepEqual(others, []);

@@ -66,7 +66,7 @@ test('the acknowledge link asks first; messages that are not due are not missing
   });
   await platform.addPerson('vera', { role: 'viewer' });
   const { code } = valueOf(await createSignInLink(platform.accounts, ADMIN, 'vera'));
-  const viewer = await browser.open(`/alerts#welcome=${code}`);
+  const viewer = await browser.open(`/alerts?view=list#welcome=${code}`);
   await viewer.waitForSelector('.actions a[href^="/alerts/"]');
   assert.equal(await viewer.$('.actions .btn.main'), null, 'a viewer cannot acknowledge');
   await viewer.goto(origin + link);
@@ -98,7 +98,7 @@ test('the acknowledge link asks first; messages that are not due are not missing
 
   await platform.tell('cleared', reading(-20));
   await eventually(async () => assert.deepEqual(await query('SELECT state FROM alerts'), [{ state: 'cleared' }]));
-  await browser.go(page, '/alerts');
+  await browser.go(page, '/alerts?view=list');
   await page.waitForFunction(`/Value when raised: 12.25.°C\\. Lasted /.test(document.body.innerText)`);
 });
 

@@ -2,12 +2,14 @@ import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { after, before, test } from 'node:test';
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
+import { timelineQuerySchema } from '../../../contracts/api/alert-timeline.ts';
 import { alertsQuerySchema } from '../../../contracts/api/alerts.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Actor } from '../../../control/actor.ts';
 import { AlertStore } from '../../../control/alerting/alerts/alert-store.ts';
 import { findAlert } from '../../../control/alerting/alerts/find-alert.ts';
 import { countAlertsByDay, listAlerts } from '../../../control/alerting/alerts/list-alerts.ts';
+import { loadTimeline } from '../../../control/alerting/timeline/load-timeline.ts';
 import { updateDevice } from '../../../control/fleet/devices/change-device.ts';
 import { saveSite } from '../../../control/fleet/zones/save-site.ts';
 import { loadAlertStatistics } from '../../../control/system/statistics/alert-statistics.ts';
@@ -64,6 +66,9 @@ async function openDevice() {
   };
 }
 
+const timelineOf = async (query: object, actor: Actor = ADMIN) =>
+  valueOf(await loadTimeline(stores, actor, timelineQuerySchema.parse(query)));
+
 test('alerts that are taken over, paused by maintenance, or cancelled and then worsen make one incident', async () => {
   const { device, detect, operate, list } = await openDevice();
   const first = await detect(2, 'raised', 'old', {}, { since_us: usOf(1), side: 'above' });
@@ -113,6 +118,16 @@ test('alerts that are taken over, paused by maintenance, or cancelled and then w
   assert.deepEqual(await found({ rule: 'old' }), [first.alert_id]);
   const days = valueOf(await countAlertsByDay(stores, ADMIN, { text: device, group: 'incident', time_zone: 'UTC' }));
   assert.deepEqual(Object.assign({}, ...days.items.map(({ alerts }) => alerts)), { Extreme: 1, Severe: 1 });
+
+  const barsOf = async (from: number, to: number) =>
+    (await timelineOf({ from: isoOf(from), to: isoOf(to) })).lanes
+      .find(({ id }) => id === device)
+      ?.incidents.map((each) => [each.id, each.severity, each.started_at, each.ended_at]);
+  const whole = [first.alert_id, 'Extreme', isoOf(1), isoOf(7)];
+  assert.deepEqual(await barsOf(6.5, 9), [whole, [next.alert_id, 'Severe', isoOf(8), null]]);
+  assert.deepEqual(await barsOf(1.2, 1.4), [whole], 'before its first alert was raised');
+  assert.deepEqual(await barsOf(7.2, 7.8), []);
+  assert.deepEqual(await found({ from: isoOf(6.5), overlapping: 'true' }), [next.alert_id, fourth.alert_id]);
 });
 
 test('a leak that dries during maintenance counts once, with the time that its acknowledgement took', async () => {
@@ -150,6 +165,12 @@ test("only the alerts that the caller may see are grouped, and a hidden device's
     ]);
   assert.deepEqual(await seenFrom(north), [[first.alert_id, 1, isoOf(1)]]);
   assert.deepEqual(await seenFrom(south), [[second.alert_id, 1, isoOf(2)]]);
+  const { lanes, totals } = await timelineOf({ from: isoOf(0) }, { ...ADMIN, ...north });
+  assert.deepEqual(
+    lanes.map(({ kind, id, incidents }) => [kind, id, incidents.map((each) => [each.id, each.state, each.excursion])]),
+    [['rule', 'north-rule', [[first.alert_id, 'cancelled', undefined]]]],
+  );
+  assert.deepEqual([totals.incidents, totals.active, totals.devices], [1, 0, 0]);
   const peakFor = async (actor: Actor) =>
     valueOf(await findAlert(stores, actor, first.alert_id)).transitions[0]?.evidence.peak;
   assert.deepEqual([await peakFor(ADMIN), await peakFor({ ...ADMIN, ...north })], [peak, undefined]);
@@ -199,4 +220,22 @@ test('the table of alerts history has one row for an incident, with its start an
     (await runTelltale(['alerts', 'history', '--device', device, ...flags], settings)).stdout;
   assert.match(await history(), new RegExp(`^began.+\\n${isoOf(1)} +active .+ Vault\\n$`));
   assert.equal((JSON.parse(await history('--json')) as { alerts: unknown[] }).alerts.length, 2);
+});
+
+test('the timeline of a large fleet has only the most urgent lanes with incidents, and counts all', async () => {
+  await stores.database.query(
+    `INSERT INTO devices (id, registry_version) SELECT 'quiet-' || n, 1 FROM generate_series(1, 50) n`,
+  );
+  const { device, detect } = await openDevice();
+  const { alert_id: id } = await detect(20, 'raised', 'flood', { severity: 'Extreme' });
+  await stores.database.query(`INSERT INTO channels (id, name, kind) VALUES ('manager', 'Manager', 'email')`);
+  await stores.database.query(
+    `INSERT INTO deliveries (id, purpose, alert_id, channel_id, recipient) VALUES ($1, 'escalation', $1, 'manager', 'channel')`,
+    [id],
+  );
+  const all = await timelineOf({ from: isoOf(19) });
+  assert.ok(all.lanes.length > 1 && all.lanes.every(({ incidents }) => incidents.length > 0));
+  const { lanes, totals, omitted_lanes: omitted } = await timelineOf({ from: isoOf(19), lanes: 1 });
+  assert.deepEqual([lanes.map((lane) => lane.id), omitted], [[device], all.lanes.length - 1]);
+  assert.deepEqual([totals, totals.escalated], [all.totals, 1]);
 });

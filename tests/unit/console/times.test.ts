@@ -1,14 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { formatTimeOfDay, formatDateTime, formatTimeZone, roundDuration } from '../../../console/format/times.ts';
-import { startOfRange, datesEndingAt, localMidnightMs } from '../../../console/format/days.ts';
+import { startOfRange, localMidnightMs } from '../../../console/format/days.ts';
 import { formatCsv } from '../../../console/format/csv.ts';
 import { HOUR_MS } from '../../../core/time/units.ts';
 
 const AT = Date.parse('2018-02-16T23:39:47.940Z');
 
 test('days are those of a place', () => {
-  assert.deepEqual(datesEndingAt('2018-03-01', 3), ['2018-02-27', '2018-02-28', '2018-03-01']);
   assert.equal(
     new Date(localMidnightMs(Date.parse('2018-02-16'), 'America/Mexico_City')).toISOString(),
     '2018-02-16T06:00:00.000Z',

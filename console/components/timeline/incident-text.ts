@@ -1,0 +1,31 @@
+import type { TimelineIncident, TimelineLane } from '../../../contracts/api/alert-timeline.ts';
+import { formatNumber } from '../../format/measures.ts';
+import { formatExactDuration } from '../../format/times.ts';
+import { texts, userLocale } from '../../i18n/texts.ts';
+import { describeFormulaPeak, formatExcursionValue } from '../excursion-text.ts';
+
+export const laneNameOf = ({ kind, name }: TimelineLane): string =>
+  kind === 'rule' ? texts.value.alert.headline(name, '') : name;
+
+/** `Too warm`, or `Earthquake near Pinotepa Nacional` */
+export function incidentTitleOf({ headline: stored, excursion, near }: TimelineIncident): string {
+  const t = texts.value.alert;
+  const headline = t.headline(stored, excursion?.metric ?? '');
+  return near === undefined ? headline : t.near(headline, near);
+}
+
+/** The worst value or the magnitude, if the incident has one. */
+export function incidentValueOf({ excursion, formula, magnitude }: TimelineIncident): string | undefined {
+  const { locale } = userLocale.value;
+  if (magnitude !== undefined) return `M${formatNumber(magnitude, locale, 1)}`;
+  if (formula !== undefined) return describeFormulaPeak(formula, texts.value, locale)?.value;
+  return excursion?.peak ? formatExcursionValue(excursion, excursion.peak.value, texts.value, locale) : undefined;
+}
+
+/** `1 h 4 min`. Seconds matter only in the first minute. */
+export const formatRoughDuration = (seconds: number): string =>
+  formatExactDuration(seconds < 60 ? seconds : Math.round(seconds / 60) * 60);
+
+/** Selects the colours in `styles/levels.css`. */
+export const levelOf = ({ status, severity }: TimelineIncident): string =>
+  status === 'Actual' ? severity.toLowerCase() : 'exercise';

@@ -1,0 +1,81 @@
+/** Places the bars of one lane. This module must not use the DOM. */
+import type { TimelineIncident } from '../../../../contracts/api/alert-timeline.ts';
+import type { Period } from '../../../app/period-link.ts';
+import { boxOf, bySeverity, spanOf, timeAt, type Box, type Scale } from '../../../components/timeline/scale.ts';
+
+/** The least distance from one bar's start to the next, so that each can be pressed. */
+const PITCH_PX = 24;
+const GAP_PX = 2;
+/** So few incidents always get a bar each, since zooming would not separate simultaneous ones. */
+const FEW_BARS = 12;
+const MAX_BARS = 40;
+const MAX_ROWS = 3;
+const CELL_PX = 32;
+
+export interface Bar extends Box {
+  readonly incident: TimelineIncident;
+  readonly row: number;
+  /** The free width on each side, in which a label may stand. */
+  readonly room: { readonly before: number; readonly after: number };
+}
+
+/** Stands for the incidents of a stretch of a crowded lane. */
+export interface Cell extends Box {
+  readonly period: Period;
+  readonly count: number;
+  readonly worst: TimelineIncident;
+  readonly isUnacknowledged: boolean;
+}
+
+interface LaneLayout {
+  readonly rows: number;
+  readonly bars: readonly Bar[];
+  readonly cells: readonly Cell[];
+}
+
+/**
+ * Gives each incident a bar, below those that it would touch. A lane that is too crowded for that gets cells instead.
+ * @param incidents oldest first
+ */
+export function layOutLane(incidents: readonly TimelineIncident[], scale: Scale, nowMs: number): LaneLayout {
+  const rows = incidents.length > MAX_BARS ? undefined : packRows(incidents, scale, nowMs);
+  if (rows === undefined || (rows.length > MAX_ROWS && incidents.length > FEW_BARS)) {
+    return { rows: 1, bars: [], cells: countInCells(incidents, scale, nowMs) };
+  }
+  const bars = rows.flatMap((boxes, row) =>
+    boxes.map((box, index): Bar => {
+      const after = (boxes[index + 1]?.left ?? scale.widthPx) - box.left - box.width;
+      // The room between two bars is the earlier one's.
+      return { ...box, row, room: { before: index === 0 ? box.left : 0, after } };
+    }),
+  );
+  return { rows: rows.length, bars: bars.sort((a, b) => a.left - b.left), cells: [] };
+}
+
+type IncidentBox = Box & Pick<Bar, 'incident'>;
+
+const endOf = (box: Box | undefined): number => (box ? box.left + Math.max(PITCH_PX, box.width + GAP_PX) : 0);
+
+function packRows(incidents: readonly TimelineIncident[], scale: Scale, nowMs: number): IncidentBox[][] {
+  const rows: IncidentBox[][] = [];
+  for (const incident of incidents) {
+    const box = { ...boxOf(scale, spanOf(incident, nowMs)), incident };
+    const free = rows.find((row) => endOf(row.at(-1)) <= box.left);
+    if (free === undefined) rows.push([box]);
+    else free.push(box);
+  }
+  return rows;
+}
+
+function countInCells(incidents: readonly TimelineIncident[], scale: Scale, nowMs: number): Cell[] {
+  const count = Math.max(2, Math.floor(scale.widthPx / CELL_PX));
+  const width = scale.widthPx / count;
+  const spans = incidents.toSorted(bySeverity).map((incident) => ({ incident, ...spanOf(incident, nowMs) }));
+  return Array.from({ length: count }, (_, index) => index * width).flatMap((left) => {
+    const period = { fromMs: timeAt(scale, left), toMs: timeAt(scale, left + width) };
+    const inside = spans.filter(({ fromMs, toMs }) => fromMs < period.toMs && toMs >= period.fromMs);
+    const worst = inside[0]?.incident;
+    const isUnacknowledged = inside.some(({ incident }) => incident.unacknowledged);
+    return worst ? { left, width: width - GAP_PX, period, count: inside.length, worst, isUnacknowledged } : [];
+  });
+}

@@ -1,0 +1,69 @@
+import type { Timeline } from '../../../../contracts/api/alert-timeline.ts';
+import { groupBy } from '../../../../core/group-by.ts';
+import { serverNowMs } from '../../../api/clock.ts';
+import { useElementWidth } from '../../../components/plot.tsx';
+import { ticksOf, TimeLabels } from '../../../components/timeline/time-labels.tsx';
+import { homeTexts } from '../../../i18n/home.ts';
+import { timelineTexts } from '../../../i18n/timeline.ts';
+import { LaneRow } from './lane-row.tsx';
+import { useDragZoom } from './use-drag-zoom.ts';
+
+const BAR = 'button.incident-bar';
+
+interface LanesProps {
+  readonly timeline: Timeline;
+  readonly endsNow: boolean;
+  readonly selected: string | undefined;
+  readonly onSelect: (incident: string) => void;
+}
+
+/** The time axis, and below it the lanes by site. */
+export function Lanes({ timeline, endsNow, selected, onSelect }: LanesProps) {
+  const [track, widthPx] = useElementWidth();
+  const scale = { fromMs: Date.parse(timeline.from), toMs: Date.parse(timeline.to), widthPx };
+  const nowMs = endsNow ? scale.toMs : serverNowMs();
+  const { selection, handlers } = useDragZoom(track, scale);
+  const groups = [...groupBy(timeline.lanes, ({ kind, site }) => `${kind} ${site ?? ''}`)];
+  const ungrouped = { rule: timelineTexts.value.rules, device: homeTexts.value.ungrouped.site };
+  return (
+    <div class="timeline-lanes" {...handlers} onKeyDown={moveFocus}>
+      <div class="time-grid" ref={track}>
+        <TimeLabels {...{ scale, endsNow }} />
+        {ticksOf(scale).map(({ x }) => (
+          <i key={x} style={{ left: `${x}px` }} />
+        ))}
+        {selection && <div class="dragged" style={{ left: `${selection.left}px`, width: `${selection.width}px` }} />}
+      </div>
+      {widthPx > 0 &&
+        groups.map(([key, lanes]) => (
+          <div key={key}>
+            {(groups.length > 1 || lanes[0]?.site !== null) && (
+              <h2>{lanes[0]?.site ?? ungrouped[lanes[0]?.kind ?? 'device']}</h2>
+            )}
+            <ul>
+              {lanes.map((lane) => (
+                <LaneRow key={lane.id} {...{ lane, scale, nowMs, selected, onSelect }} />
+              ))}
+            </ul>
+          </div>
+        ))}
+    </div>
+  );
+}
+
+/** Left and right go from bar to bar, and up and down from lane to lane. */
+function moveFocus(event: KeyboardEvent & { readonly currentTarget: HTMLElement }): void {
+  const bars = [...event.currentTarget.querySelectorAll<HTMLElement>(BAR)];
+  const index = bars.findIndex((bar) => bar === event.target);
+  if (index === -1 || event.altKey || event.metaKey) return;
+  const isInOtherLane = (bar: HTMLElement): boolean => bar.parentElement !== bars[index]?.parentElement;
+  const next = {
+    ArrowLeft: bars[index - 1],
+    ArrowRight: bars[index + 1],
+    ArrowUp: bars.slice(0, index).findLast(isInOtherLane),
+    ArrowDown: bars.slice(index).find(isInOtherLane),
+  }[event.key];
+  if (next === undefined) return;
+  event.preventDefault();
+  next.focus();
+}

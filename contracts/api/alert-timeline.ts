@@ -1,0 +1,69 @@
+import { z } from 'zod';
+import { capStatusSchema, severitySchema } from '../../core/alerts/alert.ts';
+import { alertSchema, alertsQuerySchema, alertStateSchema } from './alerts.ts';
+import { namedRefSchema, timestampSchema } from './common.ts';
+
+/** `/v1/alerts/timeline` */
+
+export const DEFAULT_LANES = 50;
+export const MAX_LANES = 1000;
+
+export const timelineQuerySchema = alertsQuerySchema.pick({ status: true, zone: true }).extend({
+  from: timestampSchema,
+  /** Defaults to now. */
+  to: timestampSchema.optional(),
+  /** How many lanes with incidents to return. Those of rules are chosen first, and then the most urgent. */
+  lanes: z.coerce.number().int().min(1).max(MAX_LANES).default(DEFAULT_LANES),
+});
+
+/** Only the 40 most urgent incidents of a timeline have `excursion`, `formula`, `near` and `magnitude`. */
+const timelineIncidentSchema = alertSchema.pick({ excursion: true, formula: true }).extend({
+  /** The first of its alerts that the caller may see. */
+  id: z.string(),
+  headline: z.string(),
+  state: alertStateSchema,
+  /** The highest severity of its alerts. */
+  severity: severitySchema,
+  status: capStatusSchema,
+  started_at: timestampSchema,
+  ended_at: timestampSchema.nullable(),
+  /** Present while it is active and waits for an acknowledgement. */
+  unacknowledged: z.literal(true).optional(),
+  escalated: z.literal(true).optional(),
+  /** For an alert without a device: the nearest town or named place. */
+  near: z.string().optional(),
+  magnitude: z.number().optional(),
+});
+export type TimelineIncident = z.infer<typeof timelineIncidentSchema>;
+
+const timelineLaneSchema = namedRefSchema.extend({
+  /** A rule's lane has the incidents that are not about one device that the caller may see. Its name is their headline. */
+  kind: z.enum(['device', 'rule']),
+  site: z.string().nullable(),
+  /** Oldest first. */
+  incidents: z.array(timelineIncidentSchema),
+  maintenance: z.array(z.object({ starts_at: timestampSchema, ends_at: timestampSchema })),
+});
+export type TimelineLane = z.infer<typeof timelineLaneSchema>;
+
+export const timelineSchema = z.object({
+  from: timestampSchema,
+  to: timestampSchema,
+  /** These also count the incidents of omitted lanes. */
+  totals: z.object({
+    incidents: z.int(),
+    active: z.int(),
+    escalated: z.int(),
+    /** Cancelled incidents are neither active nor resolved. */
+    resolved: z.int(),
+    median_resolved_s: z.number().nullable(),
+    devices: z.int(),
+    devices_with_incidents: z.int(),
+  }),
+  /** Rules first, then devices by site and name. Devices without incidents are listed if there are at most 50 devices. */
+  lanes: z.array(timelineLaneSchema),
+  omitted_lanes: z.int(),
+  /** The period has more than 20,000 incidents, and the oldest are neither listed nor counted. */
+  truncated: z.boolean(),
+});
+export type Timeline = z.infer<typeof timelineSchema>;

@@ -1,0 +1,124 @@
+/** Finds the incidents of a period. It reads little of each alert, since there can be thousands. */
+import type { Pool } from 'pg';
+import type { TimelineIncident, TimelineLane } from '../../../contracts/api/alert-timeline.ts';
+import { severitySchema, type CapStatus, type Severity } from '../../../core/alerts/alert.ts';
+import { groupBy } from '../../../core/group-by.ts';
+import { DAY_MS } from '../../../core/time/units.ts';
+import { deviceVisibleSql, type Actor } from '../../actor.ts';
+import { inIncidentSql, incidentOrderSql } from '../alerts/incidents.ts';
+import {
+  alertInZoneSql,
+  alertLastsUntilSql,
+  alertVisibleSql,
+  IS_ACKNOWLEDGED_SQL,
+  unixMsSql,
+} from '../alerts/stored-alert.ts';
+import { OUTSIDE_ALERT_AFFECTS_ZONES_SQL } from '../alerts/warned-alert.ts';
+
+const MAX_INCIDENTS = 20_000;
+/** A condition that began within the period may have raised its alert this much later. */
+const MAX_HOLD_MS = DAY_MS;
+
+export interface TimelineScope {
+  readonly fromMs: number;
+  readonly toMs: number;
+  readonly zone: string | undefined;
+  readonly status: readonly CapStatus[] | undefined;
+}
+
+export interface FoundIncident extends Pick<TimelineIncident, 'id' | 'headline' | 'state' | 'severity' | 'status'> {
+  readonly lane: Pick<TimelineLane, 'kind' | 'id' | 'name' | 'site'>;
+  /** Oldest first. */
+  readonly alerts: readonly string[];
+  readonly startedMs: number;
+  readonly endedMs: number | null;
+  readonly isUnacknowledged: boolean;
+  readonly isEscalated: boolean;
+}
+
+interface AlertRow extends Pick<TimelineIncident, 'id' | 'headline' | 'state' | 'severity' | 'status'> {
+  readonly incident: string;
+  readonly rule_id: string;
+  readonly device: string | null;
+  readonly name: string | null;
+  readonly site: string | null;
+  readonly started_ms: number;
+  readonly ended_ms: number | null;
+  readonly is_unacknowledged: boolean;
+  readonly is_escalated: boolean;
+}
+
+const IS_OWN = alertVisibleSql('$1');
+/** As in the list of alerts, a zone filter excludes the public view, whose zones it could reveal. */
+const IS_READABLE = `(${IS_OWN} OR ($2::text IS NULL AND ${OUTSIDE_ALERT_AFFECTS_ZONES_SQL}))`;
+
+/** What detection recorded, or the worker measured. A hidden device's excursion stays hidden. */
+const STARTED_MS = `least(${unixMsSql('a.raised_at')}, CASE WHEN d.id IS NOT NULL THEN least(
+  (a.excursion->>'started_ms')::float8,
+  (SELECT (t.evidence->>'since_us')::float8 / 1000 FROM alert_transitions t WHERE t.alert_id = a.id AND t.version = 1)) END)`;
+
+const ENDED_MS = `CASE WHEN a.state = 'active' THEN NULL WHEN a.rule_kind = 'quorum' THEN ${unixMsSql('a.updated_at')}
+  ELSE coalesce(
+    CASE WHEN d.id IS NOT NULL AND a.state = 'cleared' AND (a.excursion->>'version')::int = a.version
+      THEN (a.excursion->>'ended_ms')::float8 END,
+    ${unixMsSql('a.ended_at')}) END`;
+
+/** The public view of an earthquake is not grouped, and does not say who responded. */
+const SELECT_ALERTS = `
+  WITH found AS MATERIALIZED (
+    SELECT coalesce(a.incident_id, a.id) AS id FROM alerts a
+    WHERE ${alertLastsUntilSql('$4')} AND a.raised_at < $5 AND ${IS_READABLE}
+      AND ($2::text IS NULL OR ${alertInZoneSql('$2')}) AND ($3::text[] IS NULL OR a.status = ANY($3))
+    GROUP BY 1 ORDER BY bool_or(a.state = 'active') DESC, max(a.raised_at) DESC LIMIT ${MAX_INCIDENTS + 1})
+  SELECT CASE WHEN ${IS_OWN} THEN found.id ELSE a.id END AS incident,
+    a.id, a.headline, a.state, a.severity, a.status, a.rule_id, d.id AS device, d.name, d.site,
+    ${STARTED_MS} AS started_ms, ${ENDED_MS} AS ended_ms,
+    ${IS_OWN} AND a.state = 'active' AND NOT ${IS_ACKNOWLEDGED_SQL} AS is_unacknowledged,
+    ${IS_OWN} AND EXISTS (SELECT FROM deliveries m
+      WHERE m.alert_id = a.id AND m.purpose = 'escalation' AND m.state <> 'skipped') AS is_escalated
+  FROM found JOIN alerts a ON ${inIncidentSql('found.id')}
+  LEFT JOIN devices d ON d.id = a.subject AND a.rule_kind IS DISTINCT FROM 'quorum' AND ${deviceVisibleSql('$1')}
+  WHERE ${IS_READABLE} ORDER BY ${incidentOrderSql('a')}`;
+
+/** Lower for a higher severity. */
+export const severityRank = (severity: Severity): number => severitySchema.options.indexOf(severity);
+
+export async function findIncidents(database: Pool, { zones }: Actor, { fromMs, toMs, zone, status }: TimelineScope) {
+  const { rows } = await database.query<AlertRow>(SELECT_ALERTS, [
+    zones,
+    zone ?? null,
+    status ?? null,
+    new Date(fromMs),
+    new Date(toMs + MAX_HOLD_MS),
+  ]);
+  const found = [...groupBy(rows, ({ incident }) => incident).values()].flatMap(toIncident);
+  return {
+    incidents: found.filter(({ startedMs, endedMs }) => startedMs < toMs && (endedMs ?? Infinity) >= fromMs),
+    isTruncated: found.length > MAX_INCIDENTS,
+  };
+}
+
+function toIncident(alerts: readonly AlertRow[]): FoundIncident | [] {
+  const first = alerts[0];
+  const newest = alerts.at(-1);
+  if (first === undefined || newest === undefined) return [];
+  const { headline, state, status, device, name, site, ended_ms: endedMs } = newest;
+  const startedMs = Math.min(...alerts.map((alert) => alert.started_ms));
+  const worst = alerts.reduce((a, b) => (severityRank(b.severity) < severityRank(a.severity) ? b : a));
+  return {
+    id: first.id,
+    headline,
+    state,
+    status,
+    severity: worst.severity,
+    lane:
+      device === null
+        ? { kind: 'rule', id: newest.rule_id, name: headline, site: null }
+        : { kind: 'device', id: device, name: name ?? device, site },
+    alerts: alerts.map(({ id }) => id),
+    startedMs,
+    endedMs: endedMs === null ? null : Math.max(startedMs, endedMs),
+    isUnacknowledged: newest.is_unacknowledged,
+    isEscalated: alerts.some((alert) => alert.is_escalated),
+  };
+}

@@ -1,0 +1,115 @@
+import type { Pool } from 'pg';
+import type { z } from 'zod';
+import type { Timeline, TimelineLane, timelineQuerySchema } from '../../../contracts/api/alert-timeline.ts';
+import { groupBy } from '../../../core/group-by.ts';
+import { successResult } from '../../../core/result.ts';
+import { HOUR_MS } from '../../../core/time/units.ts';
+import { deviceVisibleSql, type Actor } from '../../actor.ts';
+import { listMaintenancePeriods } from '../../fleet/devices/maintenance-periods.ts';
+import { byName } from '../../fleet/overview/fleet-roster.ts';
+import { fieldErrorOutcome, type Outcome } from '../../outcome.ts';
+import type { Stores } from '../../stores.ts';
+import { waitUntilAlertsPersisted } from '../alerts/wait-for-stored-alerts.ts';
+import { toIsoTimestamp } from '../alerts/wire.ts';
+import { loadAlertsOf, toApiIncident } from './describe-incidents.ts';
+import { findIncidents, severityRank, type FoundIncident } from './find-incidents.ts';
+
+/** In a larger fleet, only devices with incidents get a lane. */
+const MAX_LISTED_FLEET = 50;
+const MAX_DETAILED_INCIDENTS = 40;
+const MAX_MAINTENANCE_PERIODS = 1000;
+const MAX_CLOCK_LEAD_MS = HOUR_MS;
+
+type Lane = FoundIncident['lane'];
+
+const keyOf = ({ kind, id }: Lane): string => `${kind} ${id}`;
+const trueFirst = (a: boolean, b: boolean): number => Number(b) - Number(a);
+
+/** Rules come first, so that no storm of device alerts displaces an earthquake. */
+const byUrgency = (a: FoundIncident, b: FoundIncident): number =>
+  trueFirst(a.lane.kind === 'rule', b.lane.kind === 'rule') ||
+  trueFirst(a.state === 'active', b.state === 'active') ||
+  severityRank(a.severity) - severityRank(b.severity) ||
+  b.startedMs - a.startedMs;
+
+const bySiteAndName = (a: Lane, b: Lane): number =>
+  trueFirst(a.kind === 'rule', b.kind === 'rule') ||
+  trueFirst(a.site !== null, b.site !== null) ||
+  byName.compare(a.site ?? '', b.site ?? '') ||
+  byName.compare(a.name, b.name) ||
+  byName.compare(a.id, b.id);
+
+/** The incidents that overlap a period, in one lane for each device or rule. */
+export async function loadTimeline(
+  stores: Stores,
+  actor: Actor,
+  { from, to, zone, status, lanes: maxLanes }: z.output<typeof timelineQuerySchema>,
+): Promise<Outcome<Timeline>> {
+  await waitUntilAlertsPersisted(stores);
+  const fromMs = Date.parse(from);
+  const toMs = to === undefined ? Date.now() : Date.parse(to);
+  if (fromMs >= toMs) return fieldErrorOutcome('from', to === undefined ? 'must be in the past' : 'must be before to');
+  const { database } = stores;
+  // A device's clock may be ahead, and its alert must not be missing from a timeline that ends now.
+  const untilMs = to === undefined ? toMs + MAX_CLOCK_LEAD_MS : toMs;
+  const { incidents, isTruncated } = await findIncidents(database, actor, { fromMs, toMs: untilMs, zone, status });
+  const fleet = await loadFleet(database, actor, zone);
+  incidents.sort(byUrgency);
+  const byLane = groupBy(incidents, ({ lane }) => keyOf(lane));
+  const alerted = [...byLane.values()].flatMap(([first]) => first?.lane ?? []);
+  const quiet = fleet.listed.filter((lane) => !byLane.has(keyOf(lane)));
+  const shown = [...alerted.slice(0, maxLanes), ...quiet].sort(bySiteAndName);
+  const period = { from: toIsoTimestamp(fromMs), to: toIsoTimestamp(toMs) };
+  const device = shown.filter(({ kind }) => kind === 'device').map(({ id }) => id);
+  const maintenance = await listMaintenancePeriods(stores, actor, {
+    ...period,
+    device,
+    limit: MAX_MAINTENANCE_PERIODS,
+  });
+  if (!maintenance.ok) return maintenance;
+  const paused = groupBy(maintenance.value.items, (each) => `device ${each.device}`);
+  const loaded = await loadAlertsOf(database, actor, incidents.slice(0, MAX_DETAILED_INCIDENTS));
+  const toApiLane = (lane: Lane): TimelineLane => ({
+    ...lane,
+    incidents: (byLane.get(keyOf(lane)) ?? [])
+      .map((incident) => toApiIncident(incident, loaded))
+      .sort((a, b) => Date.parse(a.started_at) - Date.parse(b.started_at)),
+    maintenance: (paused.get(keyOf(lane)) ?? []).map(({ starts_at, ends_at }) => ({ starts_at, ends_at })),
+  });
+  const withIncidents = alerted.filter(({ kind }) => kind === 'device').length;
+  // A device may have been retired, or have left the zone, since its incident.
+  const devices = Math.max(fleet.count, withIncidents + quiet.length);
+  return successResult({
+    ...period,
+    totals: { ...countIncidents(incidents), devices, devices_with_incidents: withIncidents },
+    lanes: shown.map(toApiLane),
+    omitted_lanes: Math.max(0, alerted.length - maxLanes),
+    truncated: isTruncated,
+  });
+}
+
+async function loadFleet(database: Pool, { zones }: Actor, zone: string | undefined) {
+  const { rows } = await database.query<Lane & { readonly count: number }>(
+    `SELECT d.id, coalesce(d.name, d.id) AS name, d.site, count(*) OVER ()::int AS count FROM devices d
+     WHERE d.retired_at IS NULL AND ${deviceVisibleSql('$1')} AND ${deviceVisibleSql('$2')} LIMIT ${MAX_LISTED_FLEET}`,
+    [zones, zone === undefined ? null : [zone]],
+  );
+  const count = rows[0]?.count ?? 0;
+  const listed = count > MAX_LISTED_FLEET ? [] : rows;
+  return { count, listed: listed.map(({ id, name, site }): Lane => ({ kind: 'device', id, name, site })) };
+}
+
+function countIncidents(incidents: readonly FoundIncident[]) {
+  const durationsMs = incidents
+    .flatMap(({ state, startedMs, endedMs }) => (state === 'cleared' && endedMs !== null ? endedMs - startedMs : []))
+    .sort((a, b) => a - b);
+  const middle = (durationsMs.length - 1) / 2;
+  const medianMs = ((durationsMs[Math.floor(middle)] ?? 0) + (durationsMs[Math.ceil(middle)] ?? 0)) / 2;
+  return {
+    incidents: incidents.length,
+    active: incidents.filter(({ state }) => state === 'active').length,
+    escalated: incidents.filter(({ isEscalated }) => isEscalated).length,
+    resolved: durationsMs.length,
+    median_resolved_s: durationsMs.length === 0 ? null : Math.round(medianMs / 1000),
+  };
+}
