@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
+import { randomUUID } from 'node:crypto';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { after, before, test } from 'node:test';
@@ -14,6 +15,7 @@ import {
 } from '../../../contracts/api/overview.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
+import { transitionRequest } from '../../../testbed/alerts/alert-requests.ts';
 import { DRAFT, says, untilLoaded, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
 import { metricName, numberReading } from '../../../testbed/readings/packs.ts';
 import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
@@ -479,8 +481,17 @@ test("Home's bars show alerts, outages and maintenance in their hours, and its c
   assert.deepEqual(await count('?zone=garden', northToken), []);
 });
 
-test('Home fits 15 devices and an alert on a laptop, starts its sensors on a phone, and shows that it has lost the server', async () => {
+test('Home fits 15 devices, an alert and the night on a laptop, starts its sensors on a phone, and shows that it has lost the server', async () => {
   await api.signInAs({ handle: 'vera', role: 'viewer' });
+  const night = ['room-4', 'room-5'].flatMap((subject) => {
+    const id = randomUUID();
+    return (['raised', 'cleared'] as const).map((kind, step) => {
+      const atUs = (Date.now() - (2 - step) * HOUR_MS) * 1000;
+      const { transition } = transitionRequest(kind, 0, { subject, status: 'Actual', at_us: atUs });
+      return { cursor: randomUUID(), transition: { ...transition, alert_id: id, version: step + 1, decided_us: atUs } };
+    });
+  });
+  await new AlertStore(api.stores.database).store(night);
   const viewer = await browser.open(`/#welcome=${await api.createLink('vera')}`);
   await browser.load(viewer, '/#sensors');
   // No broadcaster runs here.
@@ -488,6 +499,7 @@ test('Home fits 15 devices and an alert on a laptop, starts its sensors on a pho
   await viewer.evaluate(`document.querySelector('.home > .empty').style.display = 'none'`);
   await shows(viewer, '1 active alert 15 of 15 online', '.status-line');
   await viewer.waitForSelector('.device');
+  await viewer.waitForSelector('.recap p + p');
   const namesOf = (device: string) =>
     viewer.evaluate(`[...document.querySelectorAll('[data-device=${device}] .label')].map((each) => each.textContent)`);
   assert.deepEqual(await namesOf('room-1'), []);
