@@ -41,10 +41,10 @@ export type ChosenPeriod<Preset extends string = string> = ReturnType<typeof per
 export const showPeriod = (period: Period): void =>
   updateQueryParams({ ...periodParams(period), pages: undefined }, 'push');
 
-/** `2 Jan, 18:00 to 07:42` */
+/** `2 Jan, 18:00 to 3 Jan, 07:42`. The end has a date unless it is on the day of the start. */
 export function describePeriod({ fromMs, toMs }: Period, nowMs: number): string {
-  const format = (ms: number): string => formatDateTime(ms, userLocale.value, nowMs);
-  return texts.value.statistics.range(format(fromMs), format(toMs));
+  const settings = userLocale.value;
+  return texts.value.statistics.range(formatDateTime(fromMs, settings, nowMs), formatDateTime(toMs, settings, fromMs));
 }
 
 interface PeriodControlProps<Preset extends string> {

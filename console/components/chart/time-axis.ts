@@ -2,17 +2,15 @@ import { DAY_MS, MINUTE_MS } from '../../../core/time/units.ts';
 import { formatShortDate, formatTimeOfDay, type LocaleSettings } from '../../format/times.ts';
 import { timeTicksOf, type TimeRange } from './chart-model.ts';
 
-const TIME_LABEL_PX = 84;
-
 function precisionOf(stepMs: number): 'tenth' | 'second' | 'minute' {
   if (stepMs < 1000) return 'tenth';
   return stepMs < MINUTE_MS ? 'second' : 'minute';
 }
 
-/** The round times that fit on an axis of this width, and how to label them. */
-export function timeAxisOf(range: TimeRange, widthPx: number, locale: LocaleSettings) {
+/** At most about `count` round times, and how to label them. */
+export function timeAxisOf(range: TimeRange, count: number, locale: LocaleSettings) {
   const offsetMs = -new Date(range[1]).getTimezoneOffset() * MINUTE_MS;
-  const { stepMs, ticks } = timeTicksOf(range, Math.max(2, widthPx / TIME_LABEL_PX), offsetMs);
+  const { stepMs, ticks } = timeTicksOf(range, Math.max(2, count), offsetMs);
   const formatTick = (ms: number): string =>
     // Noon, so that a change to or from daylight saving time within the range cannot shift the date.
     (ms + offsetMs) % DAY_MS === 0

@@ -39,6 +39,7 @@ const MIN_ZOOM_MS = 500;
 const MIN_DRAG_PX = 6;
 const HOVER_TOLERANCE_PX = 12;
 const DIGIT_PX = 7;
+const TIME_LABEL_PX = 84;
 const TIME_AXIS_PX = 20;
 
 const laneHeight = ({ isBoolean }: ChartLane, lanes: number): number =>
@@ -184,7 +185,7 @@ function layOut(
   const left = 8 + DIGIT_PX * Math.max(2, ...labels.map(({ length }) => length));
   const right = Math.max(left + 1, width - 4);
   const x = (ms: number): number => left + ((ms - range[0]) / (range[1] - range[0])) * (right - left);
-  const { ticks, formatTick } = timeAxisOf(range, right - left, locale);
+  const { ticks, formatTick } = timeAxisOf(range, (right - left) / TIME_LABEL_PX, locale);
   const rows = scaled.map(({ lane, height, scale }) => {
     const y = (value: number): number => height - ((value - scale.low) / (scale.high - scale.low)) * height;
     const geometry: LaneGeometry = { left, right, height, x, y };

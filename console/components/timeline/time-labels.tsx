@@ -4,10 +4,11 @@ import { timeAxisOf } from '../chart/time-axis.ts';
 import { xOf, type Scale } from './scale.ts';
 
 /** The room that the label "now" needs to itself. */
-const NOW_PX = 48;
+const NOW_PX = 40;
+const LABEL_PX = 54;
 
 export function ticksOf(scale: Scale) {
-  const { ticks, formatTick } = timeAxisOf([scale.fromMs, scale.toMs], scale.widthPx, userLocale.value);
+  const { ticks, formatTick } = timeAxisOf([scale.fromMs, scale.toMs], scale.widthPx / LABEL_PX, userLocale.value);
   return ticks.map((ms) => ({ x: xOf(scale, ms), label: formatTick(ms) }));
 }
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
 import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { after, before, test } from 'node:test';
@@ -14,6 +14,7 @@ import {
   type TownSetup,
 } from '../../../contracts/api/overview.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { AlertStore } from '../../../control/alerting/alerts/alert-store.ts';
 import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 import { transitionRequest } from '../../../testbed/alerts/alert-requests.ts';
 import { DRAFT, says, untilLoaded, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';

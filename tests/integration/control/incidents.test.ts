@@ -228,7 +228,9 @@ test('the timeline of a large fleet has only the most urgent lanes with incident
   );
   const { device, detect } = await openDevice();
   const { alert_id: id } = await detect(20, 'raised', 'flood', { severity: 'Extreme' });
-  await stores.database.query(`INSERT INTO channels (id, name, kind, settings, sealed) VALUES ('manager', 'Manager', 'email', '{}', '')`);
+  await stores.database.query(
+    `INSERT INTO channels (id, name, kind, settings, sealed) VALUES ('manager', 'Manager', 'email', '{}', '')`,
+  );
   await stores.database.query(
     `INSERT INTO deliveries (id, purpose, alert_id, channel_id, recipient) VALUES ($1, 'escalation', $1, 'manager', 'channel')`,
     [id],

@@ -64,10 +64,10 @@ export function TimelineView({ scope }: { readonly scope: AlertScope }) {
                   )}
                 </p>
               )}
-              <Legend timeline={loaded} scope={scope} />
             </>
           )}
         </AsyncContent>
+        <Legend timeline={timeline.current()} scope={scope} />
       </section>
       {selected !== undefined && (
         <aside
@@ -105,9 +105,9 @@ function Quiet({ scope: { zone, status } }: { readonly scope: AlertScope }) {
   );
 }
 
-function Legend({ timeline, scope }: { readonly timeline: Timeline; readonly scope: AlertScope }) {
+function Legend({ timeline, scope }: { readonly timeline: Timeline | undefined; readonly scope: AlertScope }) {
   const t = timelineTexts.value;
-  const used = new Set(timeline.lanes.flatMap(({ incidents }) => incidents.map(({ severity }) => severity)));
+  const used = new Set(timeline?.lanes.flatMap(({ incidents }) => incidents.map(({ severity }) => severity)));
   const [status] = STATUSES[scope.status];
   return (
     <footer class="timeline-legend">
