@@ -211,8 +211,10 @@ test('Home leads to the timeline, whose bar tells its story and whose period car
   await page.mouse.down();
   await page.mouse.move(track.x + track.width / 2, track.y + 2);
   await page.mouse.up();
-  await eventually(async () => assert.ok(Math.abs(Date.parse(parameter('to')) - minutesAgoUs(7) / 1000) < 3000));
+  await page.waitForFunction(`new URL(location).searchParams.get('to') !== '${to}'`);
+  await untilLoaded(page);
   const zoomed = parameter('to');
+  assert.ok(Math.abs(Date.parse(zoomed) - minutesAgoUs(7) / 1000) < 3000, zoomed);
   const readings = page.waitForRequest((request) => request.url().includes('/north-1/readings'));
   await clickOn(page, '.lane-name[href^="/devices/north-1"]');
   assert.equal(new URL((await readings).url()).searchParams.get('to'), zoomed);
