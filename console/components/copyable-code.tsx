@@ -1,19 +1,9 @@
 import { useRef, useState } from 'preact/hooks';
 import { texts } from '../i18n/texts.ts';
+import { copyText } from './copy-text.ts';
 import { Icon } from './icon.tsx';
 
 const COPIED_FEEDBACK_MS = 2000;
-
-/** The Clipboard API needs a secure context. The fallback leaves the text selected, so it can also be copied manually. */
-async function copyContents(element: HTMLElement): Promise<boolean> {
-  if (isSecureContext) {
-    await navigator.clipboard.writeText(element.textContent);
-    return true;
-  }
-  getSelection()?.selectAllChildren(element);
-  // oxlint-disable-next-line typescript/no-deprecated -- the only way to copy over plain HTTP
-  return document.execCommand('copy');
-}
 
 interface CopyableCodeProps {
   readonly text: string;
@@ -26,7 +16,10 @@ export function CopyableCode({ text, isMain = false }: CopyableCodeProps) {
   const [isCopied, setCopied] = useState(false);
   const code = useRef<HTMLElement>(null);
   const copy = async (): Promise<void> => {
-    setCopied(code.current !== null && (await copyContents(code.current)));
+    const isDone = await copyText(text);
+    // Selected text can still be copied by hand.
+    if (!isDone && code.current !== null) getSelection()?.selectAllChildren(code.current);
+    setCopied(isDone);
     setTimeout(() => setCopied(false), COPIED_FEEDBACK_MS);
   };
   const label = isCopied ? t.copied : t.copy;
@@ -37,7 +30,7 @@ export function CopyableCode({ text, isMain = false }: CopyableCodeProps) {
         type="button"
         class={isMain ? 'btn main' : 'btn bare square'}
         aria-label={label}
-        onClick={() => void copy().catch(() => undefined)}
+        onClick={() => void copy()}
       >
         <Icon name={isCopied ? 'check' : 'copy'} />
         {isMain && label}

@@ -24,5 +24,8 @@ const noticeSchema = z.object({
 });
 export type Notice = z.infer<typeof noticeSchema>;
 
-export const noticesSchema = z.object({ items: z.array(noticeSchema) });
+export const noticesSchema = z.object({
+  items: z.array(noticeSchema),
+  expired: z.literal(true).optional().describe('The alert is older than the retention period of deliveries.'),
+});
 export type Notices = z.infer<typeof noticesSchema>;

@@ -2,6 +2,7 @@
 import { alertStartedAt, periodOf } from '../../../contracts/alerts/alert-period.ts';
 import type { Alert, AlertDetails } from '../../../contracts/api/alerts.ts';
 import { metricTitleOf } from '../../../core/text/metric-title.ts';
+import { formatDisplayValue } from '../../format/measures.ts';
 import { formatDateTime } from '../../format/times.ts';
 import {
   describeExcursion,
@@ -9,6 +10,7 @@ import {
   describeFormulaLimit,
   describeFormulaPeak,
   describeThreshold,
+  excursionDisplayOf,
   formatExcursionValue,
   peakLabelOf,
   qualifyDuration,
@@ -86,6 +88,17 @@ export function describePeak(incident: Incident, { t, settings: { locale } }: Wo
   // While a formula's alert is active, its peak is only that of the last transition.
   const peak = formula && !isActive ? describeFormulaPeak(formula, t, locale) : undefined;
   return peak && { text: `${peak.label}: ${peak.value}`, at: peak.at };
+}
+
+/** How far the peak of a reading was from its limit. */
+export function describeExcess(incident: Incident, { words, settings }: Wording): string | undefined {
+  const { excursion } = findWorstAlert(incident);
+  if (excursion?.measure !== 'value') return undefined;
+  const { peak, threshold, condition } = excursion;
+  if (peak === null || threshold === null || (condition !== 'above' && condition !== 'below')) return undefined;
+  const { unit, convert } = excursionDisplayOf(excursion);
+  const excess = (convert(peak.value) - convert(threshold)) * (condition === 'above' ? 1 : -1);
+  return excess > 0 ? words.excess[condition](formatDisplayValue(excess, unit, settings.locale)) : undefined;
 }
 
 /** The newest alert, with the start and the peak of the whole incident. */

@@ -1,5 +1,6 @@
 import type { AlertDetails } from '../../../contracts/api/alerts.ts';
 import { alertsApi } from '../../../contracts/api/endpoints/alerts.ts';
+import { capitaliseClause } from '../../../core/text/capitalise-clause.ts';
 import { mayCall } from '../../api/permissions.ts';
 import { formatDateTime } from '../../format/times.ts';
 import { storyTexts } from '../../i18n/story/texts.ts';
@@ -65,14 +66,14 @@ function StoryHeader({ incident, onChange }: { readonly incident: Incident; read
   const period = describePeriod(incident, wording, formatDateTime(startedMsOfIncident(incident), settings, nowMs));
   // "Above 8 °C from … to …" holds only for a reading, and only if no other limit applied in between.
   const hasOneLimit = newest.excursion?.measure === 'value' && alerts.length === 1;
-  const when = joinParts([hasOneLimit && describeLimit(newest, wording), period]);
+  const when = joinParts([hasOneLimit && describeLimit(newest, wording), period]) ?? '';
   const mayAcknowledge = needsAcknowledgement(newest) && mayCall(alertsApi.acknowledge) && !newest.warned_only;
   return (
     <header>
       <h2>
         <a href={`/alerts/${newest.id}`}>{formatAlertTitle(newest, t)}</a>
       </h2>
-      <p class="soft">{joinParts([newest.site, when], ' · ')}</p>
+      <p class="soft">{newest.site === undefined ? capitaliseClause(when) : `${newest.site} · ${when}`}</p>
       {newest.device === null && <p class="soft">{summariseAlertEvidence(newest, t, settings.locale)}</p>}
       {newest.state === 'active' && !mayAcknowledge && <p>{describeAlertState(newest, t, settings)}</p>}
       {mayAcknowledge && (

@@ -6,6 +6,9 @@ import { formatNumber } from '../../format/measures.ts';
 import { formatDateTime, formatExactDuration } from '../../format/times.ts';
 import { joinParts, lineAt, type Incident, type StoryLine, type Wording } from './story-model.ts';
 
+/** The first messages take a moment to be sent, recorded and loaded. */
+const RECORDING_DELAY_MS = 10_000;
+
 const PRODUCT_NAMES: Readonly<Record<string, string>> = {
   ntfy: 'ntfy',
   mqtt: 'MQTT',
@@ -13,7 +16,7 @@ const PRODUCT_NAMES: Readonly<Record<string, string>> = {
   'home-assistant': 'Home Assistant',
 };
 
-export function describeVia(via: string, { words }: Pick<Wording, 'words'>): string {
+function describeVia(via: string, { words }: Pick<Wording, 'words'>): string {
   const translated: Readonly<Record<string, string>> = { ...words.via, webhook: words.via.standard };
   return translated[via] ?? PRODUCT_NAMES[via] ?? via.charAt(0).toUpperCase() + via.slice(1);
 }
@@ -42,7 +45,8 @@ export function describeEndNotices({ notices = [] }: Incident, alertId: string, 
 }
 
 /** Sirens and residents' pushes leave no deliveries, so an earthquake may have reached people without a route. */
-export function describeNobody({ newest }: Incident, { words }: Wording): string {
+export function describeNobody({ newest, areNoticesExpired }: Incident, { words }: Wording): string {
+  if (areNoticesExpired) return words.nobody.expired;
   if (newest.warned_only === true) return words.nobody.outsideZones;
   if (isEarthquakeAlert(newest)) return words.nobody.earthquake;
   return newest.state === 'active' ? words.nobody.active : words.nobody.ended;
@@ -52,13 +56,14 @@ export function noticeLinesOf(incident: Incident, wording: Wording): StoryLine[]
   const { notices } = incident;
   if (notices === undefined) return [];
   const delivered = notices.filter(isDelivered);
+  const isTooEarly = wording.nowMs - Date.parse(incident.first.raised_at) < RECORDING_DELAY_MS;
   return [
     ...delivered.flatMap((notice) => deliveredLineOf(notice, incident, wording) ?? []),
     ...repeatedLineOf('update', delivered, wording),
     ...repeatedLineOf('reminder', delivered, wording),
     ...unreachedLinesOf(notices, wording),
     ...notices.filter(({ outcome }) => outcome === 'waiting').map((each) => waitingLineOf(each, incident, wording)),
-    ...(notices.some(hasArrived) ? [] : [nobodyLineOf(incident, wording)]),
+    ...(notices.some(hasArrived) || isTooEarly ? [] : [nobodyLineOf(incident, wording)]),
   ];
 }
 
@@ -68,12 +73,14 @@ function describeLast(notices: readonly Notice[], { words, settings }: Wording):
   return lastMs - firstMs < MINUTE_MS ? undefined : words.lastAt(formatDateTime(lastMs, settings, firstMs));
 }
 
-function deliveredLineOf(notice: Notice, { first }: Incident, wording: Wording): StoryLine | undefined {
+function deliveredLineOf(notice: Notice, { alerts, first }: Incident, wording: Wording): StoryLine | undefined {
   const { words } = wording;
   const { occasion, at } = notice;
   if (occasion !== 'start' && occasion !== 'missed' && occasion !== 'escalation') return undefined;
-  const afterMs = Date.parse(at) - Date.parse(first.raised_at);
   const isEscalation = occasion === 'escalation';
+  // An escalation keeps its schedule when another alert takes over.
+  const raised = alerts.find(({ id }) => id === notice.alert && !isEscalation) ?? first;
+  const afterMs = Date.parse(at) - Date.parse(raised.raised_at);
   const how = [
     words.deliveredBy(describeVia(notice.via, wording)),
     notice.in_summary && words.inSummary,
@@ -128,8 +135,11 @@ function waitingLineOf(notice: Notice, { alerts }: Incident, wording: Wording): 
 }
 
 function nobodyLineOf(incident: Incident, wording: Wording): StoryLine {
-  const { first, notices = [] } = incident;
+  const { first, notices = [], areNoticesExpired } = incident;
   const { words } = wording;
-  const detail = joinParts([notices.length === 0 && words.noMessages, isEarthquakeAlert(first) && words.notListed]);
+  const detail = joinParts([
+    notices.length === 0 && !areNoticesExpired && words.noMessages,
+    isEarthquakeAlert(first) && words.notListed,
+  ]);
   return lineAt(first.raised_at, 'nobody', describeNobody(incident, wording), detail);
 }

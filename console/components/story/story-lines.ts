@@ -2,7 +2,7 @@ import { periodOf } from '../../../contracts/alerts/alert-period.ts';
 import type { Alert, AlertDetails } from '../../../contracts/api/alerts.ts';
 import type { Texts } from '../../i18n/en.ts';
 import { estimateLinesOf, triggerLinesOf } from './earthquake-lines.ts';
-import { describeCause, describeLimit, describePeak, startedMsOfIncident } from './incident-facts.ts';
+import { describeCause, describeExcess, describeLimit, describePeak, startedMsOfIncident } from './incident-facts.ts';
 import { noticeLinesOf } from './notice-lines.ts';
 import { lineAt, type Incident, type StoryLine, type Wording } from './story-model.ts';
 import { transitionLinesOf } from './transition-lines.ts';
@@ -13,7 +13,7 @@ export function buildStory(incident: Incident, wording: Wording): StoryLine[] {
   // Lines with the same time stay in this order.
   const lines = [
     ...beganLineOf(incident, wording),
-    ...(peak ? [lineAt(peak.at, 'peak', peak.text)] : []),
+    ...(peak ? [lineAt(peak.at, 'peak', peak.text, describeExcess(incident, wording))] : []),
     ...incident.alerts.flatMap((alert) => [
       ...handoverLineOf(alert, incident, wording),
       ...triggerLinesOf(alert, wording),
@@ -31,7 +31,8 @@ function beganLineOf(incident: Incident, wording: Wording): StoryLine[] {
   if (periodOf(first) === undefined) return [];
   const atMs = startedMsOfIncident(incident);
   if (first.excursion?.measure === 'silence') return [{ kind: 'fact', atMs, title: wording.t.excursion.lastSeenEvent }];
-  return [{ kind: 'began', atMs, title: wording.words.began, detail: describeCause(first, wording) }];
+  const severity = first.transitions[0]?.severity;
+  return [{ kind: 'began', atMs, title: wording.words.began, detail: describeCause(first, wording), severity }];
 }
 
 /** How an alert relates to the one that it follows. */

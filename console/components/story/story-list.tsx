@@ -37,19 +37,22 @@ export function StoryList({ incident, isLoaded, shownId }: StoryListProps) {
   const lines = buildStory(incident, wording);
   const precision = periodOf(first) === undefined ? 'tenth' : 'minute';
   const dateOf = (ms: number): string => formatShortDate(ms, settings, nowMs);
-  const colour = newest.status === 'Actual' ? newest.severity.toLowerCase() : 'exercise';
+  const coloursOf = ({ severity = newest.severity }: StoryLine) => {
+    const colour = newest.status === 'Actual' ? severity.toLowerCase() : 'exercise';
+    return { '--ink': `var(--${colour})`, '--tint': `var(--${colour}-soft)` };
+  };
   return (
     <>
       {isLoaded && first.follows !== undefined && <p class="small soft">{words.earlierAlerts}</p>}
-      <ol class={`story is-${precision}`} style={{ '--ink': `var(--${colour})`, '--tint': `var(--${colour}-soft)` }}>
+      <ol class={`story is-${precision}`}>
         {lines.map((line, index) => (
           <li key={index} class={`is-${line.kind}`}>
             <time dateTime={new Date(line.atMs).toISOString()}>
               {formatTimeOfDay(line.atMs, settings, precision)}
               {dateOf(line.atMs) !== dateOf(lines[index - 1]?.atMs ?? nowMs) && <small> {dateOf(line.atMs)}</small>}
             </time>
-            <span class="story-mark">
-              <Icon name={ICONS[line.kind] ?? severityIcon(newest.severity, newest.status)} />
+            <span class="story-mark" style={coloursOf(line)}>
+              <Icon name={ICONS[line.kind] ?? severityIcon(line.severity ?? newest.severity, newest.status)} />
             </span>
             <LineText line={line} shownId={shownId} />
           </li>

@@ -1,5 +1,5 @@
 /** What an incident's story is made of. The modules that build it use no DOM, so that unit tests can import them. */
-import type { Notice } from '../../../contracts/api/alert-notices.ts';
+import type { Notice, Notices } from '../../../contracts/api/alert-notices.ts';
 import type { AlertDetails } from '../../../contracts/api/alerts.ts';
 import type { LocaleSettings } from '../../format/times.ts';
 import type { Texts } from '../../i18n/en.ts';
@@ -12,6 +12,8 @@ export interface Incident {
   readonly newest: AlertDetails;
   /** Undefined while they load, and if they cannot be loaded. */
   readonly notices: readonly Notice[] | undefined;
+  /** Retention may have deleted them. */
+  readonly areNoticesExpired: boolean;
 }
 
 export interface Wording {
@@ -42,6 +44,8 @@ export interface StoryLine {
   readonly atMs: number;
   readonly title: string;
   readonly detail?: string | undefined;
+  /** For a change of severity: the new one. */
+  readonly severity?: AlertDetails['severity'] | undefined;
   /** For a handover: the alerts before and after it. */
   readonly between?: readonly [string, string];
 }
@@ -63,7 +67,7 @@ export const joinParts = (parts: Parts, separator = ' '): string | undefined =>
 export function toIncident(
   alert: AlertDetails,
   others: readonly AlertDetails[],
-  notices: Incident['notices'],
+  notices: Notices | undefined,
 ): Incident {
   const all = [alert, ...others.filter(({ id }) => id !== alert.id)];
   const depthOf = ({ follows }: AlertDetails): number => {
@@ -76,5 +80,11 @@ export function toIncident(
       depthOf(a) - depthOf(b) ||
       Date.parse(a.raised_at) - Date.parse(b.raised_at),
   );
-  return { alerts, first: alerts[0] ?? alert, newest: alerts.at(-1) ?? alert, notices };
+  return {
+    alerts,
+    first: alerts[0] ?? alert,
+    newest: alerts.at(-1) ?? alert,
+    notices: notices?.items,
+    areNoticesExpired: notices?.expired === true,
+  };
 }

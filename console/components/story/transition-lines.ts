@@ -59,7 +59,7 @@ function raisedLinesOf(raise: AlertTransition, alert: AlertDetails, isFirst: boo
   const kept = raise.inherited_acknowledgement;
   const found = t.sensorHealth[alert.rule.kind === 'quorum' ? 'pastEventFound' : 'pastAlertFound'];
   return [
-    ...(isSaidByBeginning ? [] : [lineAt(at, 'severity', title, detail)]),
+    ...(isSaidByBeginning ? [] : [{ ...lineAt(at, 'severity', title, detail), severity: raise.severity }]),
     ...(kept ? [lineAt(at, 'acknowledged', t.incident.keptAcknowledgement(kept.token_name ?? kept.by))] : []),
     ...(isPast ? [lineAt(alert.raised_at, 'fact', found)] : []),
   ];
@@ -86,7 +86,8 @@ function updatedLineOf(
   const peak =
     hasPeak && readings.length > 0 ? t.alertPage.peakUpTo(formatQuantity(strongest, unit, settings.locale)) : undefined;
   const detail = update.note ?? peak ?? describeFormulaResult(update, alert, wording);
-  return lineAt(at, 'severity', words.severityChanged(t.severity[update.severity]), detail);
+  const { severity } = update;
+  return { ...lineAt(at, 'severity', words.severityChanged(t.severity[severity]), detail), severity };
 }
 
 /** The value that resolved an alert. The reading of a rate or a deviation is not what the rule compared. */

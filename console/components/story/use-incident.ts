@@ -69,7 +69,7 @@ export function useIncident(id: string): LoadedIncident {
     if (changes > 0) refreshAlerts();
   }, [changes]);
   // Notifications are still sent while the database is down, so an earlier answer would be wrong.
-  const known = notices.error.value === undefined ? notices.current()?.items : undefined;
+  const known = notices.error.value === undefined ? notices.current() : undefined;
   return {
     details,
     incident: alert && toIncident(alert, otherAlerts, known),

@@ -13,6 +13,10 @@ export const en = {
     score: (metric: string, limit: string) => `${metric} had a deviation score ${limit}.`,
   },
   limit: (limit: string) => `Threshold: ${limit}.`,
+  excess: {
+    above: (amount: string) => `${amount} above the threshold.`,
+    below: (amount: string) => `${amount} below the threshold.`,
+  },
   severityChanged: (severity: string) => `Severity changed to ${severity}`,
   withdrawnBy: (user: string) => `Acknowledgement withdrawn by ${user}`,
   commentBy: (user: string) => `Comment by ${user}`,
@@ -66,6 +70,7 @@ export const en = {
   nobody: {
     ended: 'Nobody was notified',
     active: 'Nobody has been notified',
+    expired: 'Notifications are no longer on record',
     earthquake: 'No route notified anyone',
     outsideZones: 'No route notified anyone in your zones',
   },

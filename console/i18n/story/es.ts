@@ -14,6 +14,10 @@ export const es: StoryTexts = {
     score: (metric, limit) => `${metric}: índice de desviación ${limit}.`,
   },
   limit: (limit) => `Umbral: ${limit}.`,
+  excess: {
+    above: (amount) => `${amount} por encima del umbral.`,
+    below: (amount) => `${amount} por debajo del umbral.`,
+  },
   severityChanged: (severity) => `La gravedad cambió a ${severity}`,
   withdrawnBy: (user) => `${user} retiró el reconocimiento`,
   commentBy: (user) => `Comentario de ${user}`,
@@ -64,6 +68,7 @@ export const es: StoryTexts = {
   nobody: {
     ended: 'No se notificó a nadie',
     active: 'No se ha notificado a nadie',
+    expired: 'Las notificaciones ya no se conservan',
     earthquake: 'Ninguna ruta notificó a nadie',
     outsideZones: 'Ninguna ruta notificó a nadie en sus zonas',
   },

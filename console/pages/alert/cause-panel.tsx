@@ -32,7 +32,7 @@ export function CausePanel({ alert, onAlertChange }: CauseProps) {
   };
   return (
     <Panel id="cause" title={t.cause} aside={cause !== null && t.causeBy(cause.token_name ?? cause.by)}>
-      <div class="body comments">
+      <div class="body cause">
         {mayWrite ? (
           <Form onSubmit={save}>
             <input

@@ -1,12 +1,14 @@
 /** Who was notified of an incident. PostgreSQL folds the deliveries, since an earthquake has thousands. */
 import type { Notice, Notices } from '../../../contracts/api/alert-notices.ts';
 import { successResult } from '../../../core/result.ts';
+import { DAY_MS } from '../../../core/time/units.ts';
+import { readPublishedRetentionSettings } from '../../../platform/redis/retention-report.ts';
 import { hasRole, type Actor } from '../../actor.ts';
 import { inIncidentSql } from '../../alerting/alerts/incidents.ts';
 import { alertNotFound, alertVisibleSql } from '../../alerting/alerts/stored-alert.ts';
 import { findReadableAlert } from '../../alerting/alerts/warned-alert.ts';
 import type { Outcome } from '../../outcome.ts';
-import type { DatabaseStore } from '../../stores.ts';
+import type { Stores } from '../../stores.ts';
 import { IS_DELIVERY_VISIBLE_SQL } from './deliveries.ts';
 
 const MAX_NAMES = 5;
@@ -84,13 +86,15 @@ type NoticeRow = Omit<Notice, 'at' | 'last_at' | 'names' | 'unnamed'> &
   };
 
 /** Lists the notifications of the incident that the alert belongs to, oldest first. */
-export async function listNotices({ database }: DatabaseStore, actor: Actor, id: string): Promise<Outcome<Notices>> {
+export async function listNotices({ database, redis }: Stores, actor: Actor, id: string): Promise<Outcome<Notices>> {
   const alert = await findReadableAlert(database, actor, id);
   if (alert === undefined) return alertNotFound(id);
   const incident = alert.incident_id ?? id;
   const parameters = [actor.zones, actor.name, incident, hasRole(actor, 'operator'), id];
   const { rows } = await database.query<NoticeRow>(SELECT_NOTICES, parameters);
-  return successResult({ items: rows.map(describeNotice) });
+  const keptDays = (await readPublishedRetentionSettings(redis).catch(() => undefined))?.['deliveries'] ?? Infinity;
+  const isExpired = alert.state !== 'active' && alert.updated_ms < Date.now() - keptDays * DAY_MS;
+  return successResult({ items: rows.map(describeNotice), ...(isExpired && { expired: true as const }) });
 }
 
 function describeNotice(row: NoticeRow): Notice {

@@ -7,10 +7,11 @@ import {
 import type { ChannelStores } from '../../../control/notifications/channels/stored-channel.ts';
 import { findDelivery, listDeliveries, resendDelivery } from '../../../control/notifications/deliveries/deliveries.ts';
 import { listNotices } from '../../../control/notifications/deliveries/list-notices.ts';
+import type { Stores } from '../../../control/stores.ts';
 import type { OperationRouter } from '../http/operation.ts';
 import { andThen } from '../http/outcomes.ts';
 
-export function addDeliveryRoutes(operations: OperationRouter, stores: ChannelStores): void {
+export function addDeliveryRoutes(operations: OperationRouter, stores: ChannelStores & Stores): void {
   operations.bind(deliveriesApi, {
     list: ({ actor, query }) => listDeliveries(stores, actor, query),
     get: ({ actor, params }) => findDelivery(stores, actor, params.id),

@@ -230,12 +230,32 @@ test('an alert page has the crossing, the peak and the threshold in its chart', 
   assert.match(facts, new RegExp(`Started[^|]*${await clockOf(16)}\\|Ended[^|]*${await clockOf(5)}\\|Duration11 min`));
   assert.deepEqual(await textsOf('.chart .threshold'), ['Threshold 8 °C']);
   assert.ok(await page.$('.band-ended'));
-  assert.ok(await page.$('.excursion a[href="/devices/north-1"]'));
+  assert.ok(await page.$('.excursion a[href^="/devices/north-1?from="]'));
   await assertForEverybody(page);
   await openAlert('range', 'south-1');
   assert.deepEqual(await textsOf('.chart .threshold'), ['Threshold 2 °C']);
   await openAlert('rise', 'nowhere-1');
   assert.deepEqual(await textsOf('.chart .threshold'), ['Threshold 0.3 m/min']);
+});
+
+test("an alert's summary is copied without the Clipboard API, and its link to the device has the period", async () => {
+  await openAlert('range', 'north-1');
+  await page.waitForSelector('.story-footer button:enabled');
+  await page.evaluate('delete Navigator.prototype.clipboard');
+  await press(page, 'Copy summary');
+  await says(page, 'Summary copied');
+  await page.evaluate(`document.body.appendChild(document.createElement('textarea')).focus()`);
+  const session = await page.createCDPSession();
+  await session.send('Input.dispatchKeyEvent', { type: 'keyDown', commands: ['paste'] });
+  const pasted = String(await page.evaluate(`document.body.removeChild(document.body.lastChild).value`));
+  assert.match(
+    pasted,
+    /^Severe alert: Out of range at north-1\nResolved after 11 min, .+ Peak: 12\.25 °C\..+\nNobody.+$/,
+  );
+
+  const { searchParams } = new URL(String(await page.evaluate(`document.querySelector('.story-footer a').href`)));
+  const [fromMs = NaN, toMs = NaN] = ['from', 'to'].map((name) => Date.parse(searchParams.get(name) ?? ''));
+  assert.ok(fromMs * 1000 < minutesAgoUs(16) && toMs * 1000 > minutesAgoUs(5), searchParams.toString());
 });
 
 test('a device has a lane for each metric, and the pointer finds only real readings', async () => {

@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, test } from 'node:test';
+import { noticesSchema } from '../../../contracts/api/alert-notices.ts';
 import { acknowledgeAlert, unacknowledgeAlert } from '../../../control/alerting/alerts/operate-alerts.ts';
+import { createSignInLink } from '../../../control/identity/accounts/create-sign-in-link.ts';
 import { listDeliveries } from '../../../control/notifications/deliveries/deliveries.ts';
 import { findRoute } from '../../../control/notifications/routes/list-routes.ts';
+import { publishRetentionSettings } from '../../../platform/redis/retention-report.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { eventually } from '../../support/eventually.ts';
 import { MailServer, type ReceivedMail } from '../../../testbed/stack/mail-server.ts';
@@ -126,4 +129,59 @@ test('a new route sends all-clears, and an existing one only when asked', async 
       'old raised',
     ]);
   });
+});
+
+test('everybody learns how many were notified, and only operators of their zones learn who, or why not', async () => {
+  const { database, redis } = platform.stores;
+  await database.query(`INSERT INTO zones (id, name, area, registry_version, is_site)
+    SELECT id, id, 'SRID=4326;MULTIPOLYGON EMPTY', 1, true FROM unnest(ARRAY['east', 'west']) id`);
+  await platform.addPerson('root', { role: 'admin' });
+  await platform.addPerson('emil', { zones: ['east'] });
+  await platform.addPerson('wanda', { zones: ['west'] });
+  await platform.addPerson('vera', { role: 'viewer' });
+  await platform.addPerson('victor', { role: 'viewer' });
+  await platform.addPerson('nomail', { zones: ['west'], email: null });
+  await platform.addMailChannel(server.port, { id: 'pager', name: 'pager@example.org', to: ['pager@example.org'] });
+  await addRoute('both', { to: { people: ['emil', 'wanda', 'vera', 'nomail'] }, ...escalationAfter(1) });
+  await platform.addRoute({ id: 'west', rules: ['both'], zones: ['west'], channels: ['pager'] });
+  const raised = await platform.tell('raised', { rule: 'both', zones: ['east', 'west'] });
+  await platform.untilStored(raised);
+  const origin = await platform.startApi();
+  const signIn = async (handle: string) => {
+    const { code } = valueOf(await createSignInLink(platform.accounts, ADMIN, handle));
+    const body = JSON.stringify({ method: 'link', client: 'script', code });
+    const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body };
+    const session = (await (await fetch(`${origin}/v1/sessions`, request)).json()) as { access_token: string };
+    const headers = { authorization: `Bearer ${session.access_token}` };
+    const url = `${origin}/v1/alerts/${raised.alert_id}/notifications`;
+    return async () => noticesSchema.parse(await (await fetch(url, { headers })).json());
+  };
+  const describe = async (load: Awaited<ReturnType<typeof signIn>>): Promise<string[]> =>
+    (await load()).items
+      .map(({ occasion, outcome, via, names, unnamed, reason }) =>
+        [occasion, outcome, via, ...names, `+${unnamed.people}+${unnamed.channels}`, reason ?? []].flat().join(' '),
+      )
+      .sort();
+
+  const admin = await signIn('root');
+  await eventually(async () =>
+    assert.deepEqual(await describe(admin), [
+      'escalation delivered email luis +0+0',
+      'start delivered email emil vera wanda pager@example.org +0+0',
+      'start failed email nomail +0+0 the account has no confirmed email address: add one in Settings, Profile or People',
+    ]),
+  );
+  assert.deepEqual(await describe(await signIn('emil')), [
+    'escalation delivered email luis +0+0',
+    'start delivered email emil vera +1+1',
+    'start failed email +1+0',
+  ]);
+  const forViewer = ['escalation delivered email +1+0', 'start delivered email +3+1', 'start failed email +1+0'];
+  assert.deepEqual(await describe(await signIn('victor')), forViewer);
+  assert.deepEqual(await describe(await signIn('vera')), forViewer.with(1, 'start delivered email vera +2+1'));
+
+  await database.query(`UPDATE alerts SET state = 'cleared', ended_at = now(), updated_at = now() - interval '2 days'`);
+  assert.equal((await admin()).expired, undefined);
+  await publishRetentionSettings(redis, { deliveries: 1 });
+  assert.equal((await admin()).expired, true);
 });
