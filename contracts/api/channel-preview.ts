@@ -25,6 +25,9 @@ const previewMessageSchema = z.object({
 });
 export type PreviewMessage = z.infer<typeof previewMessageSchema>;
 
-/** The latest phone message of each of the caller's two latest alerts, newest first. Without alerts, the test message. */
+/**
+ * The ntfy message for each of the caller's two latest alerts, newest first: its end or, while it is active, its start or
+ * last rise in severity. Without alerts, the test message.
+ */
 export const channelPreviewSchema = z.object({ messages: z.array(previewMessageSchema) });
 export type ChannelPreview = z.infer<typeof channelPreviewSchema>;

@@ -39,6 +39,7 @@ import {
 } from './metrics.ts';
 import { sendOutboxMessage } from './outbox/send-outbox-message.ts';
 import { Preloader } from './preloader.ts';
+import { answerPreviews } from './preview/preview-responder.ts';
 import { HealthProbe } from './probe/health-probe.ts';
 import { InstallationProbe } from './probe/installation-probe.ts';
 import { ReportMailer } from './reports/report-mailer.ts';
@@ -138,6 +139,8 @@ export async function startNotifier({
         id,
       ),
   });
+  const previews = answerPreviews({ ...shared, ...stores, redis, publicUrl, maps }, config.REDIS_URL);
+  resources.defer('previews', () => previews[Symbol.dispose]());
   const queue = new SendQueue(
     { url: config.TELLTALE_JOBS_REDIS_URL ?? config.REDIS_URL, name: 'notifier jobs' },
     runner,

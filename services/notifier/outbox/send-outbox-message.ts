@@ -20,7 +20,7 @@ import { EARTHQUAKE_TEXTS } from '../messages/earthquake/earthquake-texts.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
 import type { SystemNotice } from '../messages/notice.ts';
 import { placeQuery } from '../messages/earthquake/public-link.ts';
-import { NOTIFICATION_TEXTS } from '../messages/texts.ts';
+import { NOTIFICATION_TEXTS, type Language } from '../messages/texts.ts';
 import type { EarthquakeTest } from '../../../control/notifications/channels/send-test.ts';
 import type { AlertMessageContent } from '../messages/alert-content.ts';
 import type { SendAttempt, SendAttemptFunction } from '../send-job.ts';
@@ -158,6 +158,12 @@ async function compose(
   };
 }
 
+export const buildTestNotice = (language: Language): SystemNotice => ({
+  status: 'Test',
+  title: 'Telltale',
+  text: NOTIFICATION_TEXTS[language].testMessage,
+});
+
 /** Builds the content of an outbox message. Its links are created for each attempt and never stored. */
 async function writeNotice(stores: ChannelStores, message: OutboxMessage, publicUrl: string): Promise<SystemNotice> {
   const { id, purpose, subscriber, about, language } = message;
@@ -183,7 +189,7 @@ async function writeNotice(stores: ChannelStores, message: OutboxMessage, public
       };
     }
     default:
-      return { status: 'Test', title: 'Telltale', text: texts.testMessage };
+      return buildTestNotice(language);
   }
 }
 

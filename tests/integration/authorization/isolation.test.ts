@@ -8,6 +8,10 @@ import { DataCentreClients } from '../../../control/seismic/data-centres/data-ce
 import { changeTrackRecordSettings } from '../../../control/seismic/track-record/settings.ts';
 import { updateTrackRecord } from '../../../control/seismic/track-record/update-track-record.ts';
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
+import { RoutingDirectory } from '../../../services/notifier/directory/directory.ts';
+import { NotifierRegistryCache } from '../../../services/notifier/directory/registry-cache.ts';
+import { AlertMapCache } from '../../../services/notifier/map/alert-map-cache.ts';
+import { answerPreviews } from '../../../services/notifier/preview/preview-responder.ts';
 import { AlertFollower } from '../../../services/worker/associate/alert-follower.ts';
 import { WarnedZoneResolver } from '../../../services/worker/associate/warned-zone-resolver.ts';
 import { numberReading } from '../../../testbed/readings/packs.ts';
@@ -69,6 +73,19 @@ async function openSeededPlatform(): Promise<void> {
   targets = await seedTargets(platform, admins, alerts);
   callers = await createCallers(platform);
   operations = await loadOperations(api);
+  startPreviews();
+}
+
+/** Only this part of a notifier runs, because a whole one would write rows during the sweep. */
+function startPreviews(): void {
+  const { database, redis, log, server } = platform.api.stores;
+  const { keyRing } = platform.notifying;
+  const directory = new RoutingDirectory(redis, keyRing, log, () => undefined);
+  const registry = new NotifierRegistryCache(redis, log);
+  const maps = new AlertMapCache(() => Promise.resolve(undefined), 0);
+  const context = { database, redis, log, keyRing, directory, registry, maps, publicUrl: platform.api.url };
+  const previews = answerPreviews(context, server.url);
+  platform.own({ [Symbol.asyncDispose]: () => Promise.resolve(previews[Symbol.dispose]()) });
 }
 
 before(openSeededPlatform);
