@@ -44,7 +44,7 @@ export const showPeriod = (period: Period): void =>
 /** `2 Jan, 18:00 to 3 Jan, 07:42`. The end has a date unless it is on the day of the start. */
 export function describePeriod({ fromMs, toMs }: Period, nowMs: number): string {
   const settings = userLocale.value;
-  return texts.value.statistics.range(formatDateTime(fromMs, settings, nowMs), formatDateTime(toMs, settings, fromMs));
+  return periodTexts.value.range(formatDateTime(fromMs, settings, nowMs), formatDateTime(toMs, settings, fromMs));
 }
 
 interface PeriodControlProps<Preset extends string> {

@@ -2,6 +2,7 @@ import { computed } from '@preact/signals';
 import { language } from './texts.ts';
 
 const en = {
+  range: (from: string, to: string) => `${from} to ${to}`,
   custom: 'Custom…',
   title: 'Choose a period',
   from: 'From',
@@ -13,6 +14,7 @@ const en = {
 };
 
 const es: typeof en = {
+  range: (from, to) => `${from} – ${to}`,
   custom: 'Otro…',
   title: 'Elegir un periodo',
   from: 'Desde',

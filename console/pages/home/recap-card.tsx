@@ -48,8 +48,8 @@ export function RecapCard({ platform }: { readonly platform: SystemStatus | unde
           {t.recap[status === 'actual' ? 'alerts' : 'simulated'](incidents)},{' '}
           {active === 0 ? t.recap.over(incidents) : t.recap.stillActive(active)}
         </span>
-        <a href={withQuery('/alerts', { from })}>
-          {t.views.timeline}
+        <a href={withQuery('/alerts', { from })} aria-label={t.views.timeline}>
+          <span class="wide">{t.views.timeline}</span>
           <Icon name="next" />
         </a>
       </div>

@@ -73,7 +73,7 @@ export async function loadTimeline(
     ...lane,
     incidents: (byLane.get(keyOf(lane)) ?? [])
       .map((incident) => toApiIncident(incident, loaded))
-      .sort((a, b) => Date.parse(a.started_at) - Date.parse(b.started_at)),
+      .sort((a, b) => Number(a.started_at > b.started_at) - Number(a.started_at < b.started_at)),
     maintenance: (paused.get(keyOf(lane)) ?? []).map(({ starts_at, ends_at }) => ({ starts_at, ends_at })),
   });
   const withIncidents = alerted.filter(({ kind }) => kind === 'device').length;

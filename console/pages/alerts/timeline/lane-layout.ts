@@ -21,6 +21,7 @@ export interface Bar extends Box {
 
 /** Stands for the incidents of a stretch of a crowded lane. */
 export interface Cell extends Box {
+  readonly index: number;
   readonly period: Period;
   readonly count: number;
   readonly worst: TimelineIncident;
@@ -67,15 +68,23 @@ function packRows(incidents: readonly TimelineIncident[], scale: Scale, nowMs: n
   return rows;
 }
 
-function countInCells(incidents: readonly TimelineIncident[], scale: Scale, nowMs: number): Cell[] {
+/** The stretches into which every crowded lane is divided. */
+export function cellsOf(scale: Scale): Pick<Cell, 'index' | 'left' | 'width' | 'period'>[] {
   const count = Math.max(2, Math.floor(scale.widthPx / CELL_PX));
-  const width = scale.widthPx / count;
+  const pitch = scale.widthPx / count;
+  return Array.from({ length: count }, (_, index) => {
+    const left = index * pitch;
+    const period = { fromMs: timeAt(scale, left), toMs: timeAt(scale, left + pitch) };
+    return { index, left, width: pitch - GAP_PX, period };
+  });
+}
+
+function countInCells(incidents: readonly TimelineIncident[], scale: Scale, nowMs: number): Cell[] {
   const spans = incidents.toSorted(bySeverity).map((incident) => ({ incident, ...spanOf(incident, nowMs) }));
-  return Array.from({ length: count }, (_, index) => index * width).flatMap((left) => {
-    const period = { fromMs: timeAt(scale, left), toMs: timeAt(scale, left + width) };
-    const inside = spans.filter(({ fromMs, toMs }) => fromMs < period.toMs && toMs >= period.fromMs);
+  return cellsOf(scale).flatMap((cell) => {
+    const inside = spans.filter(({ fromMs, toMs }) => fromMs < cell.period.toMs && toMs >= cell.period.fromMs);
     const worst = inside[0]?.incident;
     const isUnacknowledged = inside.some(({ incident }) => incident.unacknowledged);
-    return worst ? { left, width: width - GAP_PX, period, count: inside.length, worst, isUnacknowledged } : [];
+    return worst ? { ...cell, count: inside.length, worst, isUnacknowledged } : [];
   });
 }

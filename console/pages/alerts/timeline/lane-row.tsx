@@ -25,13 +25,15 @@ interface LaneRowProps {
   readonly lane: TimelineLane;
   readonly scale: Scale;
   readonly nowMs: number;
+  /** The period of each cell, in words. */
+  readonly cellNames: readonly string[];
   readonly selected: string | undefined;
   readonly onSelect: (incident: string) => void;
 }
 
 const positionOf = ({ left, width }: Box, row = 0) => ({ left: `${left}px`, width: `${width}px`, '--row': row });
 
-export function LaneRow({ lane, scale, nowMs, selected, onSelect }: LaneRowProps) {
+export function LaneRow({ lane, scale, nowMs, cellNames, selected, onSelect }: LaneRowProps) {
   const { rows, bars, cells } = layOutLane(lane.incidents, scale, nowMs);
   const name = laneNameOf(lane);
   const isEmpty = lane.incidents.length === 0;
@@ -58,7 +60,7 @@ export function LaneRow({ lane, scale, nowMs, selected, onSelect }: LaneRowProps
           />
         ))}
         {cells.map((cell) => (
-          <CrowdCell key={cell.left} {...{ cell, name, nowMs }} />
+          <CrowdCell key={cell.index} {...{ cell, name }} when={cellNames[cell.index] ?? ''} />
         ))}
         {lane.maintenance.map(({ starts_at: startsAt, ends_at: endsAt }) => (
           <MaintenanceBar
@@ -135,8 +137,8 @@ function IncidentBar({ bar, name, nowMs, isSelected, onSelect }: IncidentBarProp
   );
 }
 
-function CrowdCell({ cell, name, nowMs }: { readonly cell: Cell; readonly name: string; readonly nowMs: number }) {
-  const crowd = timelineTexts.value.crowd(cell.count, describePeriod(cell.period, nowMs));
+function CrowdCell({ cell, name, when }: { readonly cell: Cell; readonly name: string; readonly when: string }) {
+  const crowd = timelineTexts.value.crowd(cell.count, when);
   const description = `${name} · ${texts.value.severity[cell.worst.severity]} · ${crowd}`;
   return (
     <button

@@ -1,10 +1,14 @@
+import { useMemo } from 'preact/hooks';
 import type { Timeline } from '../../../../contracts/api/alert-timeline.ts';
 import { groupBy } from '../../../../core/group-by.ts';
 import { serverNowMs } from '../../../api/clock.ts';
+import { describePeriod } from '../../../components/period-control.tsx';
 import { useElementWidth } from '../../../components/plot.tsx';
+import type { Scale } from '../../../components/timeline/scale.ts';
 import { ticksOf, TimeLabels } from '../../../components/timeline/time-labels.tsx';
 import { homeTexts } from '../../../i18n/home.ts';
 import { timelineTexts } from '../../../i18n/timeline.ts';
+import { cellsOf } from './lane-layout.ts';
 import { LaneRow } from './lane-row.tsx';
 import { useDragZoom } from './use-drag-zoom.ts';
 
@@ -21,10 +25,12 @@ interface LanesProps {
 export function Lanes({ timeline, endsNow, selected, onSelect }: LanesProps) {
   const [track, widthPx] = useElementWidth();
   const scale = { fromMs: Date.parse(timeline.from), toMs: Date.parse(timeline.to), widthPx };
-  const nowMs = endsNow ? scale.toMs : serverNowMs();
   const { selection, handlers } = useDragZoom(track, scale);
-  const groups = [...groupBy(timeline.lanes, ({ kind, site }) => `${kind} ${site ?? ''}`)];
-  const ungrouped = { rule: timelineTexts.value.rules, device: homeTexts.value.ungrouped.site };
+  // Dragging must not lay out thousands of incidents again at each step.
+  const sites = useMemo(
+    () => widthPx > 0 && <Sites {...{ timeline, scale, endsNow, selected, onSelect }} />,
+    [timeline, widthPx, endsNow, selected],
+  );
   return (
     <div class="timeline-lanes" {...handlers} onKeyDown={moveFocus}>
       <div class="time-grid" ref={track}>
@@ -34,20 +40,32 @@ export function Lanes({ timeline, endsNow, selected, onSelect }: LanesProps) {
         ))}
         {selection && <div class="dragged" style={{ left: `${selection.left}px`, width: `${selection.width}px` }} />}
       </div>
-      {widthPx > 0 &&
-        groups.map(([key, lanes]) => (
-          <div key={key}>
-            {(groups.length > 1 || lanes[0]?.site !== null) && (
-              <h2>{lanes[0]?.site ?? ungrouped[lanes[0]?.kind ?? 'device']}</h2>
-            )}
-            <ul>
-              {lanes.map((lane) => (
-                <LaneRow key={lane.id} {...{ lane, scale, nowMs, selected, onSelect }} />
-              ))}
-            </ul>
-          </div>
-        ))}
+      {sites}
     </div>
+  );
+}
+
+function Sites({ timeline, scale, endsNow, selected, onSelect }: LanesProps & { readonly scale: Scale }) {
+  const nowMs = endsNow ? scale.toMs : serverNowMs();
+  const groups = [...groupBy(timeline.lanes, ({ kind, site }) => `${kind} ${site ?? ''}`)];
+  const ungrouped = { rule: timelineTexts.value.rules, device: homeTexts.value.ungrouped.site };
+  // All crowded lanes have the same cells, and formatting times is slow.
+  const cellNames = cellsOf(scale).map(({ period }) => describePeriod(period, nowMs));
+  return (
+    <>
+      {groups.map(([key, lanes]) => (
+        <div key={key}>
+          {(groups.length > 1 || lanes[0]?.site !== null) && (
+            <h2>{lanes[0]?.site ?? ungrouped[lanes[0]?.kind ?? 'device']}</h2>
+          )}
+          <ul>
+            {lanes.map((lane) => (
+              <LaneRow key={lane.id} {...{ lane, scale, nowMs, cellNames, selected, onSelect }} />
+            ))}
+          </ul>
+        </div>
+      ))}
+    </>
   );
 }
 
