@@ -7,6 +7,8 @@ import { namedRefSchema, timestampSchema } from './common.ts';
 
 export const DEFAULT_LANES = 50;
 export const MAX_LANES = 1000;
+/** More incidents in one lane could not be told apart on a screen. */
+export const MAX_LANE_INCIDENTS = 40;
 
 export const timelineQuerySchema = alertsQuerySchema.pick({ status: true, zone: true }).extend({
   from: timestampSchema,
@@ -36,12 +38,18 @@ const timelineIncidentSchema = alertSchema.pick({ excursion: true, formula: true
 });
 export type TimelineIncident = z.infer<typeof timelineIncidentSchema>;
 
+/** Start and end in Unix milliseconds, severity, status, and whether it waits for an acknowledgement. */
+const briefIncidentSchema = z.tuple([z.number(), z.number().nullable(), severitySchema, capStatusSchema, z.boolean()]);
+export type BriefIncident = z.infer<typeof briefIncidentSchema>;
+
 const timelineLaneSchema = namedRefSchema.extend({
   /** A rule's lane has the incidents that are not about one device that the caller may see. Its name is their headline. */
   kind: z.enum(['device', 'rule']),
   site: z.string().nullable(),
-  /** Oldest first. */
+  /** Oldest first. Of more than 40, only the three most urgent. */
   incidents: z.array(timelineIncidentSchema),
+  /** Of more than 40 incidents, all in brief; otherwise empty. */
+  crowd: z.array(briefIncidentSchema),
   maintenance: z.array(z.object({ starts_at: timestampSchema, ends_at: timestampSchema })),
 });
 export type TimelineLane = z.infer<typeof timelineLaneSchema>;

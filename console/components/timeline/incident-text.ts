@@ -3,6 +3,7 @@ import { formatNumber } from '../../format/measures.ts';
 import { formatExactDuration } from '../../format/times.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
 import { describeFormulaPeak, formatExcursionValue } from '../excursion-text.ts';
+import type { Level } from './scale.ts';
 
 export const laneNameOf = ({ kind, name }: TimelineLane): string =>
   kind === 'rule' ? texts.value.alert.headline(name, '') : name;
@@ -27,5 +28,5 @@ export const formatRoughDuration = (seconds: number): string =>
   formatExactDuration(seconds < 60 ? seconds : Math.round(seconds / 60) * 60);
 
 /** Selects the colours in `styles/levels.css`. */
-export const levelOf = ({ status, severity }: TimelineIncident): string =>
+export const levelOf = ({ status, severity }: Level): string =>
   status === 'Actual' ? severity.toLowerCase() : 'exercise';

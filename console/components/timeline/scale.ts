@@ -31,5 +31,7 @@ export const spanOf = ({ started_at: startedAt, ended_at: endedAt }: TimelineInc
   toMs: endedAt === null ? nowMs : Date.parse(endedAt),
 });
 
-export const bySeverity = (a: TimelineIncident, b: TimelineIncident): number =>
+export type Level = Pick<TimelineIncident, 'severity' | 'status'>;
+
+export const bySeverity = (a: Level, b: Level): number =>
   severitySchema.options.indexOf(a.severity) - severitySchema.options.indexOf(b.severity);

@@ -35,8 +35,9 @@ export function useAlertScope() {
     status,
     defaultStatus,
     pages: Math.max(1, Number.parseInt(query.get('pages') ?? '', 10) || 1),
-    /** Identifies the alerts in scope; undefined until it is known which status to show. */
-    key: isStatusKnown ? JSON.stringify([period.key, zone, status]) : undefined,
+    /** Alerts load at once, but none found means little until this is true. */
+    isStatusKnown,
+    key: JSON.stringify([period.key, zone, status]),
   };
 }
 

@@ -6,7 +6,7 @@ import { callApi } from '../../api/api.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { currentUrl, updateQueryParams } from '../../app/router.ts';
 import { withErrorToast } from '../../app/toast.tsx';
-import { AsyncList, EmptyState } from '../../components/async-content.tsx';
+import { AsyncList, EmptyState, Loading } from '../../components/async-content.tsx';
 import { RuleFilter } from '../../components/rule-filter.tsx';
 import { SearchFilter } from '../../components/search.tsx';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
@@ -34,20 +34,20 @@ export function ListView({ scope }: { readonly scope: AlertScope }) {
   const filterNow = () => ({ ...queryOf(scope), ...search, overlapping: true });
   const limit = PAGE_SIZE * scope.pages;
   const listed = useResource(
-    scope.key && JSON.stringify([scope.key, search, severity]),
+    JSON.stringify([scope.key, search, severity]),
     (signal) => callApi(alertsApi.list, { query: { ...filterNow(), severity, group: 'incident', limit }, signal }),
     REFRESH_INTERVAL_MS,
   );
   // More pages extend the list, so it stays in view while they load.
   useEffect(() => (scope.pages > 1 && listed.current() ? listed.reload() : undefined), [scope.pages]);
   const counted = useResource(
-    scope.key && JSON.stringify([scope.key, search]),
+    JSON.stringify([scope.key, search]),
     (signal) => callApi(alertsApi.countByDay, { query: { ...filterNow(), group: 'incident' }, signal }),
     REFRESH_INTERVAL_MS,
   );
   const changes = alertChangeCount.value;
   useEffect(() => {
-    if (changes === 0 || scope.key === undefined) return;
+    if (changes === 0) return;
     listed.refresh();
     counted.refresh();
   }, [changes]);
@@ -81,7 +81,7 @@ export function ListView({ scope }: { readonly scope: AlertScope }) {
         </button>
       </div>
       <section class="panel" aria-label={timelineTexts.value.views.list}>
-        <AsyncList from={listed} empty={<NoAlerts isFiltered={isFiltered} isPractice={scope.status === 'practice'} />}>
+        <AsyncList from={listed} empty={<NoAlerts {...{ scope, isFiltered }} />}>
           {(items) => <AlertTable alerts={items} />}
         </AsyncList>
       </section>
@@ -111,8 +111,9 @@ function countsOf(counted: DailyAlertCounts | undefined) {
   return { all, of };
 }
 
-function NoAlerts({ isFiltered, isPractice }: { readonly isFiltered: boolean; readonly isPractice: boolean }) {
+function NoAlerts({ scope, isFiltered }: { readonly scope: AlertScope; readonly isFiltered: boolean }) {
   const t = texts.value.alerts;
+  if (!scope.isStatusKnown) return <Loading />;
   if (isFiltered) {
     return (
       <EmptyState title={t.noMatches}>
@@ -122,7 +123,7 @@ function NoAlerts({ isFiltered, isPractice }: { readonly isFiltered: boolean; re
       </EmptyState>
     );
   }
-  if (isPractice) return <EmptyState title={t.noMatches} />;
+  if (scope.status === 'practice') return <EmptyState title={t.noMatches} />;
   return (
     <EmptyState title={t.noActualInPeriod} hint={t.exercisesHidden}>
       <button class="btn" onClick={() => updateQueryParams({ status: 'practice' })}>

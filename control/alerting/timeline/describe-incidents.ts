@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
 import { alertStartedAt, periodOf } from '../../../contracts/alerts/alert-period.ts';
-import type { TimelineIncident } from '../../../contracts/api/alert-timeline.ts';
+import type { BriefIncident, TimelineIncident } from '../../../contracts/api/alert-timeline.ts';
 import type { Alert, Excursion } from '../../../contracts/api/alerts.ts';
 import type { Actor } from '../../actor.ts';
 import { SELECT_ALERT_SQL, type StoredAlert } from '../alerts/stored-alert.ts';
@@ -38,6 +38,11 @@ export function toApiIncident(incident: FoundIncident, loaded: ReadonlyMap<strin
     ...(incident.isEscalated && { escalated: true }),
     ...detailsOf(incident.alerts.flatMap((alert) => loaded.get(alert) ?? [])),
   };
+}
+
+export function toBriefIncident(incident: FoundIncident): BriefIncident {
+  const { startedMs, endedMs, severity, status, isUnacknowledged } = incident;
+  return [Math.floor(startedMs), endedMs === null ? null : Math.floor(endedMs), severity, status, isUnacknowledged];
 }
 
 function detailsOf(alerts: readonly Alert[]): Partial<TimelineIncident> {

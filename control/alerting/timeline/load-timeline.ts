@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
 import type { z } from 'zod';
-import type { Timeline, TimelineLane, timelineQuerySchema } from '../../../contracts/api/alert-timeline.ts';
+import { MAX_LANE_INCIDENTS, type Timeline, type TimelineLane, type timelineQuerySchema } from '../../../contracts/api/alert-timeline.ts';
 import { groupBy } from '../../../core/group-by.ts';
 import { successResult } from '../../../core/result.ts';
 import { HOUR_MS } from '../../../core/time/units.ts';
@@ -11,12 +11,14 @@ import { fieldErrorOutcome, type Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
 import { waitUntilAlertsPersisted } from '../alerts/wait-for-stored-alerts.ts';
 import { toIsoTimestamp } from '../alerts/wire.ts';
-import { loadAlertsOf, toApiIncident } from './describe-incidents.ts';
+import { loadAlertsOf, toApiIncident, toBriefIncident } from './describe-incidents.ts';
 import { findIncidents, severityRank, type FoundIncident } from './find-incidents.ts';
 
 /** In a larger fleet, only devices with incidents get a lane. */
 const MAX_LISTED_FLEET = 50;
 const MAX_DETAILED_INCIDENTS = 40;
+/** Of a crowded lane, enough to name the worst that happened there. */
+const NAMED_IN_CROWD = 3;
 const MAX_MAINTENANCE_PERIODS = 1000;
 const MAX_CLOCK_LEAD_MS = HOUR_MS;
 
@@ -68,24 +70,43 @@ export async function loadTimeline(
   });
   if (!maintenance.ok) return maintenance;
   const paused = groupBy(maintenance.value.items, (each) => `device ${each.device}`);
-  const loaded = await loadAlertsOf(database, actor, incidents.slice(0, MAX_DETAILED_INCIDENTS));
-  const toApiLane = (lane: Lane): TimelineLane => ({
-    ...lane,
-    incidents: (byLane.get(keyOf(lane)) ?? [])
-      .map((incident) => toApiIncident(incident, loaded))
-      .sort((a, b) => Number(a.started_at > b.started_at) - Number(a.started_at < b.started_at)),
-    maintenance: (paused.get(keyOf(lane)) ?? []).map(({ starts_at, ends_at }) => ({ starts_at, ends_at })),
-  });
-  const withIncidents = alerted.filter(({ kind }) => kind === 'device').length;
+  const lanes = await withIncidents(database, actor, shown, byLane);
+  const alertedDevices = alerted.filter(({ kind }) => kind === 'device').length;
   // A device may have been retired, or have left the zone, since its incident.
-  const devices = Math.max(fleet.count, withIncidents + quiet.length);
+  const devices = Math.max(fleet.count, alertedDevices + quiet.length);
   return successResult({
     ...period,
-    totals: { ...countIncidents(incidents), devices, devices_with_incidents: withIncidents },
-    lanes: shown.map(toApiLane),
+    totals: { ...countIncidents(incidents), devices, devices_with_incidents: alertedDevices },
+    lanes: lanes.map((lane) => ({
+      ...lane,
+      maintenance: (paused.get(keyOf(lane)) ?? []).map(({ starts_at, ends_at }) => ({ starts_at, ends_at })),
+    })),
     omitted_lanes: Math.max(0, alerted.length - maxLanes),
     truncated: isTruncated,
   });
+}
+
+/** @param byLane the incidents of each lane, most urgent first */
+async function withIncidents(
+  database: Pool,
+  actor: Actor,
+  lanes: readonly Lane[],
+  byLane: ReadonlyMap<string, readonly FoundIncident[]>,
+): Promise<Omit<TimelineLane, 'maintenance'>[]> {
+  const split = lanes.map((lane) => {
+    const all = byLane.get(keyOf(lane)) ?? [];
+    const isCrowded = all.length > MAX_LANE_INCIDENTS;
+    return { lane, named: isCrowded ? all.slice(0, NAMED_IN_CROWD) : all, crowd: isCrowded ? all : [] };
+  });
+  const urgent = split.flatMap(({ named }) => named).sort(byUrgency);
+  const loaded = await loadAlertsOf(database, actor, urgent.slice(0, MAX_DETAILED_INCIDENTS));
+  return split.map(({ lane, named, crowd }) => ({
+    ...lane,
+    incidents: named
+      .map((incident) => toApiIncident(incident, loaded))
+      .sort((a, b) => Date.parse(a.started_at) - Date.parse(b.started_at)),
+    crowd: crowd.map(toBriefIncident),
+  }));
 }
 
 async function loadFleet(database: Pool, { zones }: Actor, zone: string | undefined) {

@@ -14,7 +14,7 @@ const SEVERITIES = ['Severe', 'Moderate', 'Minor'] as const;
 const SITES = 5;
 const BATCH_SIZE = 1000;
 const TIMES = 5;
-/** In the small fleet every incident is sent to the browser, and in the large one every incident has its own lane. */
+/** In the small fleet every lane is crowded, and in the large one every incident has its own. */
 const FLEETS = { small: 50, large: 10_000 };
 
 const idOf = (device: number): string => `cold-${String(device).padStart(5, '0')}`;

@@ -241,3 +241,14 @@ test('the timeline of a large fleet has only the most urgent lanes with incident
   assert.deepEqual([lanes.map((lane) => lane.id), omitted], [[device], all.lanes.length - 1]);
   assert.deepEqual([totals, totals.escalated], [all.totals, 1]);
 });
+
+test('a crowded lane of the timeline has every incident in brief, and only the worst in full', async () => {
+  const { device, detect } = await openDevice();
+  for (let rule = 0; rule < 40; rule += 1) await detect(30, 'raised', `rule-${rule}`);
+  const worst = await detect(31, 'raised', 'worst', { severity: 'Extreme' });
+  const lane = (await timelineOf({ from: isoOf(29) })).lanes.find(({ id }) => id === device);
+  assert.deepEqual(
+    [lane?.incidents.length, lane?.incidents.at(-1)?.id, lane?.crowd.length, lane?.crowd[0]],
+    [3, worst.alert_id, 41, [usOf(31) / 1000, null, 'Extreme', 'Actual', true]],
+  );
+});

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { deviceLinkFor, readPeriod } from '../../../console/app/period-link.ts';
 import { layOutLane } from '../../../console/pages/alerts/timeline/lane-layout.ts';
 import { lookAgain, unseenSinceMs } from '../../../console/pages/home/last-look.ts';
-import type { TimelineIncident } from '../../../contracts/api/alert-timeline.ts';
+import type { BriefIncident, TimelineIncident } from '../../../contracts/api/alert-timeline.ts';
 import { HOUR_MS } from '../../../core/time/units.ts';
 
 /** An hour is 100 px. */
@@ -20,7 +20,8 @@ const incident = (from: number, to?: number): TimelineIncident => ({
 });
 
 test('bars are cut off at the period, never cover each other, and stay wide enough to press', () => {
-  const { bars } = layOutLane([incident(2, 12), incident(11, 11.01), incident(15)], SCALE, SCALE.toMs);
+  const incidents = [incident(2, 12), incident(11, 11.01), incident(15)];
+  const { bars } = layOutLane({ incidents, crowd: [] }, SCALE, SCALE.toMs);
   assert.deepEqual(
     bars.map(({ row, left, width }) => [row, left, width]),
     [
@@ -32,9 +33,13 @@ test('bars are cut off at the period, never cover each other, and stay wide enou
 });
 
 test('a crowded lane is counted in cells, which show their worst incident', () => {
-  const many = Array.from({ length: 500 }, (_, index) => incident(10 + index / 5000, 10.2));
-  const { bars, cells } = layOutLane([...many, { ...incident(10.1, 10.2), severity: 'Severe' }], SCALE, SCALE.toMs);
-  assert.deepEqual([bars, cells.map(({ count, worst }) => [count, worst.severity])], [[], [[501, 'Severe']]]);
+  const countsOf = (lane: Parameters<typeof layOutLane>[0]) =>
+    layOutLane(lane, SCALE, SCALE.toMs).cells.map(({ count, worst }) => [count, worst.severity]);
+  const many = Array.from({ length: 20 }, () => incident(10.1, 10.2));
+  const severe = { ...incident(10.1, 10.2), severity: 'Severe' } as const;
+  assert.deepEqual(countsOf({ incidents: [...many, severe], crowd: [] }), [[21, 'Severe']]);
+  const brief: BriefIncident = [19.9 * HOUR_MS, null, 'Minor', 'Actual', true];
+  assert.deepEqual(countsOf({ incidents: [incident(19.9)], crowd: [brief, brief] }), [[2, 'Minor']]);
 });
 
 test("a device's link carries its period, and an invalid one is ignored", () => {

@@ -1,14 +1,13 @@
 /** Places the bars of one lane. This module must not use the DOM. */
-import type { TimelineIncident } from '../../../../contracts/api/alert-timeline.ts';
+import type { TimelineIncident, TimelineLane } from '../../../../contracts/api/alert-timeline.ts';
 import type { Period } from '../../../app/period-link.ts';
-import { boxOf, bySeverity, spanOf, timeAt, type Box, type Scale } from '../../../components/timeline/scale.ts';
+import { boxOf, bySeverity, spanOf, timeAt, type Box, type Level, type Scale } from '../../../components/timeline/scale.ts';
 
 /** The least distance from one bar's start to the next, so that each can be pressed. */
 const PITCH_PX = 24;
 const GAP_PX = 2;
 /** So few incidents always get a bar each, since zooming would not separate simultaneous ones. */
 const FEW_BARS = 12;
-const MAX_BARS = 40;
 const MAX_ROWS = 3;
 const CELL_PX = 32;
 
@@ -24,7 +23,7 @@ export interface Cell extends Box {
   readonly index: number;
   readonly period: Period;
   readonly count: number;
-  readonly worst: TimelineIncident;
+  readonly worst: Level;
   readonly isUnacknowledged: boolean;
 }
 
@@ -34,14 +33,13 @@ interface LaneLayout {
   readonly cells: readonly Cell[];
 }
 
-/**
- * Gives each incident a bar, below those that it would touch. A lane that is too crowded for that gets cells instead.
- * @param incidents oldest first
- */
-export function layOutLane(incidents: readonly TimelineIncident[], scale: Scale, nowMs: number): LaneLayout {
-  const rows = incidents.length > MAX_BARS ? undefined : packRows(incidents, scale, nowMs);
-  if (rows === undefined || (rows.length > MAX_ROWS && incidents.length > FEW_BARS)) {
-    return { rows: 1, bars: [], cells: countInCells(incidents, scale, nowMs) };
+type Lane = Pick<TimelineLane, 'incidents' | 'crowd'>;
+
+/** Gives each incident a bar, below those that it would touch. A lane that is too crowded for that gets cells instead. */
+export function layOutLane(lane: Lane, scale: Scale, nowMs: number): LaneLayout {
+  const rows = packRows(lane.incidents, scale, nowMs);
+  if (lane.crowd.length > 0 || (rows.length > MAX_ROWS && lane.incidents.length > FEW_BARS)) {
+    return { rows: 1, bars: [], cells: countInCells(spansOf(lane, nowMs), scale) };
   }
   const bars = rows.flatMap((boxes, row) =>
     boxes.map((box, index): Bar => {
@@ -79,12 +77,23 @@ export function cellsOf(scale: Scale): Pick<Cell, 'index' | 'left' | 'width' | '
   });
 }
 
-function countInCells(incidents: readonly TimelineIncident[], scale: Scale, nowMs: number): Cell[] {
-  const spans = incidents.toSorted(bySeverity).map((incident) => ({ incident, ...spanOf(incident, nowMs) }));
+type Span = Period & Level & Pick<Cell, 'isUnacknowledged'>;
+
+function spansOf({ incidents, crowd }: Lane, nowMs: number): Span[] {
+  if (crowd.length === 0) {
+    return incidents.map((each) => ({ ...each, ...spanOf(each, nowMs), isUnacknowledged: each.unacknowledged === true }));
+  }
+  return crowd.map(([fromMs, endedMs, severity, status, isUnacknowledged]) => {
+    return { fromMs, toMs: endedMs ?? nowMs, severity, status, isUnacknowledged };
+  });
+}
+
+function countInCells(spans: readonly Span[], scale: Scale): Cell[] {
+  const worstFirst = spans.toSorted(bySeverity);
   return cellsOf(scale).flatMap((cell) => {
-    const inside = spans.filter(({ fromMs, toMs }) => fromMs < cell.period.toMs && toMs >= cell.period.fromMs);
-    const worst = inside[0]?.incident;
-    const isUnacknowledged = inside.some(({ incident }) => incident.unacknowledged);
+    const inside = worstFirst.filter(({ fromMs, toMs }) => fromMs < cell.period.toMs && toMs >= cell.period.fromMs);
+    const [worst] = inside;
+    const isUnacknowledged = inside.some((span) => span.isUnacknowledged);
     return worst ? { ...cell, count: inside.length, worst, isUnacknowledged } : [];
   });
 }

@@ -34,7 +34,7 @@ interface LaneRowProps {
 const positionOf = ({ left, width }: Box, row = 0) => ({ left: `${left}px`, width: `${width}px`, '--row': row });
 
 export function LaneRow({ lane, scale, nowMs, cellNames, selected, onSelect }: LaneRowProps) {
-  const { rows, bars, cells } = layOutLane(lane.incidents, scale, nowMs);
+  const { rows, bars, cells } = layOutLane(lane, scale, nowMs);
   const name = laneNameOf(lane);
   const isEmpty = lane.incidents.length === 0;
   // Maintenance has the last row to itself, so that it hides no incident.

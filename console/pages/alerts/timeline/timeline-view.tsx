@@ -50,7 +50,7 @@ export function TimelineView({ scope }: { readonly scope: AlertScope }) {
               {error !== undefined && <LoadFailure error={error} reload={timeline.reload} />}
               <Totals timeline={loaded} />
               {loaded.truncated && <p class="timeline-note">{t.truncated}</p>}
-              {loaded.totals.incidents === 0 && <Quiet scope={scope} />}
+              {loaded.totals.incidents === 0 && scope.isStatusKnown && <Quiet scope={scope} />}
               {loaded.lanes.length > 0 && (
                 <Lanes timeline={loaded} endsNow={scope.period.endsNow} selected={selected} onSelect={select} />
               )}

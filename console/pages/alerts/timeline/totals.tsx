@@ -13,7 +13,10 @@ export function Totals({ timeline: { totals, lanes } }: { readonly timeline: Tim
   const nameLanes = (count: number, matches: (incident: TimelineIncident) => boolean): string | undefined => {
     const lane = lanes.find(({ incidents }) => incidents.some(matches));
     if (lane === undefined) return undefined;
-    return lane.incidents.filter(matches).length === count ? laneNameOf(lane) : t.andOthers(laneNameOf(lane));
+    const isOnlyLane = lane.incidents.filter(matches).length === count;
+    // A crowded lane does not name all of its incidents.
+    if (!isOnlyLane && lane.crowd.length > 0) return undefined;
+    return isOnlyLane ? laneNameOf(lane) : t.andOthers(laneNameOf(lane));
   };
   const { devices, devices_with_incidents: alerted, median_resolved_s: medianS } = totals;
   const notes = {
