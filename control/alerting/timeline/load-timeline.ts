@@ -1,6 +1,11 @@
 import type { Pool } from 'pg';
 import type { z } from 'zod';
-import { MAX_LANE_INCIDENTS, type Timeline, type TimelineLane, type timelineQuerySchema } from '../../../contracts/api/alert-timeline.ts';
+import {
+  MAX_LANE_INCIDENTS,
+  type Timeline,
+  type TimelineLane,
+  type timelineQuerySchema,
+} from '../../../contracts/api/alert-timeline.ts';
 import { groupBy } from '../../../core/group-by.ts';
 import { successResult } from '../../../core/result.ts';
 import { HOUR_MS } from '../../../core/time/units.ts';

@@ -1,7 +1,15 @@
 /** Places the bars of one lane. This module must not use the DOM. */
 import type { TimelineIncident, TimelineLane } from '../../../../contracts/api/alert-timeline.ts';
 import type { Period } from '../../../app/period-link.ts';
-import { boxOf, bySeverity, spanOf, timeAt, type Box, type Level, type Scale } from '../../../components/timeline/scale.ts';
+import {
+  boxOf,
+  bySeverity,
+  spanOf,
+  timeAt,
+  type Box,
+  type Level,
+  type Scale,
+} from '../../../components/timeline/scale.ts';
 
 /** The least distance from one bar's start to the next, so that each can be pressed. */
 const PITCH_PX = 24;
@@ -81,7 +89,11 @@ type Span = Period & Level & Pick<Cell, 'isUnacknowledged'>;
 
 function spansOf({ incidents, crowd }: Lane, nowMs: number): Span[] {
   if (crowd.length === 0) {
-    return incidents.map((each) => ({ ...each, ...spanOf(each, nowMs), isUnacknowledged: each.unacknowledged === true }));
+    return incidents.map((each) => ({
+      ...each,
+      ...spanOf(each, nowMs),
+      isUnacknowledged: each.unacknowledged === true,
+    }));
   }
   return crowd.map(([fromMs, endedMs, severity, status, isUnacknowledged]) => {
     return { fromMs, toMs: endedMs ?? nowMs, severity, status, isUnacknowledged };
