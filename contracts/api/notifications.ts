@@ -3,6 +3,7 @@ import { emailSchema } from '../operations/account.ts';
 import { CHANNEL_TYPES, newChannelSchema, readableChannelFields } from '../operations/channels.ts';
 import { notificationRouteSchema } from '../operations/routes.ts';
 import { capStatusSchema, severitySchema, transitionKindSchema } from '../../core/alerts/alert.ts';
+import { DAY_MS } from '../../core/time/units.ts';
 import { timestampSchema, namedRefSchema, pageSchemaOf, pageQuerySchema } from './common.ts';
 
 /** `/v1/channels`, `/v1/routes`, `/v1/deliveries` */
@@ -124,6 +125,31 @@ export const updateRouteSchema = z.strictObject({
 
 /** Response of `POST /v1/routes/preview`: how many alerts the route would have matched in the last 30 days. */
 export const routePreviewSchema = z.object({ alerts: z.int(), days: z.int(), ...routeWarnings });
+
+/** A week with a change of summer time is an hour longer. */
+const MAX_COVERAGE_DAYS = 8;
+
+export const routeCoverageQuerySchema = z
+  .object({ from: z.iso.datetime({ offset: true }), to: z.iso.datetime({ offset: true }) })
+  .refine(
+    ({ from, to }) => Date.parse(from) < Date.parse(to) && Date.parse(to) - Date.parse(from) <= MAX_COVERAGE_DAYS * DAY_MS,
+    { path: ['to'], error: `must be after from, by at most ${MAX_COVERAGE_DAYS} days` },
+  );
+
+const spansSchema = z.array(z.object({ from: timestampSchema, to: timestampSchema }));
+
+/** Response of `GET /v1/route-coverage`: when real alerts notify somebody at once, with the present routes. */
+export const routeCoverageSchema = z.object({
+  /** The routes that reach somebody, with their hours. Daily summaries do not count. */
+  routes: z.array(z.object({ id: z.string(), spans: spansSchema })),
+  /** When none of them is on duty. */
+  nobody: spansSchema,
+  /** When a route is on duty, but some rule's Moderate or higher alerts reach nobody. */
+  partly: spansSchema,
+  /** The titles of those rules. */
+  partly_rules: z.array(z.string()),
+});
+export type RouteCoverage = z.infer<typeof routeCoverageSchema>;
 
 export const deliveryStateSchema = z.enum(['waiting', 'delivered', 'failed', 'skipped']);
 export const deliveryPurposeSchema = z.enum([

@@ -103,14 +103,37 @@ export class DeliverabilityChecker {
     );
   }
 
-  #checkSeverity(rule: Rule, severity: Severity, places: readonly AlertLocation[]): Finding | undefined {
+  /** The minutes of the week in which the route notifies somebody of a real alert at once. */
+  coveredMinutes(entry: RouteEntry, allZones: readonly string[]): bigint {
+    const { route, disabled } = entry;
+    if (disabled || route.summary_at !== undefined || !route.status.includes('Actual')) return 0n;
+    const reach = this.#reach(entry, { zones: zonesReachedBy(entry, allZones) });
+    return reach === 'delivered' ? openMinutes(route.schedule, this.#nowMs) : 0n;
+  }
+
+  /** The minutes of the week in which an urgent alert of the rule, in some of these locations, notifies nobody at once. */
+  uncoveredMinutes(rule: Rule, places: readonly AlertLocation[]): bigint {
+    const [severity = rule.severity] = severitiesOf(rule);
+    if (!isUrgentSeverity(severity)) return 0n;
+    const active = openMinutes(rule.schedule, this.#nowMs);
+    return this.#outcomesOf(rule, severity, places, active)
+      .filter(({ code }) => code !== 'delivered')
+      .reduce((minutes, { open = 0n }) => minutes | (active & ~open), 0n);
+  }
+
+  /** @param active the minutes in which the rule can raise an alert */
+  #outcomesOf(rule: Rule, severity: Severity, places: readonly AlertLocation[], active: bigint): readonly Outcome[] {
     const key = JSON.stringify([this.#routes.has(rule.id) && rule.id, rule.kind, rule.status, severity]);
     const known = memoise(this.#outcomes, key, () => new WeakMap());
-    const active = openMinutes(rule.schedule, this.#nowMs);
-    const outcomes = places.map((place): Outcome => {
+    return places.map((place): Outcome => {
       const outcome = memoise(known, place, () => this.#simulate(alertOf(rule, place, severity), place));
       return outcome.open && (active & outcome.open) === active ? { code: 'delivered' } : outcome;
     });
+  }
+
+  #checkSeverity(rule: Rule, severity: Severity, places: readonly AlertLocation[]): Finding | undefined {
+    const active = openMinutes(rule.schedule, this.#nowMs);
+    const outcomes = this.#outcomesOf(rule, severity, places, active);
     const {
       code,
       open = 0n,
@@ -118,8 +141,7 @@ export class DeliverabilityChecker {
       exclusion,
     } = outcomes.reduce((a, b) => (OUTCOMES.indexOf(b.code) > OUTCOMES.indexOf(a.code) ? b : a), { code: 'delivered' });
     if (code === 'delivered') return undefined;
-    // Minor alerts are often delayed or left unrouted on purpose.
-    const isUrgent = isSeverityAtLeast(severity, 'Moderate');
+    const isUrgent = isUrgentSeverity(severity);
     if (code === 'routes-closed') {
       const hours = formatMinutes(active & ~open, rule.schedule?.time_zone ?? zone, this.#nowMs);
       return { code, level: isUrgent ? 'warning' : 'info', facts: { hours } };
@@ -143,7 +165,7 @@ export class DeliverabilityChecker {
 
   /** Findings that keep a route or its escalation from notifying anyone. */
   checkRoute(stored: RouteEntry, context: RouteContext): readonly Finding[] {
-    const { route, reach } = stored;
+    const { route } = stored;
     const unknown = (route.rules ?? []).filter((id) => !context.ruleIds.has(id));
     const findings: Finding[] = [];
     if (unknown[0] !== undefined) {
@@ -154,7 +176,7 @@ export class DeliverabilityChecker {
         facts: { rules: unknown, suggestion: closestWord(unknown[0], context.ruleIds) },
       });
     }
-    const zones = (route.zones ?? context.zones).filter((zone) => reach === null || reach.includes(zone));
+    const zones = zonesReachedBy(stored, context.zones);
     if (this.#reach(stored, { zones }) !== 'no-recipient')
       return [
         ...findings,
@@ -272,6 +294,12 @@ export class DeliverabilityChecker {
     );
   }
 }
+
+/** Minor alerts are often delayed or left unrouted on purpose. */
+const isUrgentSeverity = (severity: Severity): boolean => isSeverityAtLeast(severity, 'Moderate');
+
+const zonesReachedBy = ({ route, reach }: RouteEntry, allZones: readonly string[]): readonly string[] =>
+  (route.zones ?? allZones).filter((zone) => reach === null || reach.includes(zone));
 
 const isTrigger = (rule: Rule): boolean => rule.kind !== 'quorum' && rule.emits === 'trigger';
 

@@ -3,6 +3,8 @@ import { pageQuerySchema } from '../common.ts';
 import { declareEndpoints } from '../endpoint.ts';
 import { healthQuerySchema } from '../health.ts';
 import {
+  routeCoverageQuerySchema,
+  routeCoverageSchema,
   routeListItemSchema,
   routePreviewSchema,
   routesSchema,
@@ -25,6 +27,10 @@ export const routesApi = {
     query: healthQuerySchema,
     body: notificationRouteSchema,
     reply: routePreviewSchema,
+  }),
+  coverage: operator('GET /v1/route-coverage', 'Get the hours in which each route notifies, and in which nobody is notified', {
+    query: routeCoverageQuerySchema,
+    reply: routeCoverageSchema,
   }),
   get: operator('GET /v1/routes/:id', 'Get a notification route', {
     params,

@@ -8,15 +8,16 @@ import {
   listRoutes,
   ROUTE_PREVIEW_DAYS,
 } from '../../../control/notifications/routes/list-routes.ts';
+import { findRouteCoverage } from '../../../control/notifications/routes/route-coverage.ts';
 import type { StoredRoute } from '../../../control/notifications/routes/stored-route.ts';
-import type { DatabaseStore } from '../../../control/stores.ts';
+import type { Stores } from '../../../control/stores.ts';
 import { findRouteWarnings } from '../../../control/system/health/save-warnings.ts';
 import { successResult } from '../../../core/result.ts';
 import type { OperationRouter } from '../http/operation.ts';
 import { andThen } from '../http/outcomes.ts';
 import { withVersionEtag } from '../http/versions.ts';
 
-export function addNotificationRoutingRoutes(operations: OperationRouter, stores: DatabaseStore): void {
+export function addNotificationRoutingRoutes(operations: OperationRouter, stores: Stores): void {
   const describeSaved = async (reply: FastifyReply, actor: Actor, saved: StoredRoute) => {
     const found = withVersionEtag(reply, await findRoute(stores, actor, saved.id));
     return found.ok
@@ -42,6 +43,7 @@ export function addNotificationRoutingRoutes(operations: OperationRouter, stores
         ...warningsField(warnings),
       });
     },
+    coverage: ({ actor, query }) => findRouteCoverage(stores, actor, query),
     get: ({ actor, params }) => findRoute(stores, actor, params.id),
     update: ({ actor, params, body, expectedVersion, reply }) =>
       andThen(changeRoute(stores, actor, params.id, body, expectedVersion), (saved) =>

@@ -87,6 +87,14 @@ export const NOTIFICATION_CASES: Readonly<Record<string, RouteCases>> = {
     elsewhere: { theirs: { path: '/v1/routes/to-south' }, missing: { path: '/v1/routes/no-such' } },
     bad: { path: '/v1/routes/No%20id', pointer: '/id' },
   },
+  'GET /v1/route-coverage': {
+    needs: 'operator',
+    right: {
+      path: '/v1/route-coverage?from=2027-01-04T00:00:00Z&to=2027-01-11T00:00:00Z',
+      check: ({ routes }: { routes: Items['items'] }) => assert.deepEqual(ids({ items: routes }), ['to-north']),
+    },
+    bad: { path: '/v1/route-coverage?from=2027-01-04T00:00:00Z&to=2027-02-04T00:00:00Z', pointer: '/to' },
+  },
   'POST /v1/routes/preview': {
     needs: 'operator',
     right: {
