@@ -15,6 +15,8 @@ interface DialogProps {
   readonly secondaryAction?: { readonly text: string; readonly onSubmit: () => Promise<void> } | undefined;
   /** If this throws, the dialog stays open with its input and shows the error. */
   readonly onSubmit: (form: FormData) => Promise<void> | void;
+  /** Turns an error into the message at the foot of the form. */
+  readonly describeError?: (error: unknown) => string;
   readonly onClose: () => void;
   readonly children?: ComponentChildren;
 }
@@ -33,7 +35,7 @@ export function Dialog(props: DialogProps) {
   const id = useId();
   const element = useRef<HTMLDialogElement>(null);
   // Errors are shown inline because a toast would be hidden behind the modal.
-  const { run, isBusy, error } = useAction();
+  const { run, isBusy, error } = useAction(props.describeError);
   useEffect(() => element.current?.showModal(), []);
   const close = (): void => element.current?.close();
   const runAndClose = async (task: () => Promise<void> | void): Promise<void> => {

@@ -47,13 +47,16 @@ export function FormActions({
 interface LabelProps {
   readonly label: string;
   readonly hint?: string | undefined;
+  /** Shown in place of the hint. */
+  readonly error?: string | undefined;
 }
 
-export function Field({ label, hint, children }: LabelProps & { readonly children: ComponentChildren }) {
+export function Field({ label, hint, error, children }: LabelProps & { readonly children: ComponentChildren }) {
   return (
     <label class="field">
       {label} {children}
-      {hint !== undefined && <small>{hint}</small>}
+      {error !== undefined && <small class="field-error">{error}</small>}
+      {error === undefined && hint !== undefined && <small>{hint}</small>}
     </label>
   );
 }
@@ -71,13 +74,19 @@ type ControlProps<Tag extends 'input' | 'textarea' | 'select'> = Omit<
 export function TextField({
   label,
   hint,
+  error,
   class: className = '',
   onValueChange,
   ...props
 }: LabelProps & ControlProps<'input'>) {
   return (
-    <Field label={label} hint={hint}>
-      <input {...props} class={`input ${className}`} onInput={(event) => onValueChange?.(event.currentTarget.value)} />
+    <Field label={label} hint={hint} error={error}>
+      <input
+        aria-invalid={error !== undefined || undefined}
+        {...props}
+        class={`input ${className}`}
+        onInput={(event) => onValueChange?.(event.currentTarget.value)}
+      />
     </Field>
   );
 }
@@ -105,9 +114,9 @@ export function Select({ options, defaultValue, onValueChange, children, ...prop
   );
 }
 
-export function SelectField({ label, hint, ...props }: LabelProps & SelectProps) {
+export function SelectField({ label, hint, error, ...props }: LabelProps & SelectProps) {
   return (
-    <Field label={label} hint={hint}>
+    <Field label={label} hint={hint} error={error}>
       <Select {...props} />
     </Field>
   );

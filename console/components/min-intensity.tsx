@@ -4,11 +4,10 @@ import { Select } from './form.tsx';
 
 interface Props {
   readonly value: number | undefined;
-  readonly disabled?: boolean;
   readonly change: (value: number | undefined) => void;
 }
 
-export function MinIntensitySelect({ value, disabled = false, change }: Props) {
+export function MinIntensitySelect({ value, change }: Props) {
   const { any, levels, other } = texts.value.routes.minIntensity;
   const options = new Map(levels.map((label, index) => [MIN_WARNING_INTENSITY + index, label]));
   // The API accepts higher and fractional values.
@@ -17,7 +16,6 @@ export function MinIntensitySelect({ value, disabled = false, change }: Props) {
     <Select
       name="min_intensity"
       value={value ?? ''}
-      disabled={disabled}
       options={[...options]}
       onValueChange={(chosen) => change(chosen === '' ? undefined : Number(chosen))}
     >

@@ -7,19 +7,30 @@ import { texts } from '../i18n/texts.ts';
 const POLL_INTERVAL_MS = 500;
 const MAX_POLLS = 60;
 
-/** Sends a test message through a channel, and returns a sentence about the outcome. */
-export async function sendChannelTest({ id, name, unconfirmed }: Channel, isEarthquake = false): Promise<string> {
+export interface TestOutcome {
+  /** False if it failed, or has not been sent yet. */
+  readonly isSent: boolean;
+  readonly text: string;
+}
+
+/** Sends a test message through a channel, and waits for the outcome. */
+export async function sendChannelTest(channel: Channel, isEarthquake = false): Promise<TestOutcome> {
   const t = texts.value.channels;
   const { delivery, sent_to: sentTo } = await callApi(channelsApi.test, {
-    params: { id },
+    params: { id: channel.id },
     query: isEarthquake ? { earthquake: true } : {},
   });
   for (let poll = 0; poll < MAX_POLLS; poll += 1) {
     const { state, reason } = await callApi(deliveriesApi.get, { params: { id: delivery } });
-    if (state === 'delivered' && sentTo !== undefined) return t.testDeliveredTo(name, sentTo);
-    if (state === 'delivered') return unconfirmed ? t.accepted(name) : t.testDelivered(name);
-    if (reason !== null) return t.testFailed(reason);
+    if (state === 'delivered') return { isSent: true, text: describeDelivered(channel, sentTo) };
+    if (reason !== null) return { isSent: false, text: t.testFailed(reason) };
     await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
   }
-  return t.sendingTest;
+  return { isSent: false, text: t.testWaiting };
+}
+
+function describeDelivered({ name, unconfirmed }: Channel, sentTo: string | undefined): string {
+  const t = texts.value.channels;
+  if (sentTo !== undefined) return t.testDeliveredTo(name, sentTo);
+  return unconfirmed ? t.accepted(name) : t.testDelivered(name);
 }

@@ -13,3 +13,9 @@ export function formatSchedule(schedule: WeeklySchedule | undefined, { and, rout
   });
   return and(windows);
 }
+
+/** `63 h 30 min`: a share of the week is easier to grasp in hours than in days. */
+export const formatHoursAndMinutes = (minutes: number): string =>
+  [minutes >= 60 && `${Math.floor(minutes / 60)} h`, minutes % 60 > 0 && `${minutes % 60} min`]
+    .filter(Boolean)
+    .join(' ');

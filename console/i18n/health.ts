@@ -28,7 +28,7 @@ const en = {
   links: {
     rule: 'View rule',
     rules: 'View rules',
-    channels: 'View channels and routes',
+    channels: 'View notifications',
     devices: 'View devices',
   },
 };
@@ -60,7 +60,7 @@ const es: typeof en = {
   links: {
     rule: 'Ver regla',
     rules: 'Ver reglas',
-    channels: 'Ver canales y rutas',
+    channels: 'Ver notificaciones',
     devices: 'Ver dispositivos',
   },
 };

@@ -20,7 +20,8 @@ const englishSynonyms = {
   '/new-sensors': 'adopt inbox ignored',
   '/records': 'reports export csv readings inspection',
   '/compare': 'charts graphs',
-  '/settings/channels': 'notifications email ntfy telegram slack discord teams sms pushover webhook push escalation',
+  '/settings/channels':
+    'channels routes phone email ntfy telegram slack discord teams sms pushover webhook push escalation',
   '/drills': 'exercises',
   '/settings/people': 'settings users accounts roles invitations invite api tokens',
   '/settings/profile': 'account password two-factor 2fa',
@@ -51,7 +52,7 @@ const spanishSynonyms: typeof englishSynonyms = {
   '/records': 'informes exportar csv lecturas inspección',
   '/compare': 'gráficas gráficos',
   '/settings/channels':
-    'notificaciones correo email ntfy telegram slack discord teams sms pushover webhook push escalado',
+    'canales rutas teléfono correo email ntfy telegram slack discord teams sms pushover webhook push escalado',
   '/drills': 'ejercicios',
   '/settings/people': 'ajustes usuarios cuentas roles invitaciones invitar api tokens',
   '/settings/profile': 'cuenta contraseña dos factores 2fa',

@@ -132,7 +132,8 @@ const MAX_COVERAGE_DAYS = 8;
 export const routeCoverageQuerySchema = z
   .object({ from: z.iso.datetime({ offset: true }), to: z.iso.datetime({ offset: true }) })
   .refine(
-    ({ from, to }) => Date.parse(from) < Date.parse(to) && Date.parse(to) - Date.parse(from) <= MAX_COVERAGE_DAYS * DAY_MS,
+    ({ from, to }) =>
+      Date.parse(from) < Date.parse(to) && Date.parse(to) - Date.parse(from) <= MAX_COVERAGE_DAYS * DAY_MS,
     { path: ['to'], error: `must be after from, by at most ${MAX_COVERAGE_DAYS} days` },
   );
 

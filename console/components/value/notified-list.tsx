@@ -4,7 +4,7 @@ import type { CapStatus } from '../../../core/alerts/alert.ts';
 import { WEEK_MIN } from '../../../core/detection/rules/active-hours.ts';
 import { hasRole } from '../../api/permissions.ts';
 import { formatDurationText } from '../../format/duration-text.ts';
-import { formatSchedule } from '../../format/schedule.ts';
+import { formatHoursAndMinutes, formatSchedule } from '../../format/schedule.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
 import { valueTexts } from '../../i18n/value.ts';
 import { channelIcon } from '../channel-icon.ts';
@@ -39,7 +39,7 @@ export function NotifiedList({ notified, status, children }: NotifiedListProps) 
           <li class="is-nobody">
             <Icon name="moderate" />
             <b>{isNeverCovered && channels.length > 0 ? t.nobodyAtOnce : t.nobody}</b>{' '}
-            {!isNeverCovered && <small>{t.perWeek(describeMinutes(uncoveredMin))}</small>}
+            {!isNeverCovered && <small>{t.perWeek(formatHoursAndMinutes(uncoveredMin))}</small>}
           </li>
         )}
       </ul>
@@ -52,11 +52,6 @@ export function NotifiedList({ notified, status, children }: NotifiedListProps) 
     </div>
   );
 }
-
-const describeMinutes = (minutes: number): string =>
-  [minutes >= 60 && `${Math.floor(minutes / 60)} h`, minutes % 60 > 0 && `${minutes % 60} min`]
-    .filter(Boolean)
-    .join(' ');
 
 function describeDelivery({
   people,

@@ -1,18 +1,21 @@
 import { useState } from 'preact/hooks';
 import { channelsApi } from '../../../contracts/api/endpoints/channels.ts';
 import type { Channel } from '../../../contracts/api/notifications.ts';
-import type { ChannelType } from '../../../contracts/operations/channels.ts';
-import { isRelayPreset, isSirenChannel } from '../../../contracts/operations/siren-channels.ts';
+import { WEBHOOK_PRESETS } from '../../../contracts/operations/channel-types/webhook.ts';
+import { canCarryHealthNotices, type ChannelType } from '../../../contracts/operations/channels.ts';
+import { isProgramPreset, isSirenChannel } from '../../../contracts/operations/siren-channels.ts';
 import { callApi } from '../../api/api.ts';
 import { hasGlobalRole } from '../../api/permissions.ts';
 import type { BodyOf } from '../../api/request.ts';
 import { Dialog } from '../../components/dialog.tsx';
 import { TextField, SelectField, Checkbox } from '../../components/form.tsx';
 import { texts } from '../../i18n/texts.ts';
-import { parseChannelForm } from './channel-form-values.ts';
-import { ChannelFields, translate } from './channel-fields.tsx';
-import { CHANNEL_FORMS } from './channel-forms.ts';
+import { formFieldsOf, parseChannelForm } from './channel-form-values.ts';
+import { ChannelFields } from './channel-fields.tsx';
+import { CHANNEL_FORMS, translate } from './channel-forms.ts';
+import { channelLookOf } from './channel-look.ts';
 import { isIntegrationChannel } from './channel-traits.ts';
+import { useFieldErrors } from './use-field-errors.ts';
 
 interface DialogProps {
   /** The channel to edit; null to create one. */
@@ -28,13 +31,28 @@ const KINDS = Object.keys(CHANNEL_FORMS) as ChannelType[];
 export function ChannelDialog({ channel, saved, updated, onClose }: DialogProps) {
   const t = texts.value.channels;
   const [kind, setKind] = useState<ChannelType>(channel?.kind ?? 'email');
+  const [preset, setPreset] = useState(channel?.settings.preset);
+  const { fieldErrors, describe, clear } = useFieldErrors([
+    'name',
+    ...formFieldsOf(kind, undefined).map(({ name }) => name),
+  ]);
+  const offersNotices = hasGlobalRole('admin') && !channel?.zones && canCarryHealthNotices({ kind, preset });
+  // Email and push carry the admins' notices unless that is turned off.
+  const hasNotices = channel?.health_notices ?? (kind === 'email' || kind === 'push');
+  const submit = (form: FormData): Promise<void> => {
+    const isNoticesChanged = offersNotices && form.has('health_notices') !== hasNotices;
+    return save({
+      ...parseChannelForm(form, kind, channel?.settings),
+      ...(isNoticesChanged && { health_notices: !hasNotices }),
+    });
+  };
   const [isDeleting, setDeleting] = useState(false);
   const save = async (body: object): Promise<void> => {
     if (channel === null) {
       // The fields depend on the channel type, and the API validates them.
       const added = await callApi(channelsApi.add, { body: body as BodyOf<typeof channelsApi.add> });
-      // Requests to a relay are not signed.
-      saved(isRelayPreset(added.channel.settings.preset) ? null : added.secret);
+      // Only a program checks the signature.
+      saved(isProgramPreset(added.channel.settings.preset) ? added.secret : null);
       return;
     }
     updated(await callApi(channelsApi.update, { params: { id: channel.id }, body }));
@@ -62,7 +80,8 @@ export function ChannelDialog({ channel, saved, updated, onClose }: DialogProps)
     <Dialog
       title={channel?.name ?? t.add}
       submitLabel={t.save}
-      onSubmit={(form) => save(parseChannelForm(form, kind, channel?.settings))}
+      onSubmit={submit}
+      describeError={describe}
       secondaryAction={
         channel === null
           ? undefined
@@ -81,7 +100,11 @@ export function ChannelDialog({ channel, saved, updated, onClose }: DialogProps)
             value,
             translate(CHANNEL_FORMS[value].name),
           ])}
-          onValueChange={(value) => setKind(value as ChannelType)}
+          onValueChange={(value) => {
+            setKind(value as ChannelType);
+            setPreset(undefined);
+            clear();
+          }}
         />
       )}
       <TextField
@@ -90,9 +113,19 @@ export function ChannelDialog({ channel, saved, updated, onClose }: DialogProps)
         name="name"
         required
         maxLength={100}
-        defaultValue={channel?.name ?? translate(CHANNEL_FORMS[kind].name).split(',')[0]}
+        defaultValue={channel?.name ?? channelLookOf({ kind, settings: { preset } }).name}
+        error={fieldErrors.get('name')}
       />
-      <ChannelFields key={kind} kind={kind} settings={channel?.settings} />
+      <ChannelFields
+        key={kind}
+        kind={kind}
+        settings={channel?.settings}
+        errors={fieldErrors}
+        onChoose={(name, value) => name === 'preset' && setPreset(WEBHOOK_PRESETS.find((each) => each === value))}
+      />
+      {offersNotices && (
+        <Checkbox key={`notices ${kind}`} label={t.healthNotices} name="health_notices" defaultChecked={hasNotices} />
+      )}
       {channel?.needs_review === true && <Checkbox label={t.confirm} name="reviewed" />}
       {isMachine && <p>{t.disableMachineHint}</p>}
       {channel !== null && (

@@ -37,8 +37,16 @@ export function formFieldsOf(kind: ChannelType, stored: StoredSettings): readonl
   });
 }
 
+interface ChannelBody {
+  readonly name: string;
+  readonly [field: string]: unknown;
+}
+
+/** The name of the checkbox that removes a stored secret. */
+export const removalNameOf = (field: string): string => `remove.${field}`;
+
 /** Builds the API request body from the channel form. */
-export function parseChannelForm(form: FormData, kind: ChannelType, stored: StoredSettings): object {
+export function parseChannelForm(form: FormData, kind: ChannelType, stored: StoredSettings): ChannelBody {
   const values = formFieldsOf(kind, stored).map(
     (field) => [field.name, field.name === 'oauth' ? readOAuth(form, stored?.oauth) : readField(form, field)] as const,
   );
@@ -55,10 +63,11 @@ function readText(form: FormData, name: string): string {
   return typeof value === 'string' ? value.trim() : '';
 }
 
-/** Returns undefined to leave the field as it is. Emptying a shown value clears it, but an empty secret is kept. */
+/** Returns undefined to leave the field as it is. Emptying a shown value clears it, but an empty secret is kept unless its removal is asked for. */
 function readField(form: FormData, { name, type, initial, isNullable }: FormField): Value {
   if (type === 'boolean') return form.has(name) === (initial === true) ? undefined : form.has(name);
   const text = readText(form, name);
+  if (text === '' && form.has(removalNameOf(name))) return null;
   if (type === 'array') return text.split(/[\s,]+/).filter(Boolean);
   if (text === '') return isNullable && (initial ?? null) !== null ? null : undefined;
   if (type === 'number') return Number(text);

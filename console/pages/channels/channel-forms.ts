@@ -1,14 +1,17 @@
 import type { z } from 'zod';
 import type { Channel } from '../../../contracts/api/notifications.ts';
 import type { ShapeOf } from '../../../contracts/operations/channel-types/declaration.ts';
+import type { WebhookPresetName } from '../../../contracts/operations/channel-types/webhook.ts';
 import type { DeclaredChannel } from '../../../contracts/operations/channels.ts';
 import { isProgramPreset, isRelayPreset } from '../../../contracts/operations/siren-channels.ts';
 import type { IconName } from '../../components/icon.tsx';
-import type { Language, Texts } from '../../i18n/texts.ts';
+import { language, type Language, type Texts } from '../../i18n/texts.ts';
 
 type Translations = Readonly<Record<Language, string>>;
 /** A plain string is a name that no language translates, or is translated already. */
 export type Text = string | Translations;
+
+export const translate = (text: Text): string => (typeof text === 'string' ? text : text[language.value]);
 
 /** A field's label and looks. Its control, its default and whether it is required follow from its declaration. */
 export interface Input extends Translations {
@@ -74,6 +77,18 @@ export const LIMIT_INPUTS: Readonly<Record<'concurrency' | 'rate_per_minute', In
   rate_per_minute: { ...LIMIT, en: 'Sends per minute', es: 'Envíos por minuto' },
 };
 
+export const PRESET_NAMES = {
+  standard: 'Standard Webhooks',
+  'home-assistant': 'Home Assistant',
+  ntfy: 'ntfy',
+  slack: 'Slack',
+  discord: 'Discord',
+  teams: 'Microsoft Teams',
+  apprise: 'Apprise',
+  tasmota: { en: 'Tasmota relay (siren)', es: 'Relé Tasmota (sirena)' },
+  shelly: { en: 'Shelly relay (siren)', es: 'Relé Shelly (sirena)' },
+} as const satisfies Record<WebhookPresetName, Text>;
+
 /** The form of each channel type, in the order in which the console offers them. */
 export const CHANNEL_FORMS: { readonly [Type in DeclaredChannel as Type['kind']]: ChannelForm<Type['fields']> } = {
   email: {
@@ -120,7 +135,7 @@ export const CHANNEL_FORMS: { readonly [Type in DeclaredChannel as Type['kind']]
   },
   telegram: {
     name: 'Telegram',
-    icon: 'push',
+    icon: 'send',
     isMachine: false,
     inputs: {
       token: { en: 'Bot token', es: 'Token del bot' },
@@ -259,17 +274,7 @@ export const CHANNEL_FORMS: { readonly [Type in DeclaredChannel as Type['kind']]
       preset: {
         en: 'Format',
         es: 'Formato',
-        options: {
-          standard: 'Standard Webhooks',
-          'home-assistant': 'Home Assistant',
-          ntfy: 'ntfy',
-          slack: 'Slack',
-          discord: 'Discord',
-          teams: 'Microsoft Teams',
-          apprise: 'Apprise',
-          tasmota: { en: 'Tasmota relay (siren)', es: 'Relé Tasmota (sirena)' },
-          shelly: { en: 'Shelly relay (siren)', es: 'Relé Shelly (sirena)' },
-        },
+        options: PRESET_NAMES,
       },
       url: ({ preset }, { relayHint }) =>
         isRelayPreset(preset)

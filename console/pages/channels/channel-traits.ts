@@ -11,3 +11,14 @@ export const hasFixedRecipients = ({ kind, settings }: Channel): boolean =>
 /** Whether the receiver is a program that tracks alert state. Such channels get no reminders or summaries. */
 export const isIntegrationChannel = ({ kind, settings: { preset = 'standard' } }: Channel): boolean =>
   CHANNEL_FORMS[kind].isMachine || isSirenChannel({ kind, preset }) || (kind === 'webhook' && isProgramPreset(preset));
+
+export const isPersonalEmail = (channel: Channel): boolean => channel.kind === 'email' && !hasFixedRecipients(channel);
+
+export const isNtfyChannel = ({ settings }: Channel): boolean => settings.preset === 'ntfy';
+
+/** Whether its messages can have a link or button that acknowledges without signing in. */
+export const carriesAcknowledgeLink = (channel: Channel): boolean => isPersonalEmail(channel) || isNtfyChannel(channel);
+
+/** Also true after a failed test or a rejected address, which the API's `state` does not count. */
+export const isFailingChannel = ({ failing_since: since, disabled, last }: Channel): boolean =>
+  since !== null || (!disabled && last !== null && last.failure !== null);

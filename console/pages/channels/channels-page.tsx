@@ -7,29 +7,22 @@ import type { Channel } from '../../../contracts/api/notifications.ts';
 import { mayCall } from '../../api/permissions.ts';
 import { showSaved } from '../../api/show-saved.ts';
 import { useApi } from '../../api/use-api.ts';
+import { AsyncContent, EmptyState } from '../../components/async-content.tsx';
 import { CopyableCode } from '../../components/copyable-code.tsx';
 import { Dialog } from '../../components/dialog.tsx';
-import { Icon } from '../../components/icon.tsx';
-import { EmptyState, AsyncContent, AsyncList } from '../../components/async-content.tsx';
-import { useDocumentTitle, Panel } from '../../components/layout.tsx';
+import { PageLayout, Panel } from '../../components/layout.tsx';
 import { useZones } from '../../components/use-zones.ts';
 import { texts } from '../../i18n/texts.ts';
+import { AddPhone } from './add-phone.tsx';
 import { ChannelDialog } from './channel-dialog.tsx';
-import { ChannelTable } from './channel-table.tsx';
+import { ChannelList } from './channel-list.tsx';
+import { summariseNotifications } from './page-summary.ts';
+import { PhonePreview } from './phone-preview.tsx';
 import { RoutesPanel } from './routes-panel.tsx';
+import { useCoverage } from './use-coverage.ts';
 import './channels.css';
 
 const REFRESH_INTERVAL_MS = 5000;
-
-/** Channels count as healthy only after a delivery. */
-function summariseChannels(channels: readonly Channel[]): string {
-  const t = texts.value.channels;
-  const count = (wanted: Channel['state']): number => channels.filter(({ state }) => state === wanted).length;
-  const failing = channels.filter(({ failing_since: since }) => since !== null).length;
-  if (failing > 0) return t.failing(failing, channels.length);
-  if (count('untried') > 0) return t.unusedCount(count('untried'), channels.length);
-  return count('disabled') > 0 ? t.disabledCount(count('disabled'), channels.length) : t.healthy(channels.length);
-}
 
 export function ChannelsPage() {
   const t = texts.value.channels;
@@ -39,64 +32,70 @@ export function ChannelsPage() {
   const zones = useZones();
   const rules = useApi(rulesApi.list, { query: { limit: 1000 } });
   const people = useApi(accountsApi.list, { query: { limit: 2000 }, enabled: isAdmin });
+  const { coverage, reload: reloadCoverage } = useCoverage();
   /** The channel being edited: null for a new one, undefined while the dialog is closed. */
   const [edited, edit] = useState<Channel | null>();
   const [secret, setSecret] = useState<string | null>(null);
-  useDocumentTitle(t.title);
-  const allChannels = channels.data.value?.items;
-  return (
-    <main id="main" class="channels" tabIndex={-1}>
-      <div class="page">
-        <header class="page-head">
-          <h1>{t.title}</h1>
-          {allChannels !== undefined && allChannels.length > 0 && (
-            <span class="soft">{summariseChannels(allChannels)}</span>
-          )}
-        </header>
-        <Panel
-          id="channels"
-          title={t.heading}
-          aside={
-            isAdmin && (
-              <button class="btn" onClick={() => edit(null)}>
-                <Icon name="plus" /> {t.add}
-              </button>
-            )
-          }
-        >
-          <AsyncList from={channels} empty={<EmptyState title={t.empty} hint={isAdmin ? t.emptyHint : t.askAdmin} />}>
-            {(all) => <ChannelTable channels={all} edit={isAdmin ? edit : undefined} reload={channels.reload} />}
-          </AsyncList>
-        </Panel>
-        {allChannels !== undefined && allChannels.length > 0 && (
+  const reload = (): void => {
+    channels.reload();
+    routes.reload();
+    reloadCoverage();
+    if (isAdmin) people.reload();
+  };
+  const allRoutes = routes.data.value?.items;
+  const renderPanels = (all: readonly Channel[]) => (
+    <div class="split">
+      <div>
+        {isAdmin && <AddPhone channels={all} routes={allRoutes ?? []} reload={reload} addOther={() => edit(null)} />}
+        {!isAdmin && all.length === 0 && <EmptyState title={t.empty} hint={t.askAdmin} />}
+        {all.length > 0 && (
           <AsyncContent from={routes}>
             {({ items }) => (
               <RoutesPanel
                 routes={items}
                 isLoadingPeople={people.data.value === undefined && people.error.value === undefined}
                 choices={{
-                  channels: allChannels,
-                  zones: zones.all,
+                  channels: all,
+                  zones,
                   rules: rules.data.value?.items ?? [],
                   people: people.data.value?.items ?? [],
                 }}
-                reload={() => {
-                  routes.reload();
-                  if (isAdmin) people.reload();
-                }}
+                coverage={coverage}
+                reload={reload}
               />
             )}
           </AsyncContent>
         )}
       </div>
+      <div>
+        {all.length > 0 && (
+          <Panel id="channels" title={t.heading}>
+            <ChannelList channels={all} routes={allRoutes} edit={isAdmin ? edit : undefined} reload={reload} />
+          </Panel>
+        )}
+        <PhonePreview />
+      </div>
+    </div>
+  );
+  const loaded = channels.data.value?.items;
+  return (
+    <PageLayout
+      title={t.title}
+      class="channels"
+      header={loaded && <span class="soft">{summariseNotifications(loaded, coverage)}</span>}
+    >
+      <AsyncContent from={channels}>{({ items }) => renderPanels(items)}</AsyncContent>
       {edited !== undefined && (
         <ChannelDialog
           channel={edited}
           saved={(newSecret) => {
             setSecret(newSecret);
-            channels.reload();
+            reload();
           }}
-          updated={(channel) => showSaved(channels, channel)}
+          updated={(channel) => {
+            showSaved(channels, channel);
+            reloadCoverage();
+          }}
           onClose={() => edit(undefined)}
         />
       )}
@@ -111,6 +110,6 @@ export function ChannelsPage() {
           <CopyableCode text={secret} />
         </Dialog>
       )}
-    </main>
+    </PageLayout>
   );
 }

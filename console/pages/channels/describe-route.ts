@@ -28,6 +28,7 @@ export class RouteFormatter {
   filter(): string {
     const { min_severity: severity, kinds } = this.#route;
     const { routes: t, rule } = this.#t;
+    if (kinds?.join() === 'quorum' && severity === undefined) return t.quakes;
     const matched = kinds?.flatMap((listed) => RULE_KINDS.filter((kind) => routeKindOf(kind) === listed));
     const types = matched?.map((kind) => (kind === 'quorum' ? t.earthquakeType : rule.kinds[kind]));
     return [severity === undefined ? t.every : t.above(this.#t.severity[severity]), types && t.ofType(t.or(types))]
@@ -43,11 +44,13 @@ export class RouteFormatter {
   }
 
   zones(): string {
-    return this.#t.routes.or((this.#route.zones ?? []).map((id) => nameOf(id, this.#choices.zones)));
+    const { all, words } = this.#choices.zones;
+    const names = this.#route.zones?.map((id) => nameOf(id, all));
+    return names === undefined ? words.all.toLowerCase() : this.#t.routes.or(names);
   }
 
   schedule(): string {
-    return formatSchedule(this.#route.schedule, this.#t);
+    return formatSchedule(this.#route.schedule, this.#t) || this.#t.routes.anyHour;
   }
 
   /** A route to a role also notifies more privileged roles, so only the least privileged one is shown. */
@@ -67,26 +70,10 @@ export class RouteFormatter {
     return channels.length < ids.length || !channels.every(hasFixedRecipients);
   }
 
+  /** The channels that are used at once. The others are fallbacks, which `notes` names. */
   channels(ids = this.#route.channels): string {
-    const { and, routes: t } = this.#t;
-    const names = ids.map((id) => {
-      const channel = this.#choices.channels.find((each) => each.id === id);
-      return channel?.disabled === true ? t.disabledChannel(channel.name) : (channel?.name ?? id);
-    });
-    return this.#route.every_channel ? and(names) : names.reduce((earlier, name) => t.fallback(earlier, name));
-  }
-
-  /** Describes all escalation steps in the order in which they fall due. */
-  escalation(): string {
-    const t = this.#t.routes;
-    const steps = this.#route.escalation
-      .toSorted((a, b) => a.after_s - b.after_s)
-      .map(({ after_s: afterS, to, channels }) => {
-        const audience = this.usesAudience(channels) ? ` ${t.to} ${this.audience(to, channels)}` : '';
-        const by = channels !== undefined || audience === '' ? ` ${t.by} ${this.channels(channels)}` : '';
-        return `${t.escalationDelay(this.duration(afterS))}${audience}${by}`;
-      });
-    return t.escalate(steps.join('; '));
+    const names = this.#namesOf(ids);
+    return this.#t.and(this.#route.every_channel ? names : names.slice(0, 1));
   }
 
   /** Formats a duration exactly, unlike `roundDuration`. */
@@ -97,7 +84,7 @@ export class RouteFormatter {
     return span(seconds % 60 === 0 ? { count: seconds / 60, unit: 'min' } : { count: seconds, unit: 's' });
   }
 
-  /** Sentences for the route settings that have no inline control. */
+  /** Sentences for the route settings that its main sentence leaves out. */
   notes(): readonly string[] {
     const { status, summary_at: summaryAt, remind_every_s: remindS, time_zone: timeZone, to } = this.#route;
     const { and, routes: t } = this.#t;
@@ -107,7 +94,7 @@ export class RouteFormatter {
     const fixed = channels.filter(hasFixedRecipients);
     const personal = channels.filter((channel) => !hasFixedRecipients(channel));
     const reachesPeople = machines.length < this.#route.channels.length;
-    const notes: string[] = [];
+    const notes = this.#fallbacks();
     if (summaryAt !== undefined) {
       if (reachesPeople) notes.push(t.daily(summaryAt, timeZone));
       if (reachesPeople && machines.length > 0) notes.push(t.notSummarised(names(machines)));
@@ -122,6 +109,22 @@ export class RouteFormatter {
       notes.push(status.includes('Actual') ? t.appliesTo(listed) : t.appliesOnlyTo(listed));
     }
     return notes;
+  }
+
+  #fallbacks(): string[] {
+    const { every_channel: usesAll, escalation } = this.#route;
+    const chains = usesAll ? [] : [this.#route, ...escalation].map(({ channels = [] }) => this.#namesOf(channels));
+    const sentences = chains.flatMap((names) =>
+      names.slice(1).map((name, at) => this.#t.routes.fallback(names[at] ?? '', name)),
+    );
+    return [...new Set(sentences)];
+  }
+
+  #namesOf(ids: readonly string[]): readonly string[] {
+    return ids.map((id) => {
+      const channel = this.#choices.channels.find((each) => each.id === id);
+      return channel?.disabled === true ? this.#t.routes.disabledChannel(channel.name) : (channel?.name ?? id);
+    });
   }
 
   #find(ids: readonly string[]): readonly Channel[] {

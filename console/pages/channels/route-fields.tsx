@@ -1,89 +1,82 @@
-import type { NotificationRoute } from '../../../contracts/operations/routes.ts';
-import { RESIDENT_LANGUAGES } from '../../../core/residents/wording.ts';
-import { ROLES } from '../../../core/roles.ts';
+import type { NotificationRoute, RouteRecipients } from '../../../contracts/operations/routes.ts';
+import type { Severity } from '../../../core/alerts/alert.ts';
 import { CaseWarnings } from '../../components/case-warnings.tsx';
 import { TagPicker } from '../../components/fleet-pickers.tsx';
-import { Checkbox, SelectField, TextField } from '../../components/form.tsx';
+import { Checkbox, SelectField, type SelectOption } from '../../components/form.tsx';
 import { Picker } from '../../components/picker.tsx';
+import { ZonePicker } from '../../components/zone-fields.tsx';
 import { routeFormTexts } from '../../i18n/route-form.ts';
-import { languageOptions, texts } from '../../i18n/texts.ts';
+import { texts } from '../../i18n/texts.ts';
+import { capitalise } from '../../live/health.ts';
 import { showsSeismic } from '../../live/overview.ts';
-import { isEmailAddress, parseAddressList } from './address-list.ts';
+import { isEmailAddress } from './address-list.ts';
 import { RouteFormatter } from './describe-route.ts';
-import type { RouteEditorChoices } from './route-editor-choices.ts';
-import { findAccountByEmail, withPeople } from './route-recipients.ts';
+import { EscalationFields } from './escalation-fields.tsx';
+import { AudiencePicker, ChannelPicker } from './recipient-fields.tsx';
+import type { RouteFieldProps } from './route-editor-choices.ts';
+import { EarthquakeOptions, RouteOptions } from './route-options.tsx';
+import { ScheduleFields } from './schedule-fields.tsx';
 
-interface Props {
-  readonly route: NotificationRoute;
-  readonly choices: RouteEditorChoices;
-  readonly change: (route: NotificationRoute) => void;
-}
-
-/** The name of a route that has none: who or what it notifies. */
-export function defaultRouteName(route: NotificationRoute, choices: RouteEditorChoices): string {
-  const t = routeFormTexts.value;
-  // Only the local part: operators can read a route's name, but not the addresses of accounts.
-  const to = withPeople(
-    route,
-    route.to.people.map((person) => person.split('@')[0] ?? ''),
-  ).to;
-  const description = new RouteFormatter(route, choices, texts.value);
-  const hasAudience = description.usesAudience() && to.people.length + to.roles.length > 0;
-  return (hasAudience ? t.defaultName(description.audience(to)) : t.defaultChannelName(description.channels())).slice(
-    0,
-    100,
+/** Every field of a route that the console edits. */
+export function RouteFields(props: RouteFieldProps) {
+  return (
+    <div class="route-fields">
+      <RecipientFields {...props} />
+      <AlertFields {...props} />
+      <ScheduleFields {...props} />
+      {props.route.summary_at === undefined && <EscalationFields {...props} />}
+      <RouteOptions {...props} />
+    </div>
   );
 }
 
-/** A username cannot contain a colon. */
-const roleValue = (role: string): string => `role:${role}`;
-
-/** The parts of a route that take several values, and its name. */
-export function RouteFields({ route, choices, change }: Props) {
+function RecipientFields({ route, choices, change }: RouteFieldProps) {
   const t = routeFormTexts.value;
-  const addresses = route.to.people.filter(isEmailAddress);
-  const setRecipients = (values: readonly string[]): void => {
-    const roles = ROLES.filter((role) => values.includes(roleValue(role)));
-    const people = values
-      .filter((value) => !roles.some((role) => roleValue(role) === value))
-      .flatMap((value) => (parseAddressList(value).length > 0 ? parseAddressList(value) : [value]))
-      .map((value) => findAccountByEmail(choices.people, value)?.handle ?? value);
+  const setAudience = (to: RouteRecipients): void => {
     // A new colleague has neither a password nor the operator role, so could not acknowledge otherwise.
-    const isFirstAddress = addresses.length === 0 && people.some(isEmailAddress);
-    change(
-      withPeople({ ...route, to: { people, roles }, ...(isFirstAddress && { acknowledge_by_link: true }) }, people),
-    );
+    const isFirstAddress = !route.to.people.some(isEmailAddress) && to.people.some(isEmailAddress);
+    change({ ...route, to, ...(isFirstAddress && { acknowledge_by_link: true }) });
   };
-  const setList = (name: 'rules' | 'tags') => (values: readonly string[]) =>
-    change({ ...route, [name]: values.length === 0 ? undefined : [...values] });
   return (
-    <div class="route-fields">
+    <fieldset>
+      <legend>{t.who}</legend>
+      <ChannelPicker
+        label={t.channels}
+        hint={route.every_channel ? undefined : t.channelsHint}
+        error={route.channels.length === 0 ? t.noChannel : undefined}
+        channels={choices.channels}
+        values={route.channels}
+        onChange={(ids) => change({ ...route, channels: [...ids] })}
+      />
       {new RouteFormatter(route, choices, texts.value).usesAudience() && (
-        <Picker
-          label={t.recipients}
-          placeholder={t.recipientsPlaceholder}
-          hint={addresses.length === 0 ? t.recipientsHint : t.newAccounts(addresses.join(', '))}
-          values={[...route.to.roles.map(roleValue), ...route.to.people]}
-          options={[
-            ...ROLES.map((role) => ({ value: roleValue(role), label: texts.value.routes.roles[role] })),
-            ...choices.people.map(({ handle, name, email }) => ({
-              value: handle,
-              label: name || handle,
-              detail: email ?? undefined,
-            })),
-          ]}
-          acceptsText={(text) => parseAddressList(text).length > 0}
-          onChange={setRecipients}
+        <AudiencePicker to={route.to} people={choices.people} change={setAudience} />
+      )}
+      {route.channels.length > 1 && (
+        <Checkbox
+          class="whole-row"
+          label={t.everyChannel}
+          checked={route.every_channel}
+          onToggle={(isChecked) => change({ ...route, every_channel: isChecked })}
         />
       )}
-      <TextField
-        label={t.name}
-        name="name"
-        maxLength={100}
-        autocomplete="off"
-        placeholder={defaultRouteName(route, choices)}
-        value={route.name}
-        onValueChange={(name) => change({ ...route, name })}
+    </fieldset>
+  );
+}
+
+function AlertFields(props: RouteFieldProps) {
+  const { route, choices, change } = props;
+  const t = routeFormTexts.value;
+  const setList = (name: 'zones' | 'rules' | 'tags') => (values: readonly string[]) =>
+    change({ ...route, [name]: values.length === 0 ? undefined : [...values] });
+  return (
+    <fieldset>
+      <legend>{t.what}</legend>
+      <SeverityField {...props} />
+      <ZonePicker
+        zones={choices.zones}
+        placeholder={choices.zones.words.all}
+        values={route.zones ?? []}
+        onChange={setList('zones')}
       />
       <Picker
         label={t.rules}
@@ -102,52 +95,42 @@ export function RouteFields({ route, choices, change }: Props) {
         onChange={setList('tags')}
       />
       <CaseWarnings tags={route.tags ?? []} />
-      <RouteLocale route={route} change={change} />
-      {showsSeismic.value && route.kinds?.includes('quorum') !== false && route.tags === undefined && (
-        <RouteDrills route={route} change={change} />
-      )}
-    </div>
+      <EarthquakeOptions {...props} />
+    </fieldset>
   );
 }
 
-function RouteLocale({ route, change }: Omit<Props, 'choices'>) {
-  const t = routeFormTexts.value;
-  const timeZones = new Set([route.time_zone, 'Etc/UTC', ...Intl.supportedValuesOf('timeZone')]);
-  timeZones.delete('UTC');
-  return (
-    <>
-      <SelectField
-        label={t.language}
-        hint={t.languageHint}
-        name="language"
-        value={route.language ?? ''}
-        options={[['', t.ofInstallation], ...languageOptions]}
-        onValueChange={(value) => change({ ...route, language: RESIDENT_LANGUAGES.find((each) => each === value) })}
-      />
-      <SelectField
-        label={t.timeZone}
-        name="time_zone"
-        value={route.time_zone}
-        options={[['UTC', t.ofInstallation], ...[...timeZones].sort().map((zone) => [zone, zone] as const)]}
-        onValueChange={(value) => change({ ...route, time_zone: value })}
-      />
-    </>
-  );
+const MINIMUMS = ['Minor', 'Moderate', 'Severe', 'Extreme'] as const satisfies readonly Severity[];
+const EARTHQUAKES = 'quakes';
+/** Kinds of rules that only the API can choose. */
+const OTHER_KINDS = 'other';
+
+function filterOf({ kinds, min_severity: minimum }: NotificationRoute): string {
+  if (kinds === undefined) return minimum ?? '';
+  return kinds.join() === 'quorum' && minimum === undefined ? EARTHQUAKES : OTHER_KINDS;
 }
 
-function RouteDrills({ route, change }: Omit<Props, 'choices'>) {
-  const t = routeFormTexts.value;
-  const getsExercises = route.status.includes('Exercise');
+function SeverityField({ route, choices, change }: RouteFieldProps) {
+  const { routes: t, severity } = texts.value;
+  const chosen = filterOf(route);
+  const options: SelectOption[] = [
+    ['', t.every],
+    ...MINIMUMS.map((minimum): SelectOption => [minimum, t.above(severity[minimum])]),
+  ];
+  if (showsSeismic.value || chosen === EARTHQUAKES) options.push([EARTHQUAKES, t.quakes]);
+  if (chosen === OTHER_KINDS) options.push([chosen, new RouteFormatter(route, choices, texts.value).filter()]);
+  const choose = (value: string): void => {
+    if (value === OTHER_KINDS) return;
+    const minimum = MINIMUMS.find((each) => each === value);
+    change({ ...route, min_severity: minimum, kinds: value === EARTHQUAKES ? ['quorum'] : undefined });
+  };
   return (
-    <div class="field">
-      <Checkbox
-        label={t.drills}
-        name="drills"
-        checked={getsExercises || route.drills === true}
-        disabled={getsExercises}
-        onToggle={(isChecked) => change({ ...route, drills: isChecked || undefined })}
-      />
-      <small>{t.drillsHint}</small>
-    </div>
+    <SelectField
+      label={routeFormTexts.value.severity}
+      name="min_severity"
+      value={chosen}
+      options={options.map(([value, text = '']) => [value, capitalise(text)])}
+      onValueChange={choose}
+    />
   );
 }

@@ -1,10 +1,10 @@
 /**
- * While a route is edited, its `to.people` can also hold email addresses. Saving replaces each by the username of an
+ * While a route is edited, its lists of people can also hold email addresses. Saving replaces each by the username of an
  * account, so that addresses stay encrypted and every recipient can unsubscribe and is named in the audit log.
  */
 import { accountsApi } from '../../../contracts/api/endpoints/accounts.ts';
 import type { Account } from '../../../contracts/api/sessions.ts';
-import type { NotificationRoute } from '../../../contracts/operations/routes.ts';
+import type { NotificationRoute, RouteRecipients } from '../../../contracts/operations/routes.ts';
 import { slugifyName } from '../../../core/text/slugify-name.ts';
 import { callApi } from '../../api/api.ts';
 import { currentUser } from '../../api/session.ts';
@@ -13,10 +13,18 @@ import { isEmailAddress } from './address-list.ts';
 export const findAccountByEmail = (accounts: readonly Account[], address: string): Account | undefined =>
   accounts.find(({ email }) => email?.toLowerCase() === address.toLowerCase());
 
-export const withPeople = (route: NotificationRoute, people: readonly string[]): NotificationRoute => ({
-  ...route,
-  to: { ...route.to, people: [...new Set(people)] },
-});
+/** The first recipients, and those of each escalation step. */
+export const audiencesOf = (route: NotificationRoute): readonly RouteRecipients[] =>
+  [route, ...route.escalation].map(({ to }) => to);
+
+export function mapPeople(
+  route: NotificationRoute,
+  map: (people: readonly string[]) => readonly string[],
+): NotificationRoute {
+  const mapAudience = (to: RouteRecipients): RouteRecipients => ({ ...to, people: [...new Set(map(to.people))] });
+  const escalation = route.escalation.map((step) => ({ ...step, to: mapAudience(step.to) }));
+  return { ...route, to: mapAudience(route.to), escalation };
+}
 
 /** The name itself, or with the lowest number that makes it unused. */
 export function unusedName(name: string, taken: readonly string[]): string {
@@ -31,7 +39,7 @@ export async function withAccountsForAddresses(
   known: readonly Account[],
 ): Promise<NotificationRoute> {
   const accounts = [...known];
-  const addViewer = async (email: string): Promise<Account> => {
+  const addViewer = async (email: string): Promise<void> => {
     const [localPart = ''] = email.split('@');
     const handle = unusedName(
       slugifyName(localPart).slice(0, 28),
@@ -39,15 +47,9 @@ export async function withAccountsForAddresses(
     );
     const zones = currentUser.value?.zones?.map(({ id }) => id) ?? null;
     const body = { handle, name: localPart, email, role: 'viewer', zones } as const;
-    const account = await callApi(accountsApi.add, { body });
-    accounts.push(account);
-    return account;
+    accounts.push(await callApi(accountsApi.add, { body }));
   };
-  const people: string[] = [];
-  for (const person of route.to.people) {
-    people.push(
-      isEmailAddress(person) ? (findAccountByEmail(accounts, person) ?? (await addViewer(person))).handle : person,
-    );
-  }
-  return withPeople(route, people);
+  const addresses = audiencesOf(route).flatMap(({ people }) => people.filter(isEmailAddress));
+  for (const address of addresses) if (findAccountByEmail(accounts, address) === undefined) await addViewer(address);
+  return mapPeople(route, (people) => people.map((person) => findAccountByEmail(accounts, person)?.handle ?? person));
 }

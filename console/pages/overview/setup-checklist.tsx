@@ -100,7 +100,7 @@ const MAX_TESTED_CHANNELS = 3;
 const testUnlessSiren = async (channel: Channel): Promise<string> =>
   isSirenChannel({ kind: channel.kind, preset: channel.settings.preset })
     ? texts.value.channels.sirenNotTested(channel.name)
-    : await sendChannelTest(channel);
+    : (await sendChannelTest(channel)).text;
 
 function TestStep({ setup, onSent }: { readonly setup: SetupProgress; readonly onSent: () => void }) {
   const t = setupTexts.value;

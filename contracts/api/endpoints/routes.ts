@@ -28,10 +28,14 @@ export const routesApi = {
     body: notificationRouteSchema,
     reply: routePreviewSchema,
   }),
-  coverage: operator('GET /v1/route-coverage', 'Get the hours in which each route notifies, and in which nobody is notified', {
-    query: routeCoverageQuerySchema,
-    reply: routeCoverageSchema,
-  }),
+  coverage: operator(
+    'GET /v1/route-coverage',
+    'Get the hours in which each route notifies, and in which nobody is notified',
+    {
+      query: routeCoverageQuerySchema,
+      reply: routeCoverageSchema,
+    },
+  ),
   get: operator('GET /v1/routes/:id', 'Get a notification route', {
     params,
     reply: routeListItemSchema,

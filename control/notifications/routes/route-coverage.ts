@@ -1,4 +1,5 @@
 import type { RouteCoverage } from '../../../contracts/api/notifications.ts';
+import { distinctRuleTitles } from '../../../core/detection/rules/rule-titles.ts';
 import { findCoverage } from '../../../core/health/route-coverage.ts';
 import type { Span } from '../../../core/health/week-minutes.ts';
 import { successResult } from '../../../core/result.ts';
@@ -39,9 +40,11 @@ export async function findRouteCoverage(
     },
     { fromMs: toWholeMinute(from), toMs: toWholeMinute(to) },
   );
-  const titles = distinctRuleTitles(model.registry.rules, String);
+  const titles = distinctRuleTitles(model.registry.rules);
   return successResult({
-    routes: [...coverage.routes].flatMap(([id, spans]) => (spans.length === 0 ? [] : { id, spans: toTimestamps(spans) })),
+    routes: [...coverage.routes].flatMap(([id, spans]) =>
+      spans.length === 0 ? [] : { id, spans: toTimestamps(spans) },
+    ),
     nobody: toTimestamps(coverage.nobody),
     partly: toTimestamps(coverage.partly),
     partly_rules: coverage.partlyRules.map(({ id }) => titles.get(id) ?? id),

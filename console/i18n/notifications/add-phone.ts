@@ -1,0 +1,78 @@
+import { computed } from '@preact/signals';
+import { language } from '../texts.ts';
+
+const en = {
+  title: 'Add a phone',
+  other: 'Webhook and other channels',
+  chooseApp: 'Choose an app',
+  connect: {
+    ntfy: 'Subscribe in the ntfy app',
+    telegram: 'Connect a bot',
+    email: 'Enter your mail server',
+    slack: 'Connect a Slack channel',
+  },
+  about: {
+    telegram:
+      'Create a bot with @BotFather in Telegram, and send it a message. Alerts pass through Telegram’s servers.',
+    email: 'Put your own address under Recipients.',
+    slack: 'Create an incoming webhook in Slack, and paste its URL. Alerts pass through Slack’s servers.',
+  },
+  ntfy: {
+    about: 'ntfy is a free app for Android and iPhone, and needs no account.',
+    subscribe: 'Install ntfy. On Android, scan the code. On an iPhone, add the topic below in the app.',
+    qrCode: 'QR code that subscribes the Android app to the topic',
+    server: 'ntfy server',
+    passesThrough: (host: string) =>
+      `Messages pass through ${host}. Keep the topic private: whoever knows it can read and acknowledge your alerts.`,
+    badServer: 'Enter the server’s address, such as https://ntfy.sh.',
+    localOnly: 'The Acknowledge button works only if the phone can reach Telltale.',
+    localOnlyLink: 'How to allow that',
+    shownOnce: 'The topic is not shown again after you leave this form.',
+  },
+  save: 'Save and test',
+  myPhone: 'My phone',
+  useForAll: 'Use for all alerts and health notices',
+  useForAlerts: 'Use for all alerts of your sites',
+  addAndTest: 'Add and send a test',
+  testAgain: 'Save and test again',
+  preview: { title: 'Preview', latest: 'Your latest alerts, in ntfy', test: 'The test message, in ntfy' },
+};
+
+const es: typeof en = {
+  title: 'Añadir un teléfono',
+  other: 'Webhook y otros canales',
+  chooseApp: 'Elija una app',
+  connect: {
+    ntfy: 'Suscríbase en la app ntfy',
+    telegram: 'Conecte un bot',
+    email: 'Indique su servidor de correo',
+    slack: 'Conecte un canal de Slack',
+  },
+  about: {
+    telegram:
+      'Cree un bot con @BotFather en Telegram y envíele un mensaje. Las alertas pasan por los servidores de Telegram.',
+    email: 'Escriba su propia dirección en Destinatarios.',
+    slack: 'Cree un webhook entrante en Slack y pegue su URL. Las alertas pasan por los servidores de Slack.',
+  },
+  ntfy: {
+    about: 'ntfy es una app gratuita para Android y iPhone, y no requiere cuenta.',
+    subscribe: 'Instale ntfy. En Android, escanee el código. En un iPhone, añada en la app el tema de abajo.',
+    qrCode: 'Código QR que suscribe la app de Android al tema',
+    server: 'Servidor de ntfy',
+    passesThrough: (host) =>
+      `Los mensajes pasan por ${host}. No comparta el tema: quien lo conozca puede leer y reconocer sus alertas.`,
+    badServer: 'Escriba la dirección del servidor, como https://ntfy.sh.',
+    localOnly: 'El botón Reconocer solo funciona si el teléfono puede conectarse a Telltale.',
+    localOnlyLink: 'Cómo permitirlo',
+    shownOnce: 'El tema no se vuelve a mostrar al salir de este formulario.',
+  },
+  save: 'Guarde y pruebe',
+  myPhone: 'Mi teléfono',
+  useForAll: 'Usar para todas las alertas y los avisos de estado',
+  useForAlerts: 'Usar para todas las alertas de sus sitios',
+  addAndTest: 'Añadir y enviar una prueba',
+  testAgain: 'Guardar y volver a probar',
+  preview: { title: 'Vista previa', latest: 'Sus últimas alertas, en ntfy', test: 'El mensaje de prueba, en ntfy' },
+};
+
+export const addPhoneTexts = computed(() => ({ en, es })[language.value]);

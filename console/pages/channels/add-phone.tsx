@@ -1,0 +1,134 @@
+import type { ComponentChildren } from 'preact';
+import { useState } from 'preact/hooks';
+import { hasGlobalRole } from '../../api/permissions.ts';
+import { Checkbox, Form, TextField } from '../../components/form.tsx';
+import { Icon } from '../../components/icon.tsx';
+import { Panel } from '../../components/layout.tsx';
+import { addPhoneTexts } from '../../i18n/notifications/add-phone.ts';
+import { texts } from '../../i18n/texts.ts';
+import { ChannelFields } from './channel-fields.tsx';
+import { channelLookOf } from './channel-look.ts';
+import { NtfySetup } from './ntfy-setup.tsx';
+import { PHONE_APPS, usePhoneSetup, type PhoneApp, type PhoneSetupContext } from './use-phone-setup.ts';
+import './add-phone.css';
+
+interface AddPhoneProps extends PhoneSetupContext {
+  /** Opens the form for every kind of channel. */
+  readonly addOther: () => void;
+}
+
+export function AddPhone({ addOther, ...context }: AddPhoneProps) {
+  const t = addPhoneTexts.value;
+  const [chosen, choose] = useState<PhoneApp>();
+  const renderApp = (app: PhoneApp) => {
+    const { name, icon } = channelLookOf(app);
+    return (
+      <button
+        key={app.id}
+        class="btn"
+        aria-pressed={app === chosen}
+        onClick={() => choose(app === chosen ? undefined : app)}
+      >
+        <Icon name={icon} /> {name}
+      </button>
+    );
+  };
+  return (
+    <Panel
+      title={t.title}
+      aside={
+        <button class="link" onClick={addOther}>
+          {t.other}
+        </button>
+      }
+    >
+      <div class={chosen ? 'add-phone is-open' : 'add-phone'}>
+        <Step number={1} title={t.chooseApp}>
+          <div class="apps">{PHONE_APPS.map(renderApp)}</div>
+          {(chosen === undefined || chosen.id === 'ntfy') && <p class="small soft">{t.ntfy.about}</p>}
+        </Step>
+        {chosen && <AppSteps key={chosen.id} app={chosen} context={context} close={() => choose(undefined)} />}
+      </div>
+    </Panel>
+  );
+}
+
+interface StepsProps {
+  readonly app: PhoneApp;
+  readonly context: PhoneSetupContext;
+  readonly close: () => void;
+}
+
+function AppSteps({ app, context, close }: StepsProps) {
+  const t = addPhoneTexts.value;
+  const { submit, isBusy, isSaved, outcome, error, fieldErrors } = usePhoneSetup(app, context);
+  const [defaultName] = useState(() => {
+    const name = app.id === 'ntfy' ? t.myPhone : channelLookOf(app).name;
+    const count = context.channels.filter((channel) => channel.name.startsWith(name)).length;
+    return count === 0 ? name : `${name} ${count + 1}`;
+  });
+  return (
+    <Form onSubmit={submit}>
+      <Step number={2} title={t.connect[app.id]}>
+        {app.id === 'ntfy' ? (
+          <NtfySetup error={fieldErrors.get('url')} />
+        ) : (
+          <>
+            <p class="small soft">{t.about[app.id]}</p>
+            <ChannelFields kind={app.kind} settings={undefined} only={app.fields} errors={fieldErrors} />
+          </>
+        )}
+      </Step>
+      <Step number={3} title={t.save}>
+        <TextField
+          label={texts.value.channels.nameLabel}
+          name="name"
+          required
+          maxLength={100}
+          autocomplete="off"
+          defaultValue={defaultName}
+          error={fieldErrors.get('name')}
+        />
+        <Checkbox
+          label={hasGlobalRole('admin') ? t.useForAll : t.useForAlerts}
+          name="use_for_all"
+          defaultChecked
+          disabled={isSaved}
+        />
+        <button class={outcome?.isSent ? 'btn' : 'btn main'} disabled={isBusy}>
+          {isSaved ? t.testAgain : t.addAndTest}
+        </button>
+        <p role="status" class={error === undefined && outcome?.isSent !== false ? undefined : 'field-error'}>
+          {isBusy ? texts.value.channels.sendingTest : (error ?? outcome?.text)}
+        </p>
+        {isSaved && (
+          <>
+            {app.id === 'ntfy' && <p class="small soft">{t.ntfy.shownOnce}</p>}
+            <button type="button" class={outcome?.isSent ? 'btn main' : 'btn'} onClick={close}>
+              {texts.value.channels.done}
+            </button>
+          </>
+        )}
+      </Step>
+    </Form>
+  );
+}
+
+function Step({
+  number,
+  title,
+  children,
+}: {
+  readonly number: number;
+  readonly title: string;
+  readonly children: ComponentChildren;
+}) {
+  return (
+    <div class="phone-step">
+      <h3>
+        <span aria-hidden="true">{number}</span> {title}
+      </h3>
+      {children}
+    </div>
+  );
+}
