@@ -141,7 +141,7 @@ const spansSchema = z.array(z.object({ from: timestampSchema, to: timestampSchem
 
 /** Response of `GET /v1/route-coverage`: when real alerts notify somebody at once, with the present routes. */
 export const routeCoverageSchema = z.object({
-  /** The routes that reach somebody, with their hours. Daily summaries do not count. */
+  /** Each route's hours. They are empty if it is disabled, reaches nobody, or sends only a daily summary. */
   routes: z.array(z.object({ id: z.string(), spans: spansSchema })),
   /** When none of them is on duty. */
   nobody: spansSchema,

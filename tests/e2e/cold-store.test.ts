@@ -185,7 +185,7 @@ test('a cold store is set up and run from the browser', async (t) => {
   await shows(page, '2 of 5 done');
   await click(page, 'Add a channel');
   await shows(page, 'No channels yet');
-  await click(page, 'Add a channel');
+  await click(page, 'Webhook and other channels');
   await fill(page, 'Server', '127.0.0.1');
   await fill(page, 'Port', String(mailServer.port));
   await choose(page, 'Encryption', 'None');

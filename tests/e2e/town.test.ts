@@ -98,7 +98,7 @@ async function placeStations(page: Page, ingestPort: number): Promise<Station[]>
   await click(page, 'Continue');
   await shows(page, '0 of 4 done');
   await click(page, 'Add a device');
-  await choose(page, 'Measures', 'Ground motion');
+  await click(page, 'Ground motion');
   const stations: Station[] = [];
   for (const [index, site] of SITES.entries()) {
     const name = `Station ${index + 1}`;
@@ -155,7 +155,7 @@ async function enableDetection(page: Page): Promise<void> {
 async function emailWardens(page: Page, mailServer: MailServer): Promise<void> {
   await click(page, 'Notifications');
   await shows(page, 'No channels yet');
-  await click(page, 'Add a channel');
+  await click(page, 'Webhook and other channels');
   await fill(page, 'Server', '127.0.0.1');
   await fill(page, 'Port', String(mailServer.port));
   await choose(page, 'Encryption', 'None');

@@ -89,7 +89,8 @@ export const notifications = {
     saveAndTest: 'Save and send test',
     removeSecret: 'Remove the stored value',
     healthNotices: 'Send health notices here, such as when detection stops',
-    fieldError: (detail: string) => `This ${detail}.`,
+    fieldError: (detail: string) =>
+      /^(is|has|must|needs) /.test(detail) ? `This ${detail}.` : `Not accepted: ${detail}.`,
     entryError: (position: number, detail: string) => `Entry ${position} ${detail}.`,
     checkFields: 'Not saved. Correct the marked fields.',
   },

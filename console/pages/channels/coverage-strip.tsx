@@ -35,11 +35,13 @@ export function CoverageStrip({ coverage, names, cover }: StripProps) {
             day === dayAt(minute) ? <b key={day}>{t.today}</b> : <span key={day}>{texts.value.routes.days[day]}</span>,
           )}
         </div>
-        {[...routes].map(([id, ranges]) => (
-          <Lane key={id} ranges={ranges}>
-            {names.get(id) ?? id}
-          </Lane>
-        ))}
+        {[...routes]
+          .filter(([, ranges]) => ranges.length > 0)
+          .map(([id, ranges]) => (
+            <Lane key={id} ranges={ranges}>
+              {names.get(id) ?? id}
+            </Lane>
+          ))}
         {partly.length > 0 && (
           <Lane ranges={partly} gap="partly">
             {t.partly}

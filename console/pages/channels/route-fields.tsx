@@ -22,8 +22,8 @@ export function RouteFields(props: RouteFieldProps) {
   return (
     <div class="route-fields">
       <RecipientFields {...props} />
-      <AlertFields {...props} />
       <ScheduleFields {...props} />
+      <AlertFields {...props} />
       {props.route.summary_at === undefined && <EscalationFields {...props} />}
       <RouteOptions {...props} />
     </div>

@@ -86,6 +86,8 @@ export function RouteRow({ route: listed, choices, coverage, reload }: RowProps)
   const name = saved.name || defaultRouteName(saved, choices);
   const channel = choices.channels.find((each) => each.id === saved.channels[0]);
   const findings = health.value?.findings.filter(({ subject }) => subject?.type === 'route' && subject.id === id) ?? [];
+  const isMeantToNotify = !isDisabled && saved.summary_at === undefined && saved.status.includes('Actual');
+  const isSilent = isMeantToNotify && coverage?.routes.get(id)?.length === 0;
   const details = [
     `${t.alerts(alerts)} ${t.matchPeriodSuffix}`,
     saved.schedule && coverage && describeDuty(coverage, id),
@@ -105,6 +107,7 @@ export function RouteRow({ route: listed, choices, coverage, reload }: RowProps)
               {capitalise(title)}: {cause}; {fix}.
             </p>
           ))}
+        {isSilent && findings.length === 0 && <p class="route-warning">{coverageTexts.value.reachesNobody}</p>}
         {isShared && <p class="small soft">{texts.value.channels.shared}</p>}
         {withoutEmail.length > 0 && <p class="small soft">{t.unsubscribed(withoutEmail.join(', '))}</p>}
       </div>

@@ -9,7 +9,7 @@ import { navigate } from '../../app/router.ts';
 import { BehindMore } from '../../components/behind-more.tsx';
 import { CopyableCode } from '../../components/copyable-code.tsx';
 import { CaseWarnings } from '../../components/case-warnings.tsx';
-import { Form, SelectField, TextField } from '../../components/form.tsx';
+import { Form, TextField } from '../../components/form.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
 import { SiteField } from '../../components/site-field.tsx';
@@ -153,16 +153,20 @@ export function AddDeviceDrawer({ onAdded }: { readonly onAdded: () => void }) {
             onBlur={() => setIdEdited(isIdEdited && draft.id !== '')}
           />
           {!isPhone && (
-            <SelectField
-              label={lifeCycle.measures}
-              hint={isMotion ? lifeCycle.oneVote : lifeCycle.measuresHint}
-              value={quantity}
-              options={QUANTITIES.map((each) => [each, lifeCycle.quantities[each]])}
-              onValueChange={(value) => {
-                setQuantity(value as Quantity);
-                if (method === 'esp32') setMethod('here');
-              }}
-            />
+            <div class="field">
+              {lifeCycle.measures}
+              <SegmentedControl
+                className="quantities"
+                label={lifeCycle.measures}
+                value={quantity}
+                choices={QUANTITIES.map((each) => ({ value: each, text: lifeCycle.quantities[each] }))}
+                onChange={(value) => {
+                  setQuantity(value);
+                  if (method === 'esp32') setMethod('here');
+                }}
+              />
+              <small>{isMotion ? lifeCycle.oneVote : lifeCycle.measuresHint}</small>
+            </div>
           )}
           <SiteField value={draft.site} onChange={(site) => edit({ site })} />
           <BehindMore unless={isMotion} label={lifeCycle.moreFields}>

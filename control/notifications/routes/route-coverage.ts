@@ -42,9 +42,7 @@ export async function findRouteCoverage(
   );
   const titles = distinctRuleTitles(model.registry.rules);
   return successResult({
-    routes: [...coverage.routes].flatMap(([id, spans]) =>
-      spans.length === 0 ? [] : { id, spans: toTimestamps(spans) },
-    ),
+    routes: [...coverage.routes].map(([id, spans]) => ({ id, spans: toTimestamps(spans) })),
     nobody: toTimestamps(coverage.nobody),
     partly: toTimestamps(coverage.partly),
     partly_rules: coverage.partlyRules.map(({ id }) => titles.get(id) ?? id),

@@ -5,10 +5,20 @@ import { createSignInLink } from '../../../control/identity/accounts/create-sign
 import { loadChannels } from '../../../control/notifications/channels/stored-channel.ts';
 import { says, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
 import { PROVIDERS, startProvider } from '../../support/channels/providers.ts';
-import { assertForEverybody, holdLoads, openConsoleBrowser, press, textOf } from '../../support/console-browser.ts';
+import {
+  assertForEverybody,
+  click,
+  fill,
+  holdLoads,
+  openConsoleBrowser,
+  press,
+  shows,
+  textOf,
+} from '../../support/console-browser.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { HookReceiver } from '../../support/hook-receiver.ts';
 import { MailServer } from '../../../testbed/stack/mail-server.ts';
+import { headerOf } from '../../support/mail-parts.ts';
 import { startMosquitto } from '../../support/mosquitto.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';
 
@@ -62,7 +72,7 @@ for (const name of ['telegram', 'pushover', 'pagerduty', 'twilio', 'fcm', 'home-
   test(`a ${name} channel is created, edited, tested and deleted in the console`, async () => {
     await using server = await startProvider(PROVIDERS[name]);
     const { kind, ...fields } = PROVIDERS[name].channel(server.url) as { kind: string };
-    await press(page, 'Add a channel');
+    await press(page, 'Webhook and other channels');
     await page.waitForSelector('dialog select');
     await page.select('dialog select', kind);
     await save({ ...fields, name });
@@ -85,9 +95,9 @@ for (const name of ['telegram', 'pushover', 'pagerduty', 'twilio', 'fcm', 'home-
   });
 }
 
-test('an MQTT channel is created and edited in the console, and keeps its password', async () => {
+test('an MQTT channel is created and edited in the console, and keeps its password until it is removed', async () => {
   await using broker = await startMosquitto();
-  await press(page, 'Add a channel');
+  await press(page, 'Webhook and other channels');
   await page.waitForSelector('dialog select');
   await page.select('dialog select', 'mqtt');
   await save({ url: broker.url, name: 'Siren', user: 'town', password: 'secret', concurrency: 3 });
@@ -103,6 +113,10 @@ test('an MQTT channel is created and edited in the console, and keeps its passwo
     await save({ topic: 'town' });
     assert.equal((await stored())['concurrency'], 1, 'an edit made before the list has reloaded keeps the last one');
   }
+  await press(page, 'Siren');
+  await click(page, 'Remove the stored value');
+  await save({});
+  assert.equal((await stored())['password'], null);
   await press(page, 'Sound for 3 s');
   await says(page, 'Test delivered via Siren');
   await remove('Siren');
@@ -110,7 +124,7 @@ test('an MQTT channel is created and edited in the console, and keeps its passwo
 
 test('a relay is added with a pinned certificate and without a signing secret, and the pin can be removed', async () => {
   await using relay = await new HookReceiver().start();
-  await press(page, 'Add a channel');
+  await press(page, 'Webhook and other channels');
   await page.waitForSelector('dialog select');
   await page.select('dialog select', 'webhook');
   await page.waitForSelector('dialog [name=preset]');
@@ -139,4 +153,29 @@ test('editing the recipients of a mail server keeps its OAuth secret', async () 
   const { to, oauth: kept } = await stored();
   assert.deepEqual([to, kept], [[], oauth]);
   await remove('Mail');
+});
+
+test('errors appear at their fields, and an admin without an address is asked for one before the test', async () => {
+  await using server = await new MailServer().start();
+  await platform.stores.database.query('UPDATE accounts SET email_sealed = NULL, email_hash = NULL');
+  await page.reload();
+  await press(page, 'Webhook and other channels');
+  await fill(page, 'Server', '127.0.0.1');
+  await fill(page, 'From address', 'telltale');
+  await fill(page, 'Recipients', 'desk@example.org desk');
+  await press(page, 'Save');
+  await shows(page, 'This is not an email address', 'label:has([name=from][aria-invalid])');
+  await shows(page, 'Entry 2 is not an email address', 'label:has([name=to][aria-invalid])');
+  await shows(page, /^Not saved. Correct the marked fields.$/, 'dialog [role=alert]');
+  await save({ from: 'telltale@example.org', to: '', port: server.port, security: 'none' });
+  await says(page, 'The channel is not tested yet');
+
+  await press(page, 'Send test');
+  await fill(page, 'Your email address', 'boss@example.org');
+  await press(page, 'Save and send test');
+  await says(page, '1 channel is working');
+  assert.deepEqual(
+    server.mails.filter((mail) => /test/i.test(headerOf(mail, 'subject'))).map((mail) => headerOf(mail, 'to')),
+    ['boss@example.org'],
+  );
 });

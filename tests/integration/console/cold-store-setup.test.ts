@@ -180,9 +180,11 @@ test('two colleagues are emailed about the fridges, acknowledge from the email, 
       body: JSON.stringify({ token: link.split('=')[1] }),
     });
 
+  await press(page, 'Edit');
   await press(page, 'Disable');
   await says(page, 'Disabled: this route sends no new alerts');
   assert.equal((await acknowledge(ana)).status, 404);
+  await press(page, 'Edit');
   await press(page, 'Enable');
   await page.waitForSelector('.route .disabled', { hidden: true });
   assert.equal((await acknowledge(ana.replace(`=${alertId}`, '=other'))).status, 404);

@@ -351,7 +351,7 @@ test('the search finds pages, sites and devices, and opens them by keyboard', as
     await page.waitForSelector('.search-dialog', { hidden: true });
     assert.equal(page.url(), api.url + address);
   };
-  await search('ntfy', /^Channels and routes Page · Notifications 1 result$/);
+  await search('ntfy', /^Notifications Page · Notifications 1 result$/);
   await opens('/settings/channels');
   await search('temperat', /Temperature Chart of \d devices/);
   await page.keyboard.press('Escape');

@@ -4,7 +4,7 @@ import type { Page } from 'puppeteer-core';
 import { createSignInLink } from '../../../control/identity/accounts/create-sign-in-link.ts';
 import { PasswordHasher } from '../../../platform/crypto/password-hashes.ts';
 import { says, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
-import { clickOn, openConsoleBrowser, press } from '../../support/console-browser.ts';
+import { choose, clickOn, openConsoleBrowser, press } from '../../support/console-browser.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { eventually } from '../../support/eventually.ts';
 import { MailServer } from '../../../testbed/stack/mail-server.ts';
@@ -52,9 +52,11 @@ test('all-clears are on for a new route, can be turned off, and stay off through
     await eventually(async () => assert.deepEqual(await query('SELECT all_clear, version FROM routes'), [expected]));
     await page.waitForSelector('.route:not(.changed)');
   };
+  await press(page, 'Edit');
   await clickOn(page, 'input[name=all_clear]:checked');
   await saved({ all_clear: false, version: 2 });
-  await page.select('.route select', 'Minor');
+  await press(page, 'Edit');
+  await choose(page, 'Severity', 'Minor');
   await saved({ all_clear: false, version: 3 });
 });
 

@@ -3,8 +3,18 @@ import { after, before, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
 import { createSignInLink } from '../../../control/identity/accounts/create-sign-in-link.ts';
 import { changeRoute } from '../../../control/notifications/routes/change-routes.ts';
-import { says, visibleText, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
-import { assertForEverybody, openConsoleBrowser, press, shows, stallRequests } from '../../support/console-browser.ts';
+import { loadRoutes } from '../../../control/notifications/routes/stored-route.ts';
+import { says, visibleText, visibleTexts, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
+import {
+  assertForEverybody,
+  choose,
+  click,
+  fill,
+  openConsoleBrowser,
+  press,
+  shows,
+  stallRequests,
+} from '../../support/console-browser.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { eventually } from '../../support/eventually.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';
@@ -38,36 +48,66 @@ test('a new route is a draft until it is saved', async () => {
   assert.deepEqual(await query('SELECT id FROM routes'), []);
 
   await press(page, 'Add a route');
-  await page.waitForSelector('.route select');
-  await page.select('.route select', 'Extreme');
+  await choose(page, 'Severity', 'Extreme');
   await page.select('.route [name=min_intensity]', '5');
   assert.deepEqual(await query('SELECT id FROM routes'), []);
   await press(page, 'Save');
-  await page.waitForSelector('.route:not(.changed)');
-  assert.equal(await page.evaluate(`document.querySelector('.route select').value`), 'Extreme');
-  assert.equal(await page.evaluate(`document.querySelector('.route [name=min_intensity]').value`), '5');
+  await shows(page, 'Extreme or higher alerts', '.route:not(.changed)');
   assert.deepEqual(await query('SELECT all_clear, min_intensity, version FROM routes'), [
     { all_clear: true, min_intensity: 5, version: 1 },
   ]);
 });
 
-/** Each route's sentence as displayed: a select contributes only its selected option. */
-const SENTENCES = `[...document.querySelectorAll('.route .sentence')].map((sentence) => [...sentence.childNodes]
-  .map((node) => node.nodeName !== 'SELECT' ? node.textContent : node.matches('.compact') ? '' : node.selectedOptions[0].text)
-  .join('').replaceAll(/\\s+/g, ' ').trim())`;
+async function setTime(index: number, time: string): Promise<void> {
+  await page.evaluate(`{
+    const input = document.querySelectorAll('.route-part [type=time]')[${index}];
+    input.value = '${time}';
+    input.dispatchEvent(new Event('input'));
+  }`);
+}
 
-const ANY = 'Every alert in all zones, at any time,';
+test('a route takes its own hours, reminders and escalation, and one button covers the hours that are left', async () => {
+  await press(page, 'Edit');
+  await press(page, 'Choose hours and days');
+  await shows(page, 'Mon to Fri from 08:00 to 18:00', '.sentence');
+  await setTime(0, '18:00');
+  await shows(page, 'Choose a different time.', 'label:has([aria-invalid])');
+  await press(page, 'Save');
+  await setTime(1, '08:00');
+  await shows(page, 'Mon to Fri from 18:00 to 08:00', '.sentence');
+  await press(page, 'Add more hours');
+  await press(page, 'Add an escalation step');
+  await fill(page, 'Escalate after', '7');
+  await shows(page, 'within 7 min', '.sentence');
+  await fill(page, 'Remind every', '20');
+  await shows(page, 'Reminders every 20 min', '.sentence');
+  await assertForEverybody(page);
+  await press(page, 'Save');
+  await says(page, 'Nobody is notified for 58 h a week');
+  const [saved] = await loadRoutes(platform.stores.database);
+  assert.deepEqual(
+    [saved?.version, saved?.route.remind_every_s, saved?.route.escalation],
+    [2, 1200, [{ after_s: 420, to: { people: [], roles: ['admin'] } }]],
+  );
+  await shows(page, 'Nobody is notified Mon from 00:00 to 18:00 and Tue to Fri from 08:00 to 18:00.', '.uncovered');
+
+  await click(page, 'Cover these hours');
+  await press(page, 'Save');
+  await says(page, 'Somebody is notified at every hour');
+});
+
+const ANY = 'of every alert in all sites, at any time.';
 const ANA = { people: ['ana'] };
 const CASES: readonly (readonly [route: object, sentence: string])[] = [
-  [{ name: 'Town siren', channels: ['siren'] }, `${ANY} by Siren. No escalation.`],
+  [{ name: 'Town siren', channels: ['siren'] }, `Notify Siren ${ANY}`],
   [
     { min_severity: 'Severe', rules: ['river', 'quake'], to: ANA, channels: ['mail', 'desk'], remind_every_s: 600 },
-    'Severe and above from rule river or quake in all zones, at any time, to Ana Ruiz by Mail, then Desk if that fails. ' +
-      'No escalation. Reminders every 10 min until acknowledged. Messages by Desk go to the channel’s own recipients.',
+    'Notify Ana Ruiz by Mail of Severe or higher alerts from rule river or quake in all sites, at any time. ' +
+      'If Mail fails, Desk is used. Reminders every 10 min until acknowledged. Messages by Desk go to the channel’s own recipients.',
   ],
   [
     { channels: ['desk', 'siren'], every_channel: true, escalation: [{ after_s: 100, to: ANA, channels: ['mail'] }] },
-    `${ANY} by Desk and Siren. Escalate after 100 s to Ana Ruiz by Mail, unless acknowledged.`,
+    `Notify Desk and Siren ${ANY} If nobody acknowledges within 100 s, notify Ana Ruiz by Mail.`,
   ],
   [
     {
@@ -85,16 +125,16 @@ const CASES: readonly (readonly [route: object, sentence: string])[] = [
         { after_s: 300, to: { people: ['ana'], roles: ['admin'] } },
       ],
     },
-    'Every alert in all zones, Mon to Fri from 18:00 to 08:00 and Sat, Sun all day (Europe/Rome), to operators and admins by Mail. ' +
-      'Escalate after 5 min to Ana Ruiz and all admins; after 1 h by Siren, unless acknowledged.',
+    'Notify operators and admins by Mail of every alert in all sites, Mon to Fri from 18:00 to 08:00 and Sat, Sun all day (Europe/Rome). ' +
+      'If nobody acknowledges within 5 min, notify Ana Ruiz and all admins by Mail. If nobody acknowledges within 1 h, notify Siren.',
   ],
   [
     { to: ANA, channels: ['mail'], summary_at: '08:00', remind_every_s: 600, status: ['Exercise'] },
-    `${ANY} to Ana Ruiz by Mail. Sent as a daily summary at 08:00 (UTC), without escalation or reminders. Applies only to exercises.`,
+    `Notify Ana Ruiz by Mail ${ANY} Sent as a daily summary at 08:00 (UTC), without escalation or reminders. Applies only to exercises.`,
   ],
   [
     { channels: ['mail', 'siren'] },
-    `${ANY} to the channel’s recipients by Mail, then Siren if that fails. No escalation. Skips Mail, because the route names no recipients.`,
+    `Notify the channel’s recipients by Mail ${ANY} If Mail fails, Siren is used. Skips Mail, because the route names no recipients.`,
   ],
 ];
 
@@ -108,7 +148,7 @@ test('stored routes are described accurately, with their name and a marker if di
   await page.reload();
   await says(page, 'Town siren Disabled: this route sends no new alerts');
   const expected = CASES.map(([, sentence]) => sentence).toSorted();
-  await eventually(async () => assert.deepEqual(((await page.evaluate(SENTENCES)) as string[]).toSorted(), expected));
+  await eventually(async () => assert.deepEqual((await visibleTexts(page, '.route .sentence')).toSorted(), expected));
   await assertForEverybody(page);
 });
 
@@ -118,12 +158,12 @@ test('a slow page neither says that there are no routes, nor starts one without 
     const untilStalled = await stallRequests(slow, path);
     await slow.goto(page.url());
     await untilStalled();
-    await says(slow, 'Add a channel');
+    await says(slow, 'Add a phone');
     await says(slow, 'Siren');
     return slow;
   };
   const withoutRoutes = await openWithout('/v1/routes');
-  assert.doesNotMatch(await visibleText(withoutRoutes), /No notification routes/);
+  assert.doesNotMatch(await visibleText(withoutRoutes), /No routes yet/);
   const withoutAccounts = await openWithout('/v1/accounts');
   await shows(withoutAccounts, 'Add a route', 'button:disabled');
 });

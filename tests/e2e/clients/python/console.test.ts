@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execFileSync } from 'node:child_process';
 import { appendFile, mkdir, readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -14,28 +13,8 @@ import {
   shows,
   textOf,
 } from '../../../support/console-browser.ts';
+import { paste } from '../../../support/paste.ts';
 import { startPlatform } from '../../../support/platform.ts';
-
-/** Runs the commands as if pasted into a terminal. Disposing of the result ends them. */
-function paste(commands: string, home: string): AsyncDisposable & { readonly output: () => string } {
-  const shell = spawn('bash', {
-    cwd: home,
-    env: { PATH: process.env['PATH'], HOME: home },
-    detached: true,
-    stdio: ['pipe', 'pipe', 'inherit'],
-  });
-  const closed = once(shell, 'close');
-  shell.stdin.end(commands);
-  let output = '';
-  shell.stdout.on('data', (chunk) => (output += String(chunk)));
-  return {
-    output: () => output,
-    async [Symbol.asyncDispose]() {
-      if (shell.pid !== undefined && shell.exitCode === null) process.kill(-shell.pid);
-      await closed;
-    },
-  };
-}
 
 test('one paste from the console leads to an alert, and works again for replaced hardware', async () => {
   await using platform = await startPlatform();
