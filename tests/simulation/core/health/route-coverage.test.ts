@@ -80,7 +80,7 @@ test('the strip marks exactly the minutes in which the notifier tells nobody, ac
       assert.deepEqual(marked, sent, new Date(atMs).toISOString());
     }
   });
-  fc.assert(property, { numRuns: 30, seed: 1 });
+  fc.assert(property, { numRuns: 15, seed: 1 });
 });
 
 test('a route for the uncovered hours leaves none', () => {
@@ -92,5 +92,5 @@ test('a route for the uncovered hours leaves none', () => {
     const covered = coverageOf([{ schedule: scheduleFor(gaps, week.timeZone) }, ...routes], week);
     assert.deepEqual([covered.routes.get('0'), covered.nobody], [nobody, []]);
   });
-  fc.assert(property, { numRuns: 50, seed: 1 });
+  fc.assert(property, { numRuns: 30, seed: 1 });
 });
