@@ -21,7 +21,7 @@ export const startedMsOfIncident = ({ alerts }: Incident): number =>
   Math.min(...alerts.map((alert) => Date.parse(alertStartedAt(alert))));
 
 /** Undefined while the incident is active. */
-export function endedMsOfIncident({ newest }: Incident): number | undefined {
+function endedMsOfIncident({ newest }: Incident): number | undefined {
   const endedAt = periodOf(newest)?.ended_at ?? newest.ended_at;
   return endedAt === null ? undefined : Date.parse(endedAt);
 }

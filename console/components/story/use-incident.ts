@@ -34,7 +34,7 @@ async function loadOtherAlerts(id: string, incident: string | undefined, signal:
   return await Promise.all(others.map((each) => callApi(alertsApi.get, { params: { id: each.id }, signal })));
 }
 
-export interface LoadedIncident {
+interface LoadedIncident {
   /** The alert that was asked for. */
   readonly details: AsyncResource<AlertDetails>;
   /** Undefined until that alert has loaded. The others of its incident may follow later. */
