@@ -76,9 +76,8 @@ test(
     await page.keyboard.type('50');
     await press(page, 'Save limit');
     await shows(page, 'Limit saved');
-    // The panel stays open to say that nobody would be notified.
-    await clickOn(page, '.value-notified a');
 
+    await click(page, 'Notifications');
     await shows(page, 'No channels yet');
     const beforePhone = await countClicks();
     await press(page, 'ntfy');
