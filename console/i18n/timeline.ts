@@ -36,7 +36,7 @@ const en = {
     over: (count: number): string => (count === 1 ? 'now over' : 'all over'),
     stillActive: (count: number) => `${count} still active`,
     when: (time: string, duration: string) => `from ${time}, for ${duration}`,
-    dismiss: 'Dismiss',
+    dismiss: 'Hide this summary',
   },
 };
 
@@ -74,7 +74,7 @@ const es: typeof en = {
     over: (count) => (count === 1 ? 'ya terminada' : 'todas terminadas'),
     stillActive: (count) => `${count} aún ${plural(count, 'activa', 'activas')}`,
     when: (time, duration) => `desde ${time}, durante ${duration}`,
-    dismiss: 'Descartar',
+    dismiss: 'Ocultar este resumen',
   },
 };
 

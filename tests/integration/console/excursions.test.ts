@@ -219,6 +219,19 @@ test('Home leads to the timeline, whose bar tells its story and whose period car
   await clickOn(page, '.lane-name[href^="/devices/north-1"]');
   assert.equal(new URL((await readings).url()).searchParams.get('to'), zoomed);
 
+  await press(page, 'Custom…');
+  const setStart = async (value: string) => {
+    await page.evaluate(`Object.assign(document.querySelector('dialog[open] input'), { value: '${value}' })
+      .dispatchEvent(new Event('input'))`);
+    await clickOn(page, 'dialog[open] .btn.main');
+  };
+  await setStart('2999-01-01T00:00');
+  await says(page, 'The end must be after the start.');
+  await setStart('2020-06-15T12:00');
+  await page.waitForFunction(`location.search.includes('from=2020-06-1')`);
+  await untilLoaded(page);
+  await page.waitForSelector('.chart-frame.readings');
+
   await browser.go(page, '/');
   await clickOn(page, '.recap .btn');
   await page.waitForSelector('.recap', { hidden: true });

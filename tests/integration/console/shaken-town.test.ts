@@ -18,6 +18,7 @@ import {
   press,
   pressByKeyboard,
   shows,
+  textOf,
 } from '../../support/console-browser.ts';
 import { eventually } from '../../support/eventually.ts';
 import { FENCE } from '../../support/held.ts';
@@ -150,6 +151,24 @@ test('the wave of a new earthquake moves across the map', async () => {
   await page.waitForSelector('.map path[fill="url(#wave)"]');
   await assertWaveMovesSmoothly(page);
   await page.close();
+});
+
+test("the timeline has earthquakes in their rule's lane, and follows the stream", async () => {
+  const watcher = await browser.open(`/alerts?status=practice#welcome=${await api.createLink('ana')}`);
+  await shows(watcher, /Not tied to one device.*Earthquake/s, '.timeline-lanes');
+  assert.equal(await textOf(watcher, '.periods [aria-pressed=true]'), '30 days');
+  await watcher.waitForSelector('.status-indicator[data-state=live]');
+  // A hidden page does not poll, so only the alert stream can update it.
+  await watcher.evaluate(`void Object.defineProperty(document, 'visibilityState', { value: 'hidden' })`);
+  const next = {
+    ...quorumOf('earthquake', 'next'),
+    rule: 'second',
+    headline: 'Aftershock',
+    status: 'Exercise',
+  } as const;
+  await new AlertLog(api.stores.redis).append(transitionRequest('raised', 2, next), FENCE);
+  await watcher.waitForSelector('.incident-bar[aria-label^=Aftershock]');
+  await watcher.close();
 });
 
 /** With reduced motion, the wave takes one step a second. A machine that draws few frames gets more time. */
