@@ -57,7 +57,7 @@ export async function initSession(code = WELCOME.exec(location.hash)?.[1]): Prom
     if (code === undefined) await restoreSession();
     else {
       // Remove the single-use code from the browser history.
-      history.replaceState(null, '', location.pathname);
+      history.replaceState(null, '', location.pathname + location.search);
       await signIn({ method: 'link', code });
     }
     startupSignInFailure.value = undefined;
