@@ -13,6 +13,7 @@ import { formatExactDuration } from '../format/times.ts';
 import type { Texts } from '../i18n/en.ts';
 import { formatMaxDuration } from '../../core/time/format-duration.ts';
 import { isOpening } from '../../core/text/boolean-words.ts';
+import { ratePeriodOf } from '../../core/text/unit-symbol.ts';
 
 /** Significant digits of rates and scores, as in notifications. */
 const COMPUTED_DIGITS = 3;
@@ -22,11 +23,11 @@ const FORMULA_DIGITS = 12;
 const MAX_FORMULA_LENGTH = 80;
 
 /** How the threshold, value and peak of an excursion are shown: all in one unit. */
-export function excursionDisplayOf({ measure, unit, metric, threshold, value, window_s: windowS = 1 }: Excursion) {
+export function excursionDisplayOf({ measure, unit, metric, threshold, value, window_s: windowS }: Excursion) {
   const isRate = measure === 'rate';
   const typical = Math.max(Math.abs(threshold ?? 0), Math.abs(value ?? 0));
   const display = displayUnitOf(unit, typical, metric ?? '');
-  const [perS, per] = windowS >= 1800 ? [3600, 'h'] : windowS >= 30 ? [60, 'min'] : [1, 's'];
+  const { seconds: perS, symbol: per } = ratePeriodOf(windowS);
   return {
     /** The unit of the readings. */
     readingUnit: display.unit,

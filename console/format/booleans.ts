@@ -1,11 +1,8 @@
-import { booleanSubjectOf, wordForBoolean } from '../../core/text/boolean-words.ts';
+import { booleanSubjectOf, isSwitched, wordForBoolean } from '../../core/text/boolean-words.ts';
 import type { Texts } from '../i18n/en.ts';
 
-/** Things that are switched, such as `pump` or `valve_2`, but not `pump_error`. */
-const SWITCHED = /(?:^|[_.-])(?:pump|valve|fan|relay|heater|motor|compressor|switch|light)[_.-]?\d*$/i;
-
 export function formatBoolean(value: boolean, metric: string, t: Texts): string {
-  return SWITCHED.test(metric) ? t.switched[value ? 'on' : 'off'] : wordForBoolean(value, metric, t.booleans);
+  return isSwitched(metric) ? t.switched[value ? 'on' : 'off'] : wordForBoolean(value, metric, t.booleans);
 }
 
 /** `Leak detected`, or `Door open (back_door)`. Undefined for a metric whose name does not say what it means. */

@@ -1,33 +1,10 @@
+import { unitSymbol } from '../../core/text/unit-symbol.ts';
 import { displayUnitOf, type DisplayUnit } from './display-units.ts';
 
 /** No-break space: keeps a number and its unit on one line. */
 export const NBSP = '\u00a0';
 
-const UNIT_SYMBOLS: Readonly<Record<string, string>> = {
-  'm/s2': 'm/s²',
-  'm2/s': 'm²/s',
-  'm/s': 'm/s',
-  Cel: '°C',
-  '%RH': '% RH',
-  '/': '',
-  m3: 'm³',
-  'm3/s': 'm³/s',
-  'W/m2': 'W/m²',
-  deg: '°',
-  degF: '°F',
-  '/100': '%',
-  '%EL': '%',
-  'kg/m3': 'kg/m³',
-  'ug/m3': 'µg/m³',
-  'm3/h': 'm³/h',
-  m2: 'm²',
-  Ohm: 'Ω',
-  count: '',
-};
-
-export function unitSymbol(unit: string | null): string {
-  return unit === null ? '' : (UNIT_SYMBOLS[unit] ?? unit);
-}
+export { unitSymbol };
 
 /** @param digits exact number of decimal places */
 export function formatNumber(value: number, locale: string, digits = 0): string {

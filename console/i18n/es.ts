@@ -2,7 +2,7 @@ import { spanishLimitHeadlineOf } from '../../core/detection/rules/limit-headlin
 import type { DeviceState } from '../../contracts/api/devices.ts';
 import type { NoTriggerReason } from '../../contracts/api/alerts.ts';
 import type { Severity } from '../../core/alerts/alert.ts';
-import { BOOLEAN_WORDS } from '../../core/text/boolean-words.ts';
+import { BOOLEAN_WORDS, SWITCHED_WORDS } from '../../core/text/boolean-words.ts';
 import { END_REASON_WORDS } from '../../core/text/end-reason-words.ts';
 import { FORMULA_WORDS } from '../../core/text/formula-words.ts';
 import { NBSP } from '../format/measures.ts';
@@ -41,7 +41,7 @@ export const es: Texts = {
   lifeCycle,
   excursion,
   booleans: BOOLEAN_WORDS.es,
-  switched: { on: 'encendido', off: 'apagado' },
+  switched: SWITCHED_WORDS.es,
   formulaWords: FORMULA_WORDS.es,
   profile,
   signIn,

@@ -51,6 +51,8 @@ const deviceSchema = z.object({
    * field.
    */
   numbers: z.array(z.string()).optional(),
+  /** Metric name to its label. Omitted when there are none, and by release 0.6.0. */
+  labels: mapOf(z.string()).optional(),
   /** Permanently out of service, which implies `disabled`. Omitted for other devices. */
   retired: z.boolean().optional(),
   /** About to be deleted, which implies `retired`. Detection forgets it. Omitted for other devices. */

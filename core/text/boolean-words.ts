@@ -41,3 +41,10 @@ export const isOpening = (metric: string): boolean => kindOf(metric) === 'openin
 export function wordForBoolean(value: boolean, metric: string, words: BooleanWords): string {
   return words[kindOf(metric)][value ? 'true' : 'false'];
 }
+
+/** Things that are switched, such as `pump` or `valve_2`, but not `pump_error`. */
+const SWITCHED = /(?:^|[_.-])(?:pump|valve|fan|relay|heater|motor|compressor|switch|light)[_.-]?\d*$/i;
+
+export const isSwitched = (metric: string): boolean => SWITCHED.test(metric);
+
+export const SWITCHED_WORDS = { en: { on: 'on', off: 'off' }, es: { on: 'encendido', off: 'apagado' } };

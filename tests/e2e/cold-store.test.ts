@@ -228,8 +228,8 @@ test('a cold store is set up and run from the browser', async (t) => {
 
   // See an excursion. Its peak comes after the alert, so it is neither the first nor the last value.
   const startMs = await warm.send(9.5);
-  const raised = await emails(/^Temperature out of range: Fridge 2/);
-  assertContains(raised, `began at ${clockOf(startMs)}`, 'Fridge 2 measured 9.5 °C, above 8 °C.');
+  const raised = await emails(/^Fridge 2.*: 9\.5 °C/);
+  assertContains(raised, `Above 8 °C since ${clockOf(startMs).slice(0, 5)}`, `Alert: ${HEADLINE}`);
   const peakMs = await warm.send(12.5);
   await warm.send(10);
   await shows(page, `${HEADLINE} at Fridge 2`);
@@ -248,10 +248,9 @@ test('a cold store is set up and run from the browser', async (t) => {
   const endMs = await warm.send(5);
   const duration = formatDuration(endMs - startMs);
   assertContains(
-    await emails(/^Resolved: Temperature out of range: Fridge 2/),
-    `It began at ${clockOf(startMs)}`,
-    `lasted ${duration}.`,
-    'The value recovered to 5 °C. Peak: 12.5 °C, above 8 °C.',
+    await emails(/^Resolved: Fridge 2.*: back to 5 °C/),
+    `It was high for ${duration}, with a maximum of 12.5 °C.`,
+    `It rose above 8 °C at ${clockOf(startMs).slice(0, 5)}`,
   );
   await click(page, 'Alerts');
   await click(page, 'List');
@@ -332,7 +331,7 @@ test('a cold store is set up and run from the browser', async (t) => {
 
   // Only the corrected value is out of range.
   await calibrated.send(7.8);
-  assertContains(await emails(/Fridge 6/), 'measured 8.3 °C', 'above 8 °C');
+  assertContains(await emails(/Fridge 6/), ': 8.3 °C', 'Above 8 °C');
   await showsRow('Fridge 6 Temperature 8.3 °C');
   await shows(page, 'Fridge 6, Dispensary', 'main a');
 

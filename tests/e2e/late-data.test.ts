@@ -93,12 +93,15 @@ test('a backlog reaches people as one message and no machine, and a late leak re
 
     const subjects = (): readonly string[] => mail.mails.map((each) => headerOf(each, 'subject'));
     await eventually(() => assert.equal(mail.mails.length, 2));
-    assert.match(subjects().join('\n'), /Leak: cellar/);
-    assert.match(mail.mails.map((each) => partOf(each, 'text/plain')).join('\n'), /cellar reports leak\./);
+    assert.match(subjects().join('\n'), /cellar: leak since/);
+    assert.match(mail.mails.map((each) => partOf(each, 'text/plain')).join('\n'), /cellar: leak since \d\d:\d\d/);
     const summary = mail.mails.find((each) => headerOf(each, 'subject').startsWith('Past alert: Too cold: fridge'));
     assert.ok(summary, subjects().join('\n'));
-    // Only an excursion that was measured in time calls this value the lowest: detection misses the hold time.
-    assert.equal(partOf(summary, 'text/plain').match(/(?:Lowest:|measured) 0\.2.°C, below 2/g)?.length, DIPS);
+    // Only an excursion that was measured in time is sure of the minimum: detection misses the hold time.
+    assert.equal(
+      partOf(summary, 'text/plain').match(/a minimum of 0\.2.°C(?: or less)?\. It fell below 2/g)?.length,
+      DIPS,
+    );
 
     await post(cellar, [{ n: 'leak', t: nowS - 80, vb: false }]);
     await eventually(() =>

@@ -55,9 +55,12 @@ export function track(...changes: readonly (Partial<AlertChange> & { readonly ag
   return alert;
 }
 
+/** A channel whose receiver is a program, which gets the wording of earlier releases. */
+export const FOR_PROGRAMS = { configuration: { kind: 'webhook', preset: 'home-assistant' } };
+
 export interface Setting {
   /** Of the channel; email by default. */
-  readonly configuration?: object;
+  readonly configuration?: object | undefined;
   /** Left out for a deleted rule. */
   readonly rule?: object | undefined;
   readonly reason?: NotificationReason;
@@ -66,6 +69,7 @@ export interface Setting {
   readonly isDeviceDisabled?: boolean;
   /** The device's metrics. */
   readonly units?: [string, string | null][];
+  readonly labels?: Readonly<Record<string, string>>;
   readonly calibrations?: readonly ProbeOffset[];
   /** Makes the recipient a public subscriber. */
   readonly home?: Position;
@@ -99,6 +103,7 @@ export async function compose(alert: TrackedAlert, setting: Setting) {
         position: SOUTH,
         disabled: setting.isDeviceDisabled,
         metrics: new Map(metrics),
+        labels: new Map(Object.entries(setting.labels ?? {})),
         calibrations: setting.calibrations,
       },
     ] as const;

@@ -8,6 +8,7 @@ import { deviceAuditSubject } from '../../security/audit/audit-entry.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { findDeviceAndCheckVersion } from '../devices/change-device.ts';
 import { rejectRetiredDevice } from '../devices/stored-device.ts';
+import { touchDevices } from '../devices/write-devices.ts';
 import { listConfiguredSeries, mergeOf, type ConfiguredSeries } from './metric-settings.ts';
 import { planMerge } from './plan-merge.ts';
 import { listWatchingRules } from './watching-rules.ts';
@@ -21,7 +22,7 @@ export async function changeMetric(
   change: MetricChange,
 ): Promise<Outcome<ChangedMetric>> {
   // The registry lock keeps two merges from forming a chain.
-  const changed = await changeRegistry(stores, actor, { needs: 'operator' }, async (client) => {
+  const changed = await changeRegistry(stores, actor, { needs: 'operator' }, async (client, version) => {
     const known = await findDeviceAndCheckVersion(client, actor, device);
     if (!known.ok) return known;
     if (known.value.is_retired) return rejectRetiredDevice(known.value);
@@ -42,6 +43,8 @@ export async function changeMetric(
       `UPDATE metrics SET label = $3, hidden = $4, merged_into = $5, merged_at = $6 WHERE device_id = $1 AND metric_id = $2`,
       [device, current.metricId, label, isHidden, next.mergedInto, after.merged_at],
     );
+    // Messages take labels from the projection.
+    if (label !== current.label) await touchDevices(client, [device], version);
     const subject = deviceAuditSubject(device);
     // Only `after` names the metric, because the audit page lists the fields that differ.
     const event = { action: 'metric.change', subject, before, after: { metric, ...after } } as const;

@@ -10,36 +10,32 @@ export interface MessageText {
   readonly text: string;
   readonly url: string | undefined;
   readonly urgency: Urgency;
-  /** State and version, such as `active, v2`, so that readers can order messages. Empty unless about a single alert. */
-  readonly stamp: string;
+  /** Every alert in the message is resolved. */
+  readonly isAllClear: boolean;
 }
 
 const BY_URGENCY = ['emergency', 'high', 'normal', 'quiet'] as const;
 
-const stampOf = ({ alert }: AlertMessageContent): string => `${alert.state}, v${alert.version}`;
-
-function summaryLineOf(content: AlertMessageContent): string {
-  const line = `${content.title} (${stampOf(content)})`;
-  return content.recap === undefined ? line : `${line}. ${content.recap}`;
-}
+const summaryLineOf = ({ title, recap }: AlertMessageContent): string =>
+  recap === undefined ? title : `${title}. ${recap}`;
 
 export function toMessageText({ contents, notice, language }: OutgoingMessage): MessageText {
   if (notice !== undefined) {
     const title = noticeSubject(notice, language);
-    return { title, text: notice.text, url: notice.action?.url, urgency: 'normal', stamp: '' };
+    return { title, text: notice.text, url: notice.action?.url, urgency: 'normal', isAllClear: false };
   }
   const [first] = contents;
   if (first === undefined) throw new Error('a message needs an alert or a notice');
   if (contents.length === 1) {
-    const { chatTitle: title = first.title, text, url, urgency } = first;
-    return { title, text, url, urgency, stamp: stampOf(first) };
+    const { chatTitle: title = first.title, text, url, urgency, isAllClear = false } = first;
+    return { title, text, url, urgency, isAllClear };
   }
   return {
     title: summaryTitle(contents, language),
     text: contents.map(summaryLineOf).join('\n'),
     url: first.url.replace(/\/alerts\/[^/]+$/, '/alerts'),
     urgency: BY_URGENCY.find((urgency) => contents.some((each) => each.urgency === urgency)) ?? 'normal',
-    stamp: '',
+    isAllClear: contents.every(({ isAllClear }) => isAllClear === true),
   };
 }
 
@@ -51,9 +47,12 @@ export function toShortMessageText(message: OutgoingMessage): MessageText {
   const { short, publicPage } = only;
   const url = publicPage?.url ?? complete.url;
   const { title, text } = short ?? complete;
-  // A message with a disclaimer is for the public, to whom a state and a version mean nothing.
-  return { ...complete, title, text, stamp: only.disclaimer === undefined ? complete.stamp : '', url };
+  return { ...complete, title, text, url };
 }
+
+/** Marks an all-clear on a channel that has no icon or colour of its own for it. */
+export const withTick = (message: MessageText): MessageText =>
+  message.isAllClear ? { ...message, title: `✅ ${message.title}` } : message;
 
 export const joinLines = (...parts: readonly (string | undefined)[]): string => parts.filter(Boolean).join('\n');
 

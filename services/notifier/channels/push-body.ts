@@ -1,7 +1,7 @@
 import { ALERT_TEXTS } from '../messages/alert-texts.ts';
 import { joinNonEmpty } from '../messages/format.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
-import { escapeAndTruncate, toShortMessageText } from './message-text.ts';
+import { escapeAndTruncate, toShortMessageText, withTick } from './message-text.ts';
 
 export interface WebPushPayload {
   readonly id: string;
@@ -35,7 +35,7 @@ const COUNTDOWN_VALID_MS = 5000;
 
 export function buildWebPushPayload(message: OutgoingMessage): WebPushPayload {
   const { id, contents, notice } = message;
-  const { title, text, url = '/', urgency } = toShortMessageText(message);
+  const { title, text, url = '/', urgency } = withTick(toShortMessageText(message));
   const content = {
     id,
     title: escapeAndTruncate(title, MAX_TITLE_BYTES, { unit: 'bytes' }),

@@ -5,7 +5,7 @@ import { sendFailure, type Sent } from '../../../platform/sending/sent.ts';
 import { describeHttpError, isHttpSuccess, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
 import type { AlertMessageContent } from '../messages/alert-content.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
-import { escapeAndTruncate, joinLines, toShortMessageText } from './message-text.ts';
+import { escapeAndTruncate, toShortMessageText, withTick } from './message-text.ts';
 import { joinUrl, FORM_HEADERS, sendInSteps } from './requests.ts';
 import { HUMAN_CHANNEL_TRAITS, type ChannelTypeDefinition } from './type-definition.ts';
 
@@ -63,13 +63,13 @@ function writeFields(
   configuration: ChannelConfigurationOf<'pushover'>,
   message: OutgoingMessage,
 ): Record<string, string> {
-  const { title, text, stamp, url, urgency } = toShortMessageText(message);
+  const { title, text, url, urgency } = withTick(toShortMessageText(message));
   // An emergency rings until it is cancelled by its alert's tag.
   const tag = message.purpose === 'summary' ? undefined : message.contents[0]?.alert.id;
   const priority = PRIORITIES[urgency === 'emergency' && tag === undefined ? 'high' : urgency];
   return {
     title: escapeAndTruncate(title, 250),
-    message: joinLines(escapeAndTruncate(text, 980), stamp),
+    message: escapeAndTruncate(text, 980),
     priority: String(priority),
     ...(url !== undefined && url.length <= MAX_URL_LENGTH && { url }),
     ...(priority === PRIORITIES.emergency &&

@@ -13,10 +13,10 @@ export const shortWarningOf = ({ contents }: OutgoingMessage): ShortWarning | un
   contents.length === 1 ? contents[0]?.short?.warning : undefined;
 
 export function renderSms(message: OutgoingMessage): string {
-  const { title, text, stamp, url } = toShortMessageText(message);
+  const { title, text, url } = toShortMessageText(message);
   const warning = shortWarningOf(message);
   if (warning !== undefined) return fitWarning(title, warning, url);
-  return joinLines(escapeAndTruncate(title, 140, { escape }), fitText(text, message), stamp, url);
+  return joinLines(escapeAndTruncate(title, 140, { escape }), fitText(text, message), url);
 }
 
 /** A warning takes one segment, because a sender's segments are queued and every further one delays all recipients. */

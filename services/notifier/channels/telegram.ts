@@ -6,7 +6,7 @@ import {
   classifyHttpReply,
   type HttpReply,
 } from '../../../platform/sending/web/http-reply.ts';
-import { escapeMention, escapeAndTruncate, joinLines, toShortMessageText } from './message-text.ts';
+import { escapeMention, escapeAndTruncate, joinLines, toShortMessageText, withTick } from './message-text.ts';
 import { RequestPacer } from './request-pacer.ts';
 import { joinUrl, JSON_HEADERS, sendToEachRecipient } from './requests.ts';
 import { HUMAN_CHANNEL_TRAITS, ratePerMinute, type ChannelTypeDefinition } from './type-definition.ts';
@@ -19,10 +19,10 @@ export const telegramChannelType: ChannelTypeDefinition<'telegram'> = {
     const pacer = new RequestPacer(30, 1000);
     return {
       async send({ configuration: { token, to, api_url: apiUrl } }, message) {
-        const { title, text, stamp, url, urgency } = toShortMessageText(message);
+        const { title, text, url, urgency } = withTick(toShortMessageText(message));
         const heading = escapeAndTruncate(title, 300, { escape: escapeMention });
         const content = {
-          text: joinLines(heading, escapeAndTruncate(text, 3000, { escape: escapeMention }), stamp, url),
+          text: joinLines(heading, escapeAndTruncate(text, 3000, { escape: escapeMention }), url),
           entities: [{ type: 'bold', offset: 0, length: heading.length }],
           disable_notification: urgency === 'quiet',
           link_preview_options: { is_disabled: true },

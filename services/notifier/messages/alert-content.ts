@@ -5,7 +5,7 @@ import type { NotificationReason } from '../../../core/notifications/delivery.ts
 import { ALERT_TEXTS } from './alert-texts.ts';
 import type { ContentSlots } from './content-slots.ts';
 import { describeEarlierPeak } from './describe-course.ts';
-import { describeEvidence, describePeak } from './describe-evidence.ts';
+import { describeEvidence } from './describe-evidence.ts';
 import { describeFormula, SHORT_FORMULA_LENGTH } from './describe-formula.ts';
 import {
   alertEndOutcomeOf,
@@ -37,6 +37,8 @@ export interface AlertMessageContent extends ContentSlots {
   readonly severity: string;
   /** How the alert ended, such as "Resolved"; undefined while it is active. */
   readonly outcome: string | undefined;
+  /** The condition is over, so channels show a tick. False for any other end, such as a pause. */
+  readonly isAllClear?: boolean;
   /** Says that the alert is not real; undefined if it is. */
   readonly exerciseNote: string | undefined;
   /** Notes on a delay, and on the reason for a follow-up notification. */
@@ -44,7 +46,7 @@ export interface AlertMessageContent extends ContentSlots {
   /** Start, duration and peak severity of an ended alert. */
   readonly timeline?: string | undefined;
   readonly evidenceText: string | undefined;
-  /** For a past alert: its start and peak, which tell it from the others in a summary. */
+  /** What a summary adds to the title, to tell the alert from the others. */
   readonly recap?: string | undefined;
   readonly instruction: string | undefined;
   readonly began: string;
@@ -60,7 +62,8 @@ export interface AlertMessageContent extends ContentSlots {
 
 export type AlertDraft = Omit<AlertMessageContent, 'text'>;
 
-export function buildAlertContent(
+/** A program may match the title or the text, so they keep the wording of earlier releases. people/ writes for people. */
+export function buildMachineContent(
   alert: Alert,
   facts: NotificationDetails,
   context: AlertContentContext,
@@ -91,7 +94,7 @@ export function draftAlertContent(
   const outcomes = context.isMachine === true ? { ...texts.outcomes, ...texts.machineOutcomes } : texts.outcomes;
   const prefix = outcome && outcomes[outcome];
   const began = formatStart(alert, facts, context);
-  const recap = (): string => joinNonEmpty([texts.began(began), describePeak(alert, language) ?? evidenceText], ' ');
+  const recap = (): string => joinNonEmpty([texts.began(began), evidenceText], ' ');
   return {
     alert,
     kind,

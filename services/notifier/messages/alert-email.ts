@@ -8,10 +8,9 @@ import {
   emailButtonRow,
   EMAIL_FONT,
   emailCallout,
-  ENDED_ALERT_STYLE,
   emailFooter,
   emailHeading,
-  alertStyleOf,
+  contentStyleOf,
   emailLink,
   renderEmailLayout,
   exerciseBanner,
@@ -46,9 +45,10 @@ export interface EmailContext {
 }
 
 export function renderAlertEmail(content: AlertMessageContent, frame: EmailContext): RenderedEmail {
-  const { subject, text, body } = content.wordEmail?.(frame.sentMs) ?? wordEmail(content);
+  const wording = content.wordEmail?.(frame.sentMs) ?? wordEmail(content);
+  const { subject, text, body, sentAt = formatTime(frame.sentMs, frame.timeZone, frame.language) } = wording;
   const worded = { ...content, text };
-  return { subject, text: writeText(worded, frame), html: writeHtml(worded, body, frame) };
+  return { subject, text: writeText(worded, sentAt, frame), html: writeHtml(worded, body, sentAt, frame) };
 }
 
 function wordEmail(content: AlertMessageContent): EmailWording {
@@ -69,7 +69,8 @@ export function writeSubject({ alert, title, followUpTitle = title, severity }: 
 
 function writeText(
   content: AlertMessageContent,
-  { language, timeZone, sentMs, reason, unsubscribeUrl }: EmailContext,
+  sentAt: string,
+  { language, reason, unsubscribeUrl }: EmailContext,
 ): string {
   const texts = NOTIFICATION_TEXTS[language];
   const { title, text, url, link, canAcknowledge } = content;
@@ -80,7 +81,7 @@ function writeText(
     `${texts.details}:\n${link?.pageUrl ?? url}`,
     [
       '-- ',
-      `${texts.sentAt(formatTime(sentMs, timeZone, language))} ${reason}`,
+      `${texts.sentAt(sentAt)} ${reason}`,
       ...(unsubscribeUrl === undefined ? [] : [`${texts.unsubscribe}: ${unsubscribeUrl}`]),
       ...placeNameAttribution(mentionsPlaceNames(content, language), language).text,
     ].join('\n'),
@@ -88,8 +89,13 @@ function writeText(
   return `${joinNonEmpty(blocks, '\n\n')}\n`;
 }
 
-function writeHtml(content: AlertMessageContent, body: EmailWording['body'], frame: EmailContext): string {
-  const { language, timeZone, sentMs, reason, unsubscribeUrl, map } = frame;
+function writeHtml(
+  content: AlertMessageContent,
+  body: EmailWording['body'],
+  sentAt: string,
+  frame: EmailContext,
+): string {
+  const { language, reason, unsubscribeUrl, map } = frame;
   const texts = NOTIFICATION_TEXTS[language];
   const { title, url, link, canAcknowledge, disclaimer } = content;
   return renderEmailLayout({
@@ -122,7 +128,7 @@ function writeHtml(content: AlertMessageContent, body: EmailWording['body'], fra
           ]),
       emailFooter([
         ...(disclaimer === undefined ? [] : [html`${disclaimer}`]),
-        html`${texts.sentAt(formatTime(sentMs, timeZone, language))} ${texts.notUpdated}`,
+        html`${texts.sentAt(sentAt)} ${texts.notUpdated}`,
         html`${reason} ${unsubscribeUrl === undefined ? undefined : emailLink(texts.unsubscribe, unsubscribeUrl)}`,
         ...placeNameAttribution(mentionsPlaceNames(content, language), language).html,
       ]),
@@ -131,11 +137,11 @@ function writeHtml(content: AlertMessageContent, body: EmailWording['body'], fra
 }
 
 function banner(content: AlertMessageContent, language: Language): SafeHtml {
-  const { alert, severity, began, outcome, exerciseNote } = content;
-  const { fill, shape } = outcome === undefined ? alertStyleOf(alert.status, alert.severity) : ENDED_ALERT_STYLE;
+  const { severity, began, outcome, isAllClear, exerciseNote } = content;
+  const { fill, shape } = contentStyleOf(content);
   if (exerciseNote !== undefined) return exerciseBanner(exerciseNote);
   const label =
-    outcome ??
+    (isAllClear === true ? html`<span aria-hidden="true">${shape}</span>&nbsp; ${outcome}` : outcome) ??
     html`<span aria-hidden="true">${shape}</span>&nbsp;
       ${content.bannerLabel === undefined ? severity : content.bannerLabel} &nbsp;<span style="font-weight:400"
         >${ALERT_TEXTS[language].beganAt(began)}</span

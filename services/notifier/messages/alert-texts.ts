@@ -82,12 +82,6 @@ const en = {
     resolved: (device: string, metric: string, from: string, to: string) =>
       `At ${device}, ${metric} changed from ${from} back to ${to}.`,
   },
-  door: {
-    is: (door: string, state: string) => `${door} is ${state}.`,
-    hasBeen: (door: string, state: string, duration: string) => `${door} has been ${state} for ${duration}.`,
-    again: (door: string, state: string) => `${door} is ${state} again.`,
-    was: (door: string, state: string) => `${door} was ${state}.`,
-  },
   atPeak: (measurement: string) => `At peak severity: ${measurement}`,
   peakUnknown: 'Other readings may have been more extreme.',
   silent: (device: string, time: string, limit: string) =>
@@ -185,12 +179,6 @@ const es: typeof en = {
     active: (device, reading) => `${device} indica ${reading}.`,
     ended: (device, reading) => `${device} indicó ${reading}.`,
     resolved: (device, metric, from, to) => `En ${device}, ${metric} volvió de ${from} a ${to}.`,
-  },
-  door: {
-    is: (door, state) => `${door}: está ${state}.`,
-    hasBeen: (door, state, duration) => `${door}: lleva ${duration} ${state}.`,
-    again: (door, state) => `${door}: vuelve a estar ${state}.`,
-    was: (door, state) => `${door}: estaba ${state}.`,
   },
   atPeak: (measurement) => `En la gravedad máxima: ${measurement}`,
   peakUnknown: 'Otras lecturas pueden haber sido más extremas.',

@@ -23,6 +23,8 @@ export interface EmailWording {
   readonly text: string;
   /** What the HTML has between its heading and its buttons. */
   readonly body: readonly SafeHtml[];
+  /** The time in the footer, if it is not to have seconds. */
+  readonly sentAt?: string;
 }
 
 /** What a composer may add to an alert's content. */

@@ -2,7 +2,6 @@ import type { Excursion } from '../../../contracts/api/alerts.ts';
 import { BOOLEAN_WORDS, wordForBoolean } from '../../../core/text/boolean-words.ts';
 import { ALERT_TEXTS } from './alert-texts.ts';
 import { hasRecovered } from './describe-state.ts';
-import { formatDuration } from './format.ts';
 import type { AlertEndDetails } from './notification-details.ts';
 import type { Language } from './texts.ts';
 
@@ -31,20 +30,4 @@ export function describeBoolean(
   }
   // Avoids "smoke: smoke".
   return texts[end === undefined ? 'active' : 'ended'](device, word === metric ? word : `${metric}: ${word}`);
-}
-
-/** `Fridge door has been open for 5 min.` A metric such as `back_door` is named, as a device may have several. */
-export function describeDoor(
-  device: string,
-  { metric, value, started_at: startedAt }: Excursion,
-  end: AlertEndDetails | undefined,
-  { language, nowMs }: { readonly language: Language; readonly nowMs: number },
-): string {
-  const texts = ALERT_TEXTS[language].door;
-  const door = metric === 'door' || metric === 'open' ? device : `${device} (${metric})`;
-  const word = (isOpen: boolean): string => wordForBoolean(isOpen, 'door', BOOLEAN_WORDS[language]);
-  const state = word(value === 1);
-  if (end !== undefined) return hasRecovered(end) ? texts.again(door, word(value !== 1)) : texts.was(door, state);
-  const minutes = Math.round((nowMs - Date.parse(startedAt)) / 60_000);
-  return minutes < 1 ? texts.is(door, state) : texts.hasBeen(door, state, formatDuration(minutes * 60_000));
 }

@@ -1,6 +1,13 @@
 /** Sentences on how an excursion has developed since its alert was raised. */
 import { ALERT_TEXTS } from './alert-texts.ts';
-import { digitsOfReading, formatTimestamp, formatValue, joinNonEmpty, type LanguageAndTimeZone } from './format.ts';
+import {
+  digitsOfReading,
+  formatTimestamp,
+  formatValue,
+  joinNonEmpty,
+  type LanguageAndTimeZone,
+  type TimePrecision,
+} from './format.ts';
 import type { DeviceAlertEvidence, NotificationDetails } from './notification-details.ts';
 import { excursionOf, type RecipientAlert } from './recipient-alert.ts';
 import { NOTIFICATION_TEXTS } from './texts.ts';
@@ -28,21 +35,25 @@ export function describeCourse(
 }
 
 /** The recipient may have missed a higher severity that came and went during an outage. */
-export function describeEarlierPeak({ earlierPeak }: NotificationDetails, context: Context): string | undefined {
+export function describeEarlierPeak(
+  { earlierPeak }: NotificationDetails,
+  context: Context,
+  precision?: TimePrecision,
+): string | undefined {
   if (earlierPeak === undefined) return undefined;
   const { language, nowMs } = context;
   const { atMs, reading } = earlierPeak;
   const value = reading && formatValue(reading.value, reading.unit, language, digitsOfReading(reading.value));
   return ALERT_TEXTS[language].earlierPeak(
     NOTIFICATION_TEXTS[language].severities[earlierPeak.severity],
-    formatTimestamp(atMs, context, nowMs),
+    formatTimestamp(atMs, context, nowMs, precision),
     value,
   );
 }
 
-export function describeEndGap(alert: RecipientAlert, context: Context): string | undefined {
+export function describeEndGap(alert: RecipientAlert, context: Context, precision?: TimePrecision): string | undefined {
   const { ended_after: from, ended_at: to } = excursionOf(alert) ?? {};
   if (!from || !to) return undefined;
-  const time = (at: string): string => formatTimestamp(Date.parse(at), context, context.nowMs);
+  const time = (at: string): string => formatTimestamp(Date.parse(at), context, context.nowMs, precision);
   return ALERT_TEXTS[context.language].endedInGap(time(from), time(to));
 }

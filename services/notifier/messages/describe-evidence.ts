@@ -1,9 +1,8 @@
 /** Sentences on what a device measured. */
 import { isBeyond } from '../../../core/alerts/limit-side.ts';
 import { isRuleKind, kindHas } from '../../../core/detection/rules/rule-kinds.ts';
-import { isOpening } from '../../../core/text/boolean-words.ts';
 import { ALERT_TEXTS } from './alert-texts.ts';
-import { describeBoolean, describeDoor, isBooleanExcursion } from './describe-boolean.ts';
+import { describeBoolean, isBooleanExcursion } from './describe-boolean.ts';
 import { describeCourse, describeEndGap } from './describe-course.ts';
 import { describeFormula } from './describe-formula.ts';
 import { hasRecovered, isFollowUpReason } from './describe-state.ts';
@@ -29,6 +28,9 @@ import type {
 import { excursionOf, isFullAlert, type RecipientAlert } from './recipient-alert.ts';
 import type { Language } from './texts.ts';
 
+export const silentSinceMsOf = ({ evidence, atMs }: DeviceAlertEvidence, silentS: number): number =>
+  (evidence.offline_since_us ?? evidence.silent_metrics?.at(-1)?.since_us ?? atMs * 1000 - silentS * 1e6) / 1000;
+
 /** `Mains meter measured 205.2 V, below 207 V.` */
 function describeMeasurement(
   measurement: DeviceAlertEvidence,
@@ -36,7 +38,7 @@ function describeMeasurement(
   nowMs: number,
   hasEnded: boolean,
 ): string | undefined {
-  const { ruleKind, probe, evidence, reading, when, atMs, zoneName } = measurement;
+  const { ruleKind, probe, evidence, reading, when, zoneName } = measurement;
   const device = probe === undefined ? measurement.device : `${measurement.device} (${probe})`;
   const { language } = locale;
   const texts = ALERT_TEXTS[language];
@@ -64,8 +66,7 @@ function describeMeasurement(
       return compare(measure, null, COMPUTED_DIGITS, texts.deviated);
     case 'absence': {
       const probes = evidence.silent_metrics;
-      const sinceUs = evidence.offline_since_us ?? probes?.at(-1)?.since_us ?? atMs * 1000 - measure * 1e6;
-      const since = formatTimestamp(sinceUs / 1000, locale, nowMs);
+      const since = formatTimestamp(silentSinceMsOf(measurement, measure), locale, nowMs);
       if (evidence.offline_since_us !== undefined) return texts[hasEnded ? 'wentOffline' : 'offline'](device, since);
       const metrics = probes?.map(({ metric }) => metric).join(', ');
       if (metrics === undefined) return texts.silent(device, since, formatDuration(limit * 1000));
@@ -91,7 +92,7 @@ function describeEndingReading(alert: RecipientAlert, end: AlertEndDetails, lang
 }
 
 /** `Peak: 11.5 °C, above 8 °C.` Undefined if the peak is unknown. */
-export function describePeak(alert: RecipientAlert, language: Language): string | undefined {
+function describePeak(alert: RecipientAlert, language: Language): string | undefined {
   const { peak, threshold, condition, measure, unit = null } = excursionOf(alert) ?? {};
   if (!peak || typeof threshold !== 'number') return undefined;
   const texts = ALERT_TEXTS[language];
@@ -114,11 +115,8 @@ export function describeEvidence(
   if (isFullAlert(alert) && alert.rule.kind === 'formula') return describeFormula(alert, facts, context);
   const { language, nowMs } = context;
   const excursion = excursionOf(alert);
-  if (measurement && excursion && isBooleanExcursion(excursion)) {
-    if (isOpening(excursion.metric ?? '') && context.isMachine !== true)
-      return stripControlCharacters(describeDoor(measurement.device, excursion, end, context));
+  if (measurement && excursion && isBooleanExcursion(excursion))
     return stripControlCharacters(describeBoolean(measurement.device, excursion, end, language));
-  }
   const evidence = measurement && describeMeasurement(measurement, context, nowMs, end !== undefined);
   const hasOffset = measurement?.hasOffset === true && kindHas(measurement.ruleKind, 'hasLimit');
   const offsetNote = hasOffset ? ALERT_TEXTS[language].includesOffset : undefined;

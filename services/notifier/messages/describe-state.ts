@@ -2,9 +2,10 @@ import { periodOf } from '../../../contracts/alerts/alert-period.ts';
 import type { EndReason } from '../../../core/alerts/alert.ts';
 import type { NotificationReason } from '../../../core/notifications/delivery.ts';
 import { formatMaxDuration } from '../../../core/time/format-duration.ts';
+import { MINUTE_MS } from '../../../core/time/units.ts';
 import type { AlertContentContext, AlertEndDetails, NotificationDetails } from './notification-details.ts';
 import { ALERT_TEXTS } from './alert-texts.ts';
-import { formatDuration, joinNonEmpty, stripControlCharacters } from './format.ts';
+import { formatDuration, joinNonEmpty, stripControlCharacters, type TimePrecision } from './format.ts';
 import { exerciseDisclaimer, exerciseOrTestLabel } from './notice.ts';
 import { excursionOf, isFullAlert, siteOf, type RecipientAlert } from './recipient-alert.ts';
 import { NOTIFICATION_TEXTS, type Language } from './texts.ts';
@@ -20,6 +21,10 @@ export function alertEndOutcomeOf(end: AlertEndDetails, reason: NotificationReas
 }
 
 export const hasRecovered = (end: AlertEndDetails): boolean => end.reason === 'recovered';
+
+/** A past alert is over too, but it is news of a problem and not of its end. */
+export const isAllClearEnd = (end: AlertEndDetails | undefined): boolean =>
+  end !== undefined && hasRecovered(end) && end.isPast !== true && end.isBeyondOtherLimit !== true;
 
 /** What a message calls an alert. */
 export interface AlertNaming {
@@ -84,32 +89,49 @@ function describeAlertEnd(end: AlertEndDetails, reason: NotificationReason, lang
   );
 }
 
-/** Describes an ended alert's timeline. Only a resolved alert has a known duration, and a false alarm has no peak. */
+/** Describes an ended alert's timeline. A false alarm has no peak. */
 export function formatEndedAlertTimeline(
   alert: RecipientAlert,
   end: AlertEndDetails,
   began: string,
-  { isStartUncertain = false, hiddenDevice }: NotificationDetails,
+  facts: NotificationDetails,
   language: Language,
 ): string {
   const texts = ALERT_TEXTS[language];
   if (end.reason === 'false_alarm') return texts.began(began);
+  const duration = describeDuration(alert, end, facts, language, 'second');
+  const start = duration === undefined ? texts.began(began) : texts.lasted(duration, began);
+  return `${start} ${texts.peak(NOTIFICATION_TEXTS[language].severities[end.peakSeverity])}`;
+}
+
+/** A shorter duration keeps its seconds at any precision. */
+const WHOLE_MINUTES_FROM_MS = 2 * MINUTE_MS;
+
+/** `5 min`, or its bounds if readings are missing. Only a resolved alert has a known duration. */
+export function describeDuration(
+  alert: RecipientAlert,
+  end: AlertEndDetails,
+  { isStartUncertain = false, hiddenDevice }: NotificationDetails,
+  language: Language,
+  precision: TimePrecision,
+): string | undefined {
+  if (!hasRecovered(end) || alert.ended_at === null) return undefined;
+  const texts = ALERT_TEXTS[language];
+  const rounded = (ms: number, round: (minutes: number) => number): number =>
+    precision === 'second' || ms < WHOLE_MINUTES_FROM_MS ? ms : round(ms / MINUTE_MS) * MINUTE_MS;
   const times = (isFullAlert(alert) ? periodOf(alert) : undefined) ?? hiddenDevice?.times;
   const { duration_s: durationS, started_at: startedAt = '', ended_after: endedAfter } = times ?? {};
-  const activeMs = Date.parse(alert.ended_at ?? '') - Date.parse(alert.began_at);
+  const activeMs = Date.parse(alert.ended_at) - Date.parse(alert.began_at);
   const durationMs = typeof durationS === 'number' ? durationS * 1000 : Math.max(0, activeMs);
-  const [duration, longest] = [formatDuration(durationMs), formatMaxDuration(durationMs)];
-  // Until the readings of a backlog are stored, there is no peak, and it is unknown whether they have a gap.
-  const { measure, peak } = excursionOf(alert) ?? {};
-  const withoutGap = end.isPast === true && measure === 'value' && peak === null ? texts.upTo(longest) : duration;
-  const shortest = endedAfter && formatDuration(Date.parse(endedAfter) - Date.parse(startedAt));
+  const shortestMs = endedAfter === undefined ? durationMs : Date.parse(endedAfter) - Date.parse(startedAt);
+  const shortest = formatDuration(rounded(shortestMs, Math.floor));
+  const longest = formatMaxDuration(rounded(durationMs, Math.ceil));
   // A single reading before a gap, as from a sensor that reports on change, gives no lower bound.
   const hasMinimum = endedAfter !== startedAt;
-  const bounded = (): string =>
-    shortest === undefined ? withoutGap : hasMinimum ? texts.between(shortest, longest) : texts.upTo(longest);
-  const start =
-    hasRecovered(end) && alert.ended_at !== null && (hasMinimum || !isStartUncertain)
-      ? texts.lasted(isStartUncertain ? texts.atLeast(shortest ?? duration) : bounded(), began)
-      : texts.began(began);
-  return `${start} ${texts.peak(NOTIFICATION_TEXTS[language].severities[end.peakSeverity])}`;
+  if (isStartUncertain) return hasMinimum ? texts.atLeast(shortest) : undefined;
+  if (endedAfter !== undefined) return hasMinimum ? texts.between(shortest, longest) : texts.upTo(longest);
+  // Until the readings of a backlog are stored, there is no peak, and it is unknown whether they have a gap.
+  const { measure, peak } = excursionOf(alert) ?? {};
+  const mayHaveGap = end.isPast === true && measure === 'value' && peak === null;
+  return mayHaveGap ? texts.upTo(longest) : formatDuration(rounded(durationMs, Math.round));
 }

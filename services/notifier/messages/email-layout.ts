@@ -16,11 +16,21 @@ const SEVERITY_STYLES: Readonly<
   Unknown: { fill: '#5a6570', ink: '#434d57', shape: '●' },
 };
 /** Neutral, because an ended alert is not necessarily good news. */
-export const ENDED_ALERT_STYLE = { fill: '#5a6570', ink: '#434d57', shape: '' };
+const ENDED_ALERT_STYLE = { fill: '#5a6570', ink: '#434d57', shape: '' };
+const ALL_CLEAR_STYLE = { fill: '#17714f', ink: '#17714f', shape: '✓' };
 const EXERCISE_STYLE = { fill: '#f1edfb', ink: '#5b3fa8', shape: '' };
 
-export const alertStyleOf = (status: CapStatus, severity: Severity) =>
+const alertStyleOf = (status: CapStatus, severity: Severity) =>
   status === 'Actual' ? SEVERITY_STYLES[severity] : EXERCISE_STYLE;
+
+export function contentStyleOf(content: {
+  readonly alert: { readonly status: CapStatus; readonly severity: Severity };
+  readonly outcome: string | undefined;
+  readonly isAllClear?: boolean;
+}) {
+  if (content.outcome === undefined) return alertStyleOf(content.alert.status, content.alert.severity);
+  return content.isAllClear === true ? ALL_CLEAR_STYLE : ENDED_ALERT_STYLE;
+}
 
 const DARK_MODE_CSS = html`@media (prefers-color-scheme: dark) { .back { background: #0d1013 !important; } .card {
 background: #14181c !important; } .t1 { color: #e8ecef !important; } .t2 { color: #b3bdc6 !important; } .ink { color:

@@ -17,17 +17,32 @@ function formatterOf(language: string, options: Intl.DateTimeFormatOptions): Int
   return known;
 }
 
+/** Seconds matter for earthquakes, and programs have always had them. */
+export type TimePrecision = 'second' | 'minute';
+
 /** Formats a time of day, such as `17:39:39 CST`. */
-export function formatTime(ms: number, timeZone: string, language: Language, withZone = true): string {
-  const options = { timeZone, hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23' } as const;
+export function formatTime(
+  ms: number,
+  timeZone: string,
+  language: Language,
+  withZone = true,
+  precision: TimePrecision = 'second',
+): string {
+  const second = precision === 'second' ? '2-digit' : undefined;
+  const options = { timeZone, hour: '2-digit', minute: '2-digit', second, hourCycle: 'h23' } as const;
   const time = formatterOf(language, options).format(ms);
   return withZone ? `${time} ${timeZoneAbbreviation(ms, timeZone)}` : time;
 }
 
 /** `17:39:39 CST`, followed by the date unless it is today in that time zone. */
-export function formatTimestamp(ms: number, { language, timeZone }: LanguageAndTimeZone, nowMs: number): string {
+export function formatTimestamp(
+  ms: number,
+  { language, timeZone }: LanguageAndTimeZone,
+  nowMs: number,
+  precision?: TimePrecision,
+): string {
   const dates = formatterOf(language, { timeZone, dateStyle: 'long' });
-  const [time, date] = [formatTime(ms, timeZone, language), dates.format(ms)];
+  const [time, date] = [formatTime(ms, timeZone, language, true, precision), dates.format(ms)];
   return date === dates.format(nowMs) ? time : `${time} ${{ en: 'on', es: 'del' }[language]} ${date}`;
 }
 

@@ -10,6 +10,11 @@ export interface DeviceAlertEvidence {
   readonly probe?: string | undefined;
   readonly ruleKind: string;
   readonly device: string;
+  /** The units and labels of the device's metrics, by name. */
+  readonly metrics: {
+    readonly units: ReadonlyMap<string, string | null>;
+    readonly labels: ReadonlyMap<string, string> | undefined;
+  };
   readonly evidence: Evidence;
   readonly reading: Alert['strongest'];
   /** Takes the place of `reading` for a formula. */
@@ -78,6 +83,6 @@ export interface AlertContentContext extends LanguageAndTimeZone {
   readonly lateByMs: number;
   /** Undefined for an alert that was raised on time. */
   readonly detectionDelayMs?: number | undefined;
-  /** A program may match the text, so it keeps the general wording of booleans. */
+  /** A program may match the text, so it keeps the wording of earlier releases. */
   readonly isMachine?: boolean;
 }

@@ -2,15 +2,7 @@ import { html } from '../../../platform/sending/mail/html.ts';
 import type { EmailContext, RenderedEmail } from './alert-email.ts';
 import type { AlertMessageContent } from './alert-content.ts';
 import { formatTime, joinNonEmpty } from './format.ts';
-import {
-  ENDED_ALERT_STYLE,
-  EMAIL_FONT,
-  emailFooter,
-  emailHeading,
-  alertStyleOf,
-  emailLink,
-  renderEmailLayout,
-} from './email-layout.ts';
+import { EMAIL_FONT, emailFooter, emailHeading, contentStyleOf, emailLink, renderEmailLayout } from './email-layout.ts';
 import { mentionsPlaceNames, placeNameAttribution } from './place-credit.ts';
 import { summaryTitle, sortAlertsByPriority } from './summary-title.ts';
 import { NOTIFICATION_TEXTS } from './texts.ts';
@@ -24,7 +16,7 @@ export function renderSummaryEmail(all: readonly AlertMessageContent[], frame: E
   const subject = summaryTitle(all, language);
   const shown = sortAlertsByPriority(all).slice(0, MAX_LISTED);
   const rest = all.length > shown.length ? texts.notListed(all.length - shown.length) : undefined;
-  const sent = `${texts.sentAt(formatTime(sentMs, timeZone, language))} ${reason}`;
+  const sent = `${texts.sentAt(formatTime(sentMs, timeZone, language, true, 'minute'))} ${reason}`;
   const credit = placeNameAttribution(
     shown.some((each) => mentionsPlaceNames(each, language)),
     language,
@@ -40,8 +32,9 @@ export function renderSummaryEmail(all: readonly AlertMessageContent[], frame: E
       ...credit.text,
     ].join('\n'),
   ];
-  const rows = shown.map(({ alert, outcome, title, text, url, link }) => {
-    const { fill } = outcome === undefined ? alertStyleOf(alert.status, alert.severity) : ENDED_ALERT_STYLE;
+  const rows = shown.map((content) => {
+    const { title, text, url, link } = content;
+    const { fill } = contentStyleOf(content);
     const cell = html`padding:10px 16px;border-top:1px solid #dde1e5;border-left:4px solid ${fill}`;
     return html`<tr>
       <td style="${cell};${EMAIL_FONT}font-size:15px;line-height:20px">

@@ -1,4 +1,5 @@
-import { buildAlertContent } from '../messages/alert-content.ts';
+import { buildMachineContent } from '../messages/alert-content.ts';
+import { buildPersonContent } from '../messages/people/person-content.ts';
 import type { AlertComposer } from './alert-composer.ts';
 import { mayHaveStartedEarlier } from './alert-start.ts';
 import { findNotificationFacts } from './notification-facts.ts';
@@ -14,6 +15,7 @@ export const generalComposer: AlertComposer = {
       offlineGateway: sources.offlineGateway,
     };
     const view = toZoneRestrictedAlert(alert, snapshot, sources, rights);
-    return { content: buildAlertContent(view, facts, context) };
+    const build = context.isMachine === true ? buildMachineContent : buildPersonContent;
+    return { content: build(view, facts, context) };
   },
 };

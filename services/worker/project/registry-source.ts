@@ -145,6 +145,7 @@ const OPTIONAL_FIELDS = `jsonb_strip_nulls(jsonb_build_object(
   'maintenance_until_ms', (SELECT ${MS('max(p.ends_at)')} FROM device_maintenance p WHERE p.device_id = d.id),
   'retired', CASE WHEN d.retired_at IS NOT NULL THEN true END,
   'removed', CASE WHEN d.id IN (${REMOVED_DEVICES_SQL}) THEN true END,
+  'labels', (SELECT jsonb_object_agg(m.name, m.label) FROM metrics m WHERE m.device_id = d.id AND m.label IS NOT NULL),
   'numbers', (SELECT jsonb_agg(m.name ORDER BY m.metric_id) FROM metrics m WHERE m.device_id = d.id AND m.unit IS NULL AND m.is_number)))`;
 
 const DEVICES = `

@@ -191,6 +191,8 @@ test('two colleagues are emailed about the fridges, acknowledge from the email, 
 
   const phone = await browser.open(ana);
   await says(phone, 'Temperature out of range at Fridge 1');
+  await says(phone, 'Began');
+  assert.equal(await phone.$('main a'), null, 'ana has no password, so nothing leads her to the sign-in form');
   await type(phone, 'Note', 'Closed the door');
   await assertForEverybody(phone);
   await press(phone, 'Acknowledge');

@@ -42,7 +42,7 @@ test('an alert is told in one mail, whose id is that of its delivery', async () 
   assert.deepEqual(mail.recipients, ['marta@example.org']);
   assert.equal(headerOf(mail, 'subject'), 'Strong motion, severe');
   const text = partOf(mail, 'text/plain');
-  assert.match(text, /^Strong motion\s+Severe, began at \d\d:\d\d:\d\d CST/);
+  assert.match(text, /^Strong motion\s+Since \d\d:\d\d CST/);
   assert.ok(text.includes(`https://alerts.example.org/alerts/${id}#take`), text);
   const { rows } = await eventually(async () => {
     const found = await platform.stores.database.query<{ id: string; state: string; attempts: number }>(

@@ -5,7 +5,7 @@ import { measureExcursion } from '../../../control/alerting/excursions/measure-e
 import { ExcursionLookup } from '../../../services/notifier/send/excursion-lookup.ts';
 import { numberReading } from '../../../testbed/readings/packs.ts';
 import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
-import { compose, track } from '../../support/composed-alert.ts';
+import { compose as composeForPeople, FOR_PROGRAMS, track } from '../../support/composed-alert.ts';
 import { readTransitions } from '../../support/detecting.ts';
 import { eventually } from '../../support/eventually.ts';
 import { differenceRule } from '../../support/formula-alerts.ts';
@@ -19,6 +19,8 @@ import { openWorkerStores, type WorkerStores } from '../../support/worker-stores
 const NOW_MS = Math.floor(Date.now() / 1000) * 1000;
 const agoMs = (seconds: number): number => NOW_MS - seconds * 1000;
 const clockOf = (seconds: number): string => `${new Date(agoMs(seconds)).toISOString().slice(11, 19)} UTC`;
+/** The wording for programs has the seconds that these tests compare. */
+const compose: typeof composeForPeople = (alert, setting) => composeForPeople(alert, { ...setting, ...FOR_PROGRAMS });
 const WARM = { id: 'warm', status: 'Actual', scope: { metrics: ['temperature'] }, limit: 8, clear_limit: 7 } as const;
 const rule = thresholdRule(WARM);
 const range = thresholdRule({
@@ -116,7 +118,7 @@ test('a message judges the end of an alert by the rule that raised it', async ()
   const { tracked } = await alertOf('south-1');
   const setting = { rule: changed, reason: 'resolved', lookup: new ExcursionLookup(stores.database) } as const;
   await eventually(async () =>
-    assert.match((await compose(tracked, setting)).mail.subject, /^Ended by a change of limits/),
+    assert.match((await composeForPeople(tracked, setting)).mail.subject, /^Ended by a change of limits/),
   );
 });
 
@@ -187,6 +189,8 @@ test('an escalation gives the latest value and the peak so far', async () => {
     const { evidenceText = '' } = (await compose(tracked, { ...live(), reason: 'escalation' })).content;
     assert.match(evidenceText, /^Latest value: 12.* Peak so far: 16.* At .+ measured 14/);
     assert.ok(evidenceText.includes(clockOf(2)), evidenceText);
+    const { title, text } = (await composeForPeople(tracked, { ...live(), reason: 'escalation' })).content;
+    assert.match(`${title}\n${text}`, /^steady-1: temperature 12\b.*\nIt rose above 12 at .+ Peak so far: 16/);
   });
 });
 
@@ -202,6 +206,8 @@ test('a recovery that is first seen after a gap has no exact end', async () => {
     const { text } = (await compose(tracked, { ...live(), reason: 'resolved' })).content;
     assert.match(text, /lasted between 20 s and 9 min 50 s/);
     assert.ok(text.includes(`It ended between ${clockOf(570)}`), text);
+    const { content } = await composeForPeople(tracked, { ...live(), reason: 'resolved' });
+    assert.match(content.text, /high for between 20 s and 10 min.+It ended between \d\d:\d\d UTC/);
   });
 });
 
@@ -238,9 +244,9 @@ test('a value that crosses a range ends one alert, without an all-clear, and rai
   );
   assert.equal(own[2]?.evidence.limit, 8);
   assert.notEqual(own[2].alert_id, own[0]?.alert_id);
-  const { mail } = await compose(track(...own.slice(0, 2)), { ...live(), rule: range, reason: 'resolved' });
+  const { mail } = await composeForPeople(track(...own.slice(0, 2)), { ...live(), rule: range, reason: 'resolved' });
   assert.match(mail.subject, /^Still out of range/);
-  assert.doesNotMatch(mail.text, /recovered|resolved/i);
+  assert.doesNotMatch(mail.text, /back to|resolved/i);
 });
 
 test('all-clears have the start of an excursion that is older than its rule, also in a storm', async () => {

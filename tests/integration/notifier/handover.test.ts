@@ -58,14 +58,14 @@ test('a handover repeats the start of the first message, although no readings ar
       evidence: { rule_version: 1, limit: 8, since_us: atUs, readings, ...more },
     };
   };
-  await world.tell('raised', { rule: 'old', ...raisedAgo(5) });
+  await world.tell('raised', { rule: 'old', ...raisedAgo(61) });
   await eventually(async () => {
     const { rows } = await world.stores.database.query(`SELECT FROM deliveries WHERE state = 'delivered'`);
     assert.equal(rows.length, 1);
   });
   await world.append('raised', { rule: 'new', ...raisedAgo(0, { replaces: 'old' }) });
   await eventually(() => assert.equal(hook.posts.length, 2));
-  const [first, second] = hook.posts.map(({ body }) => /began at [^.]+/.exec(body.toString())?.[0]);
+  const [first, second] = hook.posts.map(({ body }) => /since \d\d:\d\d/.exec(body.toString())?.[0]);
   assert.ok(first);
   assert.equal(second, first);
 });

@@ -55,7 +55,8 @@ test('an acknowledgement lasts through maintenance, a recovery gets its all-clea
         readings: [numberReading('temperature', Date.now() * 1000, value, 'Cel')],
       })),
     );
-  const mailsOf = (device: string) => mail.mails.filter((each) => headerOf(each, 'subject').includes(`: ${device}`));
+  const mailsOf = (device: string) =>
+    mail.mails.filter((each) => headerOf(each, 'subject').split(/[:,] /).includes(device));
   const subjectsOf = (device: string) => mailsOf(device).map((each) => headerOf(each, 'subject').split(':')[0]);
   const eventsOf = ({ posts }: HookReceiver, device: string): string[] =>
     posts
@@ -100,13 +101,13 @@ test('an acknowledgement lasts through maintenance, a recovery gets its all-clea
   await untilSent(14, 17);
 
   assert.deepEqual(Object.fromEntries(FRIDGES.map((device) => [device, subjectsOf(device)])), {
-    warm: ['Too warm', 'Paused for maintenance', 'Resolved'],
-    repaired: ['Too warm', 'Paused for maintenance', 'Resolved'],
-    worse: ['Too warm', 'Paused for maintenance', 'Too warm'],
-    unheeded: ['Too warm', 'Paused for maintenance', 'Too warm'],
-    false: ['Too warm', 'False alarm'],
+    warm: ['warm', 'Paused for maintenance', 'Resolved'],
+    repaired: ['repaired', 'Paused for maintenance', 'Resolved'],
+    worse: ['worse', 'Paused for maintenance', 'worse'],
+    unheeded: ['unheeded', 'Paused for maintenance', 'unheeded'],
+    false: ['false', 'False alarm'],
   });
-  assert.match(partOf(mailsOf('repaired')[2]!, 'text/plain'), /This alert is resolved\.[^]*recovered to 4 °C/);
+  assert.match(partOf(mailsOf('repaired')[2]!, 'text/plain'), /^Resolved: .+back to 4 °C/);
   const before = ['raised', 'updated acknowledged', 'cancelled acknowledged'];
   assert.deepEqual(eventsOf(plain, 'warm'), [...before, 'raised', 'cleared']);
   assert.deepEqual(eventsOf(plain, 'repaired'), before);

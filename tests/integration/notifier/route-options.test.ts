@@ -99,6 +99,9 @@ test('personal links, including those of 0.3.0, end when the address changes', a
   });
   const mail = server.mails.find((each) => headerOf(each, 'subject').startsWith('Too warm')) ?? assert.fail('no email');
   const [, alert = '', acknowledge = ''] = /alerts\/([\w-]+)#acknowledge=(\S+)/.exec(partOf(mail, 'text/plain')) ?? [];
+  assert.ok(
+    partOf(mail, 'text/plain').includes(`View details:\r\nhttps://alerts.example.org/alerts/${alert}#acknowledge=`),
+  );
   const [, unsubscribe = ''] = /\/(night~[^>]+)>/.exec(headerOf(mail, 'list-unsubscribe')) ?? [];
   const tryLinks = async () =>
     [

@@ -45,10 +45,10 @@ test('a silence email names an offline gateway and each further probe, and its d
   };
 
   const { transition, text } = await notify('raised', 'fridge');
-  assert.match(text, /no readings.* Its gateway cellar has been offline since \d\d:\d\d:\d\d UTC/);
+  assert.match(text, /no readings.* Its gateway cellar has been offline since \d\d:\d\d UTC/s);
   assert.doesNotMatch((await notify('raised', 'door')).text, /gateway/);
   const allClear = await notify('cleared', 'fridge');
-  assert.match(allClear.text, /Readings are arriving again/);
+  assert.match(allClear.text, /reporting again/);
   assert.doesNotMatch(allClear.text, /gateway/);
   await eventually(async () => {
     const { items } = valueOf(await listDeliveries(platform.accounts, ADMIN, { alert: transition.alert_id, limit: 9 }));
@@ -62,8 +62,8 @@ test('a silence email names an offline gateway and each further probe, and its d
     await platform.tell(kind, { rule_kind: 'absence', headline: 'Silent', subject: 'fridge', evidence });
     return partOf(await eventually(() => server.mails.shift() ?? assert.fail('no email has arrived')), 'text/plain');
   };
-  assert.match(await probes('raised', ['top']), /fridge \(top\) sent no readings/);
-  assert.match(await probes('updated', ['top', 'bottom']), /fridge \(top, bottom\) sent no readings/);
+  assert.match(await probes('raised', ['top']), /fridge: no top readings/);
+  assert.match(await probes('updated', ['top', 'bottom']), /fridge: no top and bottom readings/);
 
   const found = async (kind: 'raised' | 'updated', what: object) => {
     const evidence = { rule_version: 1, limit: 45, measure: 45, readings: [], ...what };
@@ -72,6 +72,6 @@ test('a silence email names an offline gateway and each further probe, and its d
   };
   const sinceUs = Date.now() * 1000 - 45e6;
   const stopped = { silent_metrics: [{ metric: 'top', since_us: sinceUs }], still_reporting: true };
-  assert.match(await found('raised', stopped), /door still reports, but has sent no top/);
-  assert.match(await found('updated', { offline_since_us: sinceUs }), /door is offline/);
+  assert.match(await found('raised', stopped), /door: no top readings.+still sends its other values/s);
+  assert.match(await found('updated', { offline_since_us: sinceUs }), /door: offline since/);
 });

@@ -88,7 +88,7 @@ test('a stranger confirms, hears of earthquakes there and of none elsewhere, and
   await shake('coast', OMETEPEC, 'there');
   const mail = await nextMail();
   assert.deepEqual(mail.recipients, ['eva@example.org']);
-  assert.match(headerOf(mail, 'subject'), /^=\?UTF-8\?Q\?Earthquake=3A_shaking_is_possible_in_Aca/);
+  assert.match(headerOf(mail, 'subject'), /^Earthquake: shaking is possible in Aca/);
   assert.equal(headerOf(mail, 'list-unsubscribe-post'), 'List-Unsubscribe=One-Click');
   const [, leave = ''] = /\/leave\/([^>]+)>/.exec(headerOf(mail, 'list-unsubscribe')) ?? [];
   assert.equal(leave, token);

@@ -12,11 +12,12 @@ const escape = (character: string): string => (character === '<' ? '<\u200b' : e
 export const apprisePreset: WebhookPreset = {
   traits: { ...HUMAN_CHANNEL_TRAITS, concurrency: 4 },
   write(message) {
-    const { title, text, stamp, url, urgency } = toMessageText(message);
+    const { title, text, url, urgency, isAllClear } = toMessageText(message);
+    const type = isAllClear ? 'success' : TYPES[urgency];
     return JSON.stringify({
       title: escapeAndTruncate(title, 250, { escape }),
-      body: joinLines(escapeAndTruncate(text, 3000, { escape }), stamp, url),
-      type: message.notice === undefined ? TYPES[urgency] : 'info',
+      body: joinLines(escapeAndTruncate(text, 3000, { escape }), url),
+      type: message.notice === undefined ? type : 'info',
       format: 'text',
     });
   },

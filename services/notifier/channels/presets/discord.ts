@@ -1,5 +1,5 @@
 import { channelGone } from '../requests.ts';
-import { escapeMention, escapeAndTruncate, joinLines, toMessageText } from '../message-text.ts';
+import { escapeMention, escapeAndTruncate, joinLines, toMessageText, withTick } from '../message-text.ts';
 import { HUMAN_CHANNEL_TRAITS, ratePerMinute } from '../type-definition.ts';
 import type { WebhookPreset } from './preset.ts';
 
@@ -16,10 +16,10 @@ export const discordPreset: WebhookPreset = {
   write(message, target) {
     // Without `wait`, Discord reports success before it has saved the message.
     target.searchParams.set('wait', 'true');
-    const { title, text, stamp, url, urgency } = toMessageText(message);
-    const [head, foot] = [`**${escapeAndTruncate(title, 300, { escape })}**`, joinLines(stamp, url)];
+    const { title, text, url = '', urgency } = withTick(toMessageText(message));
+    const head = `**${escapeAndTruncate(title, 300, { escape })}**`;
     return JSON.stringify({
-      content: joinLines(head, escapeAndTruncate(text, MAX_CONTENT - head.length - foot.length - 2, { escape }), foot),
+      content: joinLines(head, escapeAndTruncate(text, MAX_CONTENT - head.length - url.length - 2, { escape }), url),
       allowed_mentions: { parse: [] },
       flags: SUPPRESS_EMBEDS | (urgency === 'quiet' ? SUPPRESS_NOTIFICATIONS : 0),
     });

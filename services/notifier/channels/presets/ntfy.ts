@@ -2,7 +2,7 @@ import { unescape } from 'node:querystring';
 import type { AlertMessageContent } from '../../messages/alert-content.ts';
 import type { OutgoingMessage } from '../../messages/message.ts';
 import { NOTIFICATION_TEXTS } from '../../messages/texts.ts';
-import { escapeAndTruncate, joinLines, toShortMessageText } from '../message-text.ts';
+import { escapeAndTruncate, toShortMessageText } from '../message-text.ts';
 import { HUMAN_CHANNEL_TRAITS } from '../type-definition.ts';
 import type { WebhookPreset } from './preset.ts';
 
@@ -13,6 +13,13 @@ const MAX_TEXT_BYTES = 3500;
 const isReal = ({ alert }: AlertMessageContent): boolean => alert.status === 'Actual' && alert.state !== 'cancelled';
 
 const priorityOf = (content: AlertMessageContent): number => PRIORITIES[isReal(content) ? content.urgency : 'normal'];
+
+/** ntfy shows the tag as an emoji before the title. */
+function iconOf(contents: readonly AlertMessageContent[]): string {
+  const real = contents.filter(isReal);
+  if (real.length === 0) return 'mega';
+  return real.some(({ alert }) => alert.state === 'active') ? 'warning' : 'information_source';
+}
 
 /** Tapping the message opens the alert without a sign-in, and its button acknowledges it. */
 function linkFieldsOf({ contents: [content], purpose, language }: OutgoingMessage): object {
@@ -37,11 +44,11 @@ export const ntfyPreset: WebhookPreset = {
   write(message, url) {
     const topic = unescape(url.pathname.replace(/\/+$/, '').split('/').at(-1) ?? '');
     url.pathname = url.pathname.replace(/[^/]*\/*$/, '');
-    const { title, text, stamp, url: click } = toShortMessageText(message);
+    const { title, text, url: click, isAllClear } = toShortMessageText(message);
     const content = {
       topic,
       title: escapeAndTruncate(title, 400, { unit: 'bytes' }),
-      message: joinLines(escapeAndTruncate(text, MAX_TEXT_BYTES, { unit: 'bytes' }), stamp),
+      message: escapeAndTruncate(text, MAX_TEXT_BYTES, { unit: 'bytes' }),
     };
     const { contents } = message;
     if (contents.length === 0) return JSON.stringify({ ...content, priority: PRIORITIES.normal });
@@ -49,7 +56,7 @@ export const ntfyPreset: WebhookPreset = {
     return JSON.stringify({
       ...content,
       priority,
-      tags: [contents.some(isReal) ? 'warning' : 'mega'],
+      tags: [isAllClear ? 'white_check_mark' : iconOf(contents)],
       click,
       ...linkFieldsOf(message),
     });

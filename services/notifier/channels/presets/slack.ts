@@ -1,4 +1,4 @@
-import { escapeAndTruncate, joinLines, toMessageText } from '../message-text.ts';
+import { escapeAndTruncate, joinLines, toMessageText, withTick } from '../message-text.ts';
 import { HUMAN_CHANNEL_TRAITS } from '../type-definition.ts';
 import type { WebhookPreset } from './preset.ts';
 
@@ -15,8 +15,8 @@ const plain = (text: string, limit: number) => ({
 export const slackPreset: WebhookPreset = {
   traits: { ...HUMAN_CHANNEL_TRAITS, concurrency: 1, rate: { count: 1, seconds: 1 } },
   write(message) {
-    const { title, text, stamp, url } = toMessageText(message);
-    const footer = [stamp, url && `<${url}|Telltale>`].filter(Boolean).join(' · ');
+    const { title, text, url } = withTick(toMessageText(message));
+    const footer = url === undefined ? '' : `<${url}|Telltale>`;
     return JSON.stringify({
       text: escapeAndTruncate(joinLines(title, text), 3000, { escape }),
       mrkdwn: false,

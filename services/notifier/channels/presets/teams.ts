@@ -1,4 +1,4 @@
-import { escapeAndTruncate, toMessageText } from '../message-text.ts';
+import { escapeAndTruncate, toMessageText, withTick } from '../message-text.ts';
 import { HUMAN_CHANNEL_TRAITS } from '../type-definition.ts';
 import type { WebhookPreset } from './preset.ts';
 
@@ -16,7 +16,7 @@ const paragraph = (text: string, style: object = {}) => ({
 export const teamsPreset: WebhookPreset = {
   traits: { ...HUMAN_CHANNEL_TRAITS, concurrency: 1, rate: { count: 25, seconds: 300 } },
   write(message) {
-    const { title, text, stamp, url } = toMessageText(message);
+    const { title, text, url } = withTick(toMessageText(message));
     const rows = escapeAndTruncate(text, MAX_TEXT_LENGTH).split('\n').filter(Boolean);
     const shown = rows.length > MAX_LINES ? [...rows.slice(0, MAX_LINES), '...'] : rows;
     const content = {
@@ -25,7 +25,6 @@ export const teamsPreset: WebhookPreset = {
       body: [
         paragraph(escapeAndTruncate(title, 300), { weight: 'Bolder', size: 'Medium' }),
         ...shown.map((row) => paragraph(row)),
-        ...(stamp === '' ? [] : [paragraph(stamp, { isSubtle: true })]),
       ],
       actions: url === undefined ? [] : [{ type: 'Action.OpenUrl', title: 'Telltale', url }],
     };

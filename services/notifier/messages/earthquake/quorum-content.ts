@@ -11,7 +11,7 @@ import {
   type AlertMessageContent,
 } from '../alert-content.ts';
 import { ALERT_TEXTS } from '../alert-texts.ts';
-import { nameAlert, type AlertNaming } from '../describe-state.ts';
+import { isAllClearEnd, nameAlert, type AlertNaming } from '../describe-state.ts';
 import { COMPUTED_DIGITS, formatValue, joinNonEmpty, stripControlCharacters } from '../format.ts';
 import type { AlertContentContext, NotificationDetails } from '../notification-details.ts';
 import { isFullAlert, type RecipientAlert } from '../recipient-alert.ts';
@@ -31,7 +31,11 @@ export function buildQuorumContent(
   context: QuorumContext,
 ): AlertMessageContent {
   const draft = draftQuorumContent(alert, facts, context, describeAgreement(alert, context.language));
-  return { ...draft, text: renderAlertBody(draft, describeQuorumStart(draft, context)) };
+  return {
+    ...draft,
+    isAllClear: isAllClearEnd(facts.end),
+    text: renderAlertBody(draft, describeQuorumStart(draft, context)),
+  };
 }
 
 /** @param stations the sentences on the stations that triggered */

@@ -7,7 +7,7 @@ import type { AppMessage } from '../../../../services/notifier/messages/earthqua
 import { publicEarthquakeAt } from '../../../support/channels/fcm.ts';
 import { browser, formOf, PROVIDERS, startProvider, type Provider } from '../../../support/channels/providers.ts';
 import { channelOf, failureOf, messageOf, contentOf, openTestSenders } from '../../../support/channels/senders.ts';
-import { compose, track } from '../../../support/composed-alert.ts';
+import { compose, FOR_PROGRAMS, track } from '../../../support/composed-alert.ts';
 import { eventually } from '../../../support/eventually.ts';
 import { differenceRule, formulaChange } from '../../../support/formula-alerts.ts';
 import { MailServer, smtpReply } from '../../../../testbed/stack/mail-server.ts';
@@ -23,6 +23,9 @@ const FORMULA = differenceRule({
   inputs: { bold: { metric: 'supply' }, r_: { metric: 'return' } },
   unit: '<b>x <!channel>',
 });
+const STAMP = /(active|cancelled)\W+(?:v|version\W+|x-telltale-version: )(\d)/;
+/** Channels with no field or header that a program reads. */
+const TEXT_ONLY = new Set(['slack', 'discord', 'teams', 'apprise', 'telegram', 'pushover', 'twilio']);
 const REASON = 'quota exhausted';
 
 /** A channel and the local server that it sends to. */
@@ -132,16 +135,16 @@ test('the contract covers every type and preset that sends messages', () => {
 
 // The real ntfy judges its messages, in ntfy.test.ts.
 for (const [name, open] of [...SUBJECTS].filter(([each]) => each !== 'ntfy')) {
-  test(`${name} delivers alerts, ends and tests, with state and version`, async () => {
+  test(`${name} delivers alerts, ends and tests, with state and version only where programs read them`, async () => {
     await using subject = await open();
     assert.deepEqual(await subject.send(), { ok: true });
     assert.match(subject.received(), /Earthquake/);
-    assert.match(subject.received(), /active\W+(?:v|version\W+|x-telltale-version: )7/);
+    const stampOf = () => STAMP.exec(subject.received())?.slice(1);
+    const hasStamp = !TEXT_ONLY.has(name);
+    assert.deepEqual(stampOf(), hasStamp ? ['active', '7'] : undefined);
     assert.deepEqual(await subject.send({ contents: [contentOf({ state: 'cancelled', version: 8 })] }), { ok: true });
-    assert.match(
-      subject.received(),
-      name === 'pagerduty' ? /"resolve"/ : /cancelled\W+(?:v|version\W+|x-telltale-version: )8/,
-    );
+    if (name === 'pagerduty') assert.match(subject.received(), /"resolve"/);
+    else assert.deepEqual(stampOf(), hasStamp ? ['cancelled', '8'] : undefined);
     const notice = { status: 'Test', title: 'Telltale', text: 'It works.' } as const;
     assert.deepEqual(await subject.send({ purpose: 'test', contents: [], notice }), { ok: true });
     assert.match(subject.received(), /Test\\*: Telltale/);
@@ -164,10 +167,15 @@ for (const [name, open] of [...SUBJECTS].filter(([each]) => each !== 'ntfy')) {
     assert.deepEqual(subject.markup(), []);
     if (name === 'fcm') return;
     const alert = track(formulaChange(FORMULA, { supply: 68, return: 45 }));
-    const { content: formula } = await compose(alert, { rule: FORMULA });
-    assert.deepEqual(await subject.send({ contents: [formula] }), { ok: true });
-    assert.deepEqual(subject.markup(), []);
-    if (name !== 'email') assert.match(subject.received(), /\*bold.+23.+return.+45.+supply.+68/);
+    for (const [setting, expected] of [
+      [{}, /23.+channel.+Return 45.+supply 68/],
+      [FOR_PROGRAMS, /\*bold.+23.+return.+45.+supply.+68/],
+    ] as const) {
+      const { content: formula } = await compose(alert, { rule: FORMULA, ...setting });
+      assert.deepEqual(await subject.send({ contents: [formula] }), { ok: true });
+      assert.deepEqual(subject.markup(), []);
+      if (name !== 'email') assert.match(subject.received(), expected);
+    }
   });
 }
 

@@ -122,7 +122,7 @@ test("ntfy's web app may post from its own origin, to that endpoint only", { ski
     ];
   };
   assert.deepEqual(await allowed('OPTIONS', '/v1/acknowledgements'), [204, '*', 'content-type']);
-  assert.deepEqual(await allowed('POST', '/v1/acknowledgements'), [400, '*', null]);
+  assert.deepEqual(await allowed('POST', '/v1/acknowledgements'), [422, '*', null]);
   assert.deepEqual(await allowed('OPTIONS', '/v1/alerts'), [403, null, null]);
 });
 

@@ -153,7 +153,7 @@ for (const [login, language, topic, userinfo, token] of [
   });
 }
 
-test('other alerts carry their state and version, and a test arrives as a test', { skip }, async () => {
+test('other alerts arrive as plain text, and a test arrives as a test', { skip }, async () => {
   const notice = { status: 'Test', title: 'Telltale', text: 'It works.' } as const;
   const received = await deliver(`${ntfy.origin}/open-states`, [
     messageOf({ contents: [contentOf({ severity: 'Moderate' }, { urgency: 'high', text: '*Too* <b>warm</b>' })] }),
@@ -163,8 +163,8 @@ test('other alerts carry their state and version, and a test arrives as a test',
   assert.deepEqual(
     received.map(({ message, priority }) => [message, priority]),
     [
-      ['*Too* <b>warm</b>\nactive, v7', 4],
-      ['Resolved\ncleared, v8', 2],
+      ['*Too* <b>warm</b>', 4],
+      ['Resolved', 2],
       ['It works.', 3],
     ],
   );
@@ -179,7 +179,7 @@ test('the longest messages arrive as text, in any script', { skip }, async () =>
     const [single, summary] = await deliver(`${ntfy.origin}/${`open-${index}`.padEnd(64, 'x')}`, messages);
     for (const text of [single?.title, single?.message, summary?.message])
       assert.ok(text?.startsWith(filler.repeat(20)) === true && !text.includes('\ufffd'), text);
-    assert.match(single?.message ?? '', /\.\.\.\nactive, v7$/);
+    assert.match(single?.message ?? '', /\.\.\.$/);
   }
 });
 

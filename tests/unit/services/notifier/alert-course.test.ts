@@ -71,11 +71,11 @@ test('an excursion with one reading before a gap has only an upper bound', async
   const times = { started_ms: startedMs, ended_after_ms: startedMs, ended_ms: startedMs + 223_000 };
   const excursion = { version: 2, ...times, is_boolean: false, peak: null };
   const { text } = (await compose(alert, { rule, reason: 'resolved', excursion })).content;
-  assert.match(text, /lasted up to 3 min 43 s\./);
+  assert.match(text, /low for up to 4 min,/);
 });
 
 test('a past excursion whose readings are not stored yet may hide a gap, so its duration is a maximum', async () => {
   const alert = { ...track({ ...RAISED, agoS: 35.5 * 3600 }, CLEARED), isPast: true };
   const { text } = (await compose(alert, { rule, reason: 'resolved' })).content;
-  assert.match(text, /lasted up to 1 d 12 h\./);
+  assert.match(text, /low for up to 1 d 12 h,/);
 });

@@ -4,7 +4,7 @@ import { RESTORED_NOTE } from '../../../../core/alerts/end-cause.ts';
 import { endLostAlert } from '../../../../core/notifications/tracked-alert.ts';
 import { summaryTitle } from '../../../../services/notifier/messages/summary-title.ts';
 import { formatTimestamp, formatValue } from '../../../../services/notifier/messages/format.ts';
-import { compose, track, type Setting } from '../../../support/composed-alert.ts';
+import { compose, FOR_PROGRAMS, track, type Setting } from '../../../support/composed-alert.ts';
 
 const COMMON = { id: 'mains', version: 1, severity: 'Minor', headline: 'Low voltage', scope: { metrics: ['v'] } };
 const LIMITS = { when: 'below', limit: 207, clear_limit: 210 };
@@ -27,8 +27,12 @@ async function assertSays(alert: Parameters<typeof compose>[0], setting: Setting
   return english;
 }
 
-test('an alert names the device, the exact value, the threshold and the instruction', async () => {
-  const { content, mail } = await assertSays(
+const composeForPrograms: typeof compose = (alert, setting) => compose(alert, { ...setting, ...FOR_PROGRAMS });
+const assertTellsPrograms: typeof assertSays = (alert, setting, en, es) =>
+  assertSays(alert, { ...setting, ...FOR_PROGRAMS }, en, es);
+
+test('for programs, an alert names the device, the exact value, the threshold and the instruction', async () => {
+  const { content, mail } = await assertTellsPrograms(
     track(reading(205.2)),
     { rule },
     /\nMinor, began at .+\.\nMains meter measured 205\.2 V, below 207 V\.\nStart the generator\.\n\nAcknowledge:/,
@@ -38,13 +42,13 @@ test('an alert names the device, the exact value, the threshold and the instruct
   assert.doesNotMatch(content.text, /late|delayed/);
 });
 
-test('a converted value is rounded, but not to or beyond its limit', async () => {
-  await assertSays(track(reading(0.61111111111, 3)), { rule }, /measured 0\.611 V, below 3/, /midió 0,611 V/);
-  await assertSays(track(reading(-12.2222222222, 3)), { rule }, /measured -12\.22 V/, /midió -12,22 V/);
-  await assertSays(track(reading(2.99611111111, 2.997)), { rule }, /measured 2\.996111 V/, /midió 2,996111 V/);
+test('for programs, a converted value is rounded, but not to or beyond its limit', async () => {
+  await assertTellsPrograms(track(reading(0.61111111111, 3)), { rule }, /measured 0\.611 V, below 3/, /midió 0,611 V/);
+  await assertTellsPrograms(track(reading(-12.2222222222, 3)), { rule }, /measured -12\.22 V/, /midió -12,22 V/);
+  await assertTellsPrograms(track(reading(2.99611111111, 2.997)), { rule }, /measured 2\.996111 V/, /midió 2,996111 V/);
 });
 
-test('an alert and its all-clear name the probe of a device that has several', async () => {
+test('for programs, an alert and its all-clear name the probe of a device that has several', async () => {
   const setting: Setting = {
     rule,
     units: [
@@ -52,8 +56,13 @@ test('an alert and its all-clear name the probe of a device that has several', a
       ['freezer', 'Cel'],
     ],
   };
-  await assertSays(track(reading(205.2)), setting, /Mains meter \(v\) measured/, /Mains meter \(v\) midió/);
-  await assertSays(track(...RECOVERED), setting, /resolved\. The probe v raised it\./, /La generó la sonda v\./);
+  await assertTellsPrograms(track(reading(205.2)), setting, /Mains meter \(v\) measured/, /Mains meter \(v\) midió/);
+  await assertTellsPrograms(
+    track(...RECOVERED),
+    setting,
+    /resolved\. The probe v raised it\./,
+    /La generó la sonda v\./,
+  );
 });
 
 test('a message says that values include an offset only if one was in force for its reading', async () => {
@@ -63,7 +72,7 @@ test('a message says that values include an offset only if one was in force for 
       { metric: 'v', offset: -1, due_on: '2099-01-01', in_force_from: new Date(ms).toISOString(), ended_at: null },
     ],
   });
-  const [en, es] = [/205\.2 V, below 207 V\. Values include a calibration offset\./, /corrección de calibración/];
+  const [en, es] = [/Below 207 V since .+\. Values include a calibration offset\./, /corrección de calibración/];
   assert.match((await assertSays(track(reading(205.2)), since(0), en, es)).mail.html, en);
   assert.doesNotMatch((await compose(track(reading(205.2)), since(60_000))).mail.text, /offset/);
 });
@@ -78,13 +87,13 @@ test('an alert that only a new offset ended is no all-clear', async () => {
     /^Ended by a calibration: /,
     /^Terminada por una calibración: /,
   );
-  assert.doesNotMatch(mail.subject + mail.text, /recovered|resolved|lasted/i);
-  await assertSays(endedBy('recovered'), setting, /^Resolved: .+recovered to 230 V/s, /volvió a 230 V/);
+  assert.doesNotMatch(mail.subject + mail.text, /back to \d|resolved|was low for/i);
+  await assertSays(endedBy('recovered'), setting, /^Resolved: .+back to 230 V/, /de nuevo en 230 V/);
 });
 
-test('a comparison is never false through rounding, hysteresis or a deleted rule', async () => {
+test('for programs, a comparison is never false through rounding, hysteresis or a deleted rule', async () => {
   const proof = async (value: number, setting: Setting = { rule }) =>
-    (await compose(track(reading(value)), setting)).content.evidenceText;
+    (await composeForPrograms(track(reading(value)), setting)).content.evidenceText;
   assert.equal(await proof(Math.fround(205.2)), 'Mains meter measured 205.2 V, below 207 V.');
   assert.match((await proof(206.99999)) ?? '', /206\.99999\d* V, below 207 V/);
   assert.equal(await proof(208), 'Mains meter measured 208 V (threshold: 207 V).');
@@ -92,7 +101,7 @@ test('a comparison is never false through rounding, hysteresis or a deleted rule
   assert.equal(await proof(200, { rule, zones: ['north'] }), undefined);
 });
 
-test('rate, deviation, absence and geofence alerts say what their rule compared', async () => {
+test('for programs, rate, deviation, absence and geofence alerts say what their rule compared', async () => {
   for (const [kind, definition, evidence, expected] of [
     [
       'rate',
@@ -119,33 +128,33 @@ test('rate, deviation, absence and geofence alerts say what their rule compared'
       /outside the zone South\.$/,
     ],
   ] as const) {
-    const { content } = await compose(track({ rule_kind: kind, ...evidence }), {
+    const { content } = await composeForPrograms(track({ rule_kind: kind, ...evidence }), {
       rule: { ...COMMON, kind, ...definition },
     });
     assert.match(content.evidenceText ?? '', expected);
   }
 });
 
-test('an offline switch says whether the device is offline or goes on without a value, and since when', async () => {
+test('for programs, an offline switch says whether the device is offline or goes on without a value, and since when', async () => {
   const definition = { kind: 'absence', scope: { metrics: ['*'] }, per_metric: true, absent_s: 300 };
   const setting = { rule: { ...COMMON, ...definition } };
   const [common, sinceUs] = [{ rule_version: 1, limit: 300, measure: 300, readings: [] }, 1_700_000_000e6];
   const offline = { rule_kind: 'absence', evidence: { ...common, offline_since_us: sinceUs } } as const;
   const probes = [{ metric: 'humidity', since_us: sinceUs }];
   const stopped = { ...offline, evidence: { ...common, silent_metrics: probes, still_reporting: true } } as const;
-  await assertSays(
+  await assertTellsPrograms(
     track(offline),
     setting,
     /is offline: it has sent nothing since .*:13:20/,
     /está sin conexión: .*:13:20/,
   );
-  await assertSays(
+  await assertTellsPrograms(
     track(stopped),
     setting,
     /still reports, but has sent no humidity since .*:13:20/,
     /sigue enviando datos, pero no envía humidity desde .*:13:20/,
   );
-  await assertSays(
+  await assertTellsPrograms(
     track(offline, { ...offline, kind: 'cleared' }),
     setting,
     /Readings are arriving again\. Mains meter went offline after/,
@@ -153,8 +162,8 @@ test('an offline switch says whether the device is offline or goes on without a 
   );
 });
 
-test('an all-clear gives the duration and the peak, and asks for nothing', async () => {
-  const { content, mail } = await assertSays(
+test('for programs, an all-clear gives the duration and the peak, and asks for nothing', async () => {
+  const { content, mail } = await assertTellsPrograms(
     track(...RECOVERED),
     { rule, reason: 'resolved' },
     /is resolved\.\n.+ lasted 5 min 12 s\. Peak severity: Extreme\.\nThe value recovered to 230 V\. At peak severity: Mains meter measured 150 V, below 180 V\./,
@@ -165,10 +174,10 @@ test('an all-clear gives the duration and the peak, and asks for nothing', async
   assert.doesNotMatch(mail.text + mail.html, /#take|generator/);
 });
 
-test('messages count from the crossing and name the measured peak, also after a hold time', async () => {
+test('for programs, messages count from the crossing and name the measured peak, also after a hold time', async () => {
   const alert = track(...RECOVERED);
   const held = { rule: { ...rule, duration_s: 600 }, reason: 'resolved' } as const;
-  assert.match((await compose(alert, held)).mail.text, /lasted 15 min 12 s/);
+  assert.match((await composeForPrograms(alert, held)).mail.text, /lasted 15 min 12 s/);
   const excursion = {
     version: 3,
     started_ms: alert.beganMs - 630_000,
@@ -176,7 +185,7 @@ test('messages count from the crossing and name the measured peak, also after a 
     is_boolean: false,
     peak: { metric: 'v', value: 141.5, at_ms: alert.beganMs },
   };
-  await assertSays(
+  await assertTellsPrograms(
     alert,
     { ...held, excursion },
     /lasted 15 min 42 s.+\nThe value recovered to 230 V\. Lowest: 141\.5 V, below 207 V\./,
@@ -184,17 +193,24 @@ test('messages count from the crossing and name the measured peak, also after a 
   );
 });
 
-test('a boolean is yes or no, not a number above a threshold', async () => {
+test('for programs, a boolean is yes or no, not a number above a threshold', async () => {
   const door = { ...rule, when: 'above', limit: 0.5, clear_limit: 0.5 };
   const measured = { started_ms: Date.now(), ended_ms: null, is_boolean: true, peak: null };
-  const raised = await compose(track(reading(1, 0.5)), { rule: door, excursion: { ...measured, version: 1 } });
+  const raised = await composeForPrograms(track(reading(1, 0.5)), {
+    rule: door,
+    excursion: { ...measured, version: 1 },
+  });
   assert.equal(raised.content.evidenceText, 'Mains meter reports v: yes.');
   const over = track(reading(1, 0.5), { ...reading(0, 0.5), kind: 'cleared' });
-  const cleared = await compose(over, { rule: door, reason: 'resolved', excursion: { ...measured, version: 2 } });
+  const cleared = await composeForPrograms(over, {
+    rule: door,
+    reason: 'resolved',
+    excursion: { ...measured, version: 2 },
+  });
   assert.equal(cleared.content.evidenceText, 'At Mains meter, v changed from yes back to no.');
 });
 
-test('booleans have the words of the console, also without the database', async () => {
+test('for programs, booleans have the words of the console, also without the database', async () => {
   const setting = { rule: { ...rule, when: 'above', limit: 0.5, clear_limit: 0.5 } };
   const state = (metric: string, value: number) =>
     reading(value, 0.5, {
@@ -202,16 +218,16 @@ test('booleans have the words of the console, also without the database', async 
       peak: { metric, value: 1, time_us: 0 },
     });
   const open = { ...state('door', 1), agoS: 300 };
-  await assertSays(track(open), setting, /Mains meter has been open for 5 min\./, /lleva 5 min abierta\./);
-  await assertSays(track(state('back_door', 1)), setting, /meter \(back_door\) is open\./, /está abierta\./);
-  const closed = track(open, { ...state('door', 0), kind: 'cleared' });
-  await assertSays(closed, { ...setting, reason: 'resolved' }, /meter is closed again\./, /vuelve a estar cerrada\./);
-  const configuration = { kind: 'webhook', preset: 'home-assistant' };
-  assert.match((await compose(track(open), { ...setting, configuration })).content.text, /reports door: open\./);
-  await assertSays(track(state('smoke', 1)), setting, /meter reports smoke\./, /indica smoke: humo\./);
+  await assertTellsPrograms(track(open), setting, /reports door: open\./, /indica door: abierta\./);
+  await assertTellsPrograms(track(state('smoke', 1)), setting, /meter reports smoke\./, /indica smoke: humo\./);
   const dry = track(state('water_leak', 1), { ...state('water_leak', 0), kind: 'cleared' });
-  await assertSays(dry, { ...setting, reason: 'resolved' }, /from leak back to no leak\./, /de fuga a sin fuga\./);
-  await assertSays(track(state('v', 1)), setting, /measured 1 V, above 0\.5 V/, /midió 1 V/);
+  await assertTellsPrograms(
+    dry,
+    { ...setting, reason: 'resolved' },
+    /from leak back to no leak\./,
+    /de fuga a sin fuga\./,
+  );
+  await assertTellsPrograms(track(state('v', 1)), setting, /measured 1 V, above 0\.5 V/, /midió 1 V/);
 });
 
 test('an alert that new limits ended is no recovery, also if an earlier release recorded no reason', async () => {
@@ -226,25 +242,25 @@ test('an alert that new limits ended is no recovery, also if an earlier release 
       /^Ended by a change of limits: .+other limits now apply.+Latest value: 205 V\./s,
       /^Terminada por un cambio de límites: .+Último valor: 205 V\./s,
     );
-    assert.doesNotMatch(mail.subject + mail.text + mail.html, /recovered|resolved|lasted/i);
-    await assertSays(endedAt(230), setting, /^Resolved: .+recovered to 230 V/s, /volvió a 230 V/);
+    assert.doesNotMatch(mail.subject + mail.text + mail.html, /back to \d|resolved|was low for/i);
+    await assertSays(endedAt(230), setting, /^Resolved: .+back to 230 V/, /de nuevo en 230 V/);
   }
 });
 
-test('without the database, every message of an incident counts from the recorded start', async () => {
+test('for programs, without the database, every message of an incident counts from the recorded start', async () => {
   const sinceUs = (Date.now() - 912_000) * 1000;
   const raise = { ...reading(205.2, 207, { ...readingAt(Date.now()).evidence, since_us: sinceUs }), agoS: 312 };
   const takeover = { evidence: { ...raise.evidence, replaces: 'old' } };
   const began = formatTimestamp(sinceUs / 1000, { language: 'en', timeZone: 'UTC' }, Date.now());
   for (const alert of [track(raise), track(takeover)])
-    assert.equal((await compose(alert, { rule })).content.began, began);
-  const { text } = (await compose(track(raise, RECOVERED[2]), { rule, reason: 'resolved' })).content;
+    assert.equal((await composeForPrograms(alert, { rule })).content.began, began);
+  const { text } = (await composeForPrograms(track(raise, RECOVERED[2]), { rule, reason: 'resolved' })).content;
   assert.match(text, /lasted 15 min 12 s/);
 });
 
 test('an alert that an edit raised on an older value does not give the edit as a certain start', async () => {
   const evidence = { ...readingAt(Date.now() - 60_000).evidence, since_us: Date.now() * 1000 };
-  await assertSays(track({ evidence }), { rule }, /began at .+ or earlier\./, /o antes\./);
+  await assertSays(track({ evidence }), { rule }, /since .+ or earlier\./, /o antes\./);
 });
 
 test('a reminder without the database does not give the peak at the raise as the peak so far', async () => {
@@ -268,7 +284,7 @@ test('maintenance has its own title, except for programs, which may match the ea
 
 test('the first message about an old reading allows for a backlog that is still to come', async () => {
   const alert = track({ ...reading(205.2), agoS: 45, decided_us: Date.now() * 1000 });
-  await assertSays(alert, { rule }, /began at .+ or earlier\./, /o antes\./);
+  await assertSays(alert, { rule }, /since .+ or earlier\./, /o antes\./);
 });
 
 test('a past alert says which version of the rule judged it', async () => {
@@ -286,8 +302,8 @@ test('a missed alert says that it came and went', async () => {
   await assertSays(
     track(...RECOVERED),
     { rule, reason: 'missed' },
-    /^Already resolved: .+began and ended before you were notified.+Extreme.+150 V/s,
-    /^Ya resuelta: .+empezó y terminó.+Extrema.+150 V/s,
+    /^Already resolved: .+150 V.+began and ended before you were notified.+extreme/s,
+    /^Ya resuelta: .+150 V.+empezó y terminó.+extrema/s,
   );
 });
 
@@ -348,12 +364,12 @@ test('a cancellation gives the reason of the operator', async () => {
 test('a lost alert is not reported as resolved', async () => {
   const alert = endLostAlert(track(reading(205.2)), Date.now());
   const { mail } = await assertSays(alert, { rule, reason: 'resolved' }, /^Status unknown: .+lost track/s, /perdió/);
-  assert.doesNotMatch(mail.text, /Resolved|recovered|lasted/);
+  assert.doesNotMatch(mail.text, /Resolved|back to|was low for/);
 });
 
 test('a worse severity says so', async () => {
   const alert = track(RECOVERED[0], { ...RECOVERED[1], agoS: 0 });
-  await assertSays(alert, { rule, reason: 'worsened' }, /worsened.+Extreme/, /empeorado.+Extrema/);
+  await assertSays(alert, { rule, reason: 'worsened' }, /severity is 180 V.+worsened.+extreme/s, /empeorado.+extrema/s);
 });
 
 test('a late message says so and stays loud while its condition holds; a reminder is not late', async () => {
@@ -369,9 +385,9 @@ test('a late message says so and stays loud while its condition holds; a reminde
 test('reminders and escalations have their own subjects, and an exercise still says so first', async () => {
   const subject = async (setting: Setting, change = {}) =>
     (await compose(track({ ...reading(205.2), ...change }), { rule, ...setting })).mail.subject;
-  assert.equal(await subject({}), 'Low voltage: Mains meter, minor');
-  assert.equal(await subject({ reason: 'reminder' }), 'Reminder: Low voltage: Mains meter, minor');
-  assert.equal(await subject({ reason: 'escalation' }), 'Unacknowledged: Low voltage: Mains meter, minor');
+  assert.equal(await subject({}), 'Mains meter: 205.2 V, minor');
+  assert.equal(await subject({ reason: 'reminder' }), 'Reminder: Mains meter: 205.2 V, minor');
+  assert.equal(await subject({ reason: 'escalation' }), 'Unacknowledged: Mains meter: 205.2 V, minor');
   assert.match(await subject({ reason: 'reminder', language: 'es' }), /^Recordatorio: /);
   assert.match(await subject({ reason: 'escalation', language: 'es' }), /^Sin reconocer: /);
   assert.match(await subject({ reason: 'reminder' }, { status: 'Exercise' }), /^Exercise: Reminder: /);

@@ -5,7 +5,7 @@ import { notificationRouteSchema } from '../../../../contracts/operations/routes
 import { passesRouteFilters } from '../../../../core/notifications/route-match.ts';
 import type { AlertChange } from '../../../../core/notifications/tracked-alert.ts';
 import { renderSms } from '../../../../services/notifier/channels/sms-text.ts';
-import { compose, track, type Setting } from '../../../support/composed-alert.ts';
+import { compose, FOR_PROGRAMS, track, type Setting } from '../../../support/composed-alert.ts';
 import { differenceRule, formulaChange } from '../../../support/formula-alerts.ts';
 
 type Change = Partial<AlertChange> & { readonly agoS?: number };
@@ -15,9 +15,9 @@ const RAISED = { ...formulaChange(rule, { supply: 68, return: 45 }), agoS: 180 }
 const NOW = { ...RAISED, agoS: 0 };
 const CLEARED = { ...formulaChange(rule, { supply: 62.5, return: 45 }, 18), kind: 'cleared' } as const;
 
-/** Without times of day. */
+/** What a program gets, unless the setting has another channel. Without times of day. */
 async function textOf(changes: readonly Change[], setting: Setting): Promise<string> {
-  const { title, text } = (await compose(track(...changes), setting)).content;
+  const { title, text } = (await compose(track(...changes), { ...FOR_PROGRAMS, ...setting })).content;
   return `${title}\n${text}`.replaceAll(/\d\d:\d\d:\d\d UTC( (on|del) .+? \d{4})?/g, 'T');
 }
 
@@ -78,7 +78,7 @@ test('an edit, or the other end of a range, is no recovery', async () => {
   const titleAfter = async (changes: object, supply: number, first = RAISED) => {
     const edited = differenceRule({ version: 2, ...changes });
     const cleared = { ...formulaChange(edited, { supply, return: 45 }, edited.clear_limit), kind: 'cleared' } as const;
-    return (await textOf([first, cleared], { rule: edited })).split(':')[0];
+    return (await textOf([first, cleared], { rule: edited, configuration: undefined })).split(':')[0];
   };
   assert.equal(await titleAfter({ limit: 30, clear_limit: 28 }, 68), 'Ended by a change of limits');
   assert.equal(await titleAfter({ formula: 'r - s' }, 68), 'Ended by a change of limits');
@@ -91,17 +91,23 @@ test('an edit, or the other end of a range, is no recovery', async () => {
 
 test('a recipient whose zones the device has left gets the times, and no result or input', async () => {
   for (const changes of [[RAISED], [RAISED, CLEARED]]) {
-    const full = (await compose(track(...changes), { rule })).content;
-    const { content } = await compose(track(...changes), { rule, zones: ['north'] });
+    const full = (await compose(track(...changes), { rule, ...FOR_PROGRAMS })).content;
+    const { content } = await compose(track(...changes), { rule, zones: ['north'], ...FOR_PROGRAMS });
     assert.equal(content.timeline?.split('lasted')[1], full.timeline?.split('lasted')[1]);
-    assert.doesNotMatch(JSON.stringify(content), /s - r|supply|\d K/);
+    const forPeople = await compose(track(...changes), { rule, zones: ['north'] });
+    assert.doesNotMatch(JSON.stringify([content, forPeople.content, forPeople.mail.text]), /s - r|supply|\d K/i);
   }
 });
 
-test('an SMS abbreviates a long formula to keep the result, and an email has all of it', async () => {
+test('an SMS has the result without the formula, a program an abbreviation, and an email all of it', async () => {
   const long = differenceRule({ formula: `s - r${' + 0'.repeat(60)}` });
   const { message, mail } = await compose(track(formulaChange(long, { supply: 68, return: 45 })), { rule: long });
-  assert.match(renderSms(message), /\ns - r \+ 0 .+\.\.\. is 23 K, above 20 K \(supply 68 C, return 45 C\)\.\n/);
+  assert.match(renderSms(message), /, 23 K\nAbove 20 K since .+\nSupply 68 C, return 45 C\.\n/);
+  const { content } = await compose(track(formulaChange(long, { supply: 68, return: 45 })), {
+    rule: long,
+    ...FOR_PROGRAMS,
+  });
+  assert.match(content.short?.text ?? '', /\ns - r \+ 0 .+… is 23 K, above 20 K/);
   assert.ok(mail.text.includes(long.formula));
 });
 
@@ -129,7 +135,7 @@ test('maintenance ends the alert with a dated result', async () => {
   const evidence = { rule_version: 1, readings: [] };
   assert.match(
     await textOf([RAISED, { kind: 'cancelled', end_reason: 'maintenance', evidence }], { rule }),
-    /^Paused for maintenance: .+ in maintenance\..+\nAt T: s - r was 23 K, above 20 K \([^)]+\)\.$/s,
+    /^No longer monitored: .+ in maintenance\..+\nAt T: s - r was 23 K, above 20 K \([^)]+\)\.$/s,
   );
 });
 

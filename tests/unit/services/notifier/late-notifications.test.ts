@@ -88,7 +88,7 @@ test('an excursion in a backlog is one message for people, and a start and an en
 
 test('the first message says that an alert was raised late', async () => {
   const { content } = await compose({ ...track({}), detectionDelayMs: 80_000 }, {});
-  assert.match(content.text, /^This alert was raised late, 1 min 20 s after the time of its readings\./);
+  assert.match(content.text, /\nThis alert was raised late, 1 min after the time of its readings\./);
 });
 
 test('a first earthquake warning says that it is late before a minute has passed', async () => {

@@ -17,6 +17,6 @@ test('each past alert in a summary has its start and its peak', async () => {
   const { text } = toMessageText({ ...high.message, contents: [high.content, low.content] });
   const [first = '', second = ''] = text.split('\n');
   assert.ok(first.includes(high.content.began) && second.includes(low.content.began), text);
-  assert.match(first, /260 V, above 253 V/);
-  assert.match(second, /190 V, below 207 V/);
+  assert.match(first, /260 V.+above 253 V/);
+  assert.match(second, /190 V.+below 207 V/);
 });

@@ -1,0 +1,124 @@
+/** Chooses the describer for a rule's kind, and has the short ones. */
+import { isRuleKind } from '../../../../core/detection/rules/rule-kinds.ts';
+import { ratePeriodOf } from '../../../../core/text/unit-symbol.ts';
+import { ALERT_TEXTS } from '../alert-texts.ts';
+import { isBooleanExcursion } from '../describe-boolean.ts';
+import { silentSinceMsOf } from '../describe-evidence.ts';
+import { COMPUTED_DIGITS, digitsOfReading, formatDuration, formatValue, READING_DIGITS } from '../format.ts';
+import { describeThreshold, sideOf } from './describe-level.ts';
+import { describeResult } from './describe-result.ts';
+import { describeSwitch } from './describe-switch.ts';
+import {
+  dateIfOld,
+  describePeriod,
+  displayOf,
+  formatMinute,
+  measuredMsOf,
+  nameMetric,
+  withMetricName,
+  type Description,
+  type Scene,
+} from './scene.ts';
+
+/** Undefined if the evidence lacks what its kind needs. */
+export function describeCondition(headline: string, scene: Scene): Description | undefined {
+  const { ruleKind } = scene.measurement;
+  const { excursion } = scene.alert;
+  if (excursion !== undefined && isBooleanExcursion(excursion)) return describeSwitch(excursion, scene);
+  if (!isRuleKind(ruleKind)) return undefined;
+  switch (ruleKind) {
+    case 'threshold':
+      return describeThreshold(scene);
+    case 'formula':
+      return describeResult(headline, scene);
+    case 'rate':
+      return describeRate(scene);
+    case 'deviation':
+      return describeDeviation(scene);
+    case 'absence':
+      return describeSilence(scene);
+    case 'geofence':
+      return describePosition(scene);
+    case 'quorum':
+      return undefined;
+  }
+}
+
+function describeRate(scene: Scene): Description | undefined {
+  const { alert, facts, measurement, texts } = scene;
+  const { excursion } = alert;
+  const { measure: rate, limit: current } = measurement.evidence;
+  const side = sideOf(excursion?.condition ?? measurement.when);
+  const limit = excursion?.threshold ?? current;
+  if (rate === undefined || limit === undefined || side === undefined) return undefined;
+  const display = displayOf(
+    excursion?.unit ?? measurement.reading?.unit ?? null,
+    measurement.reading?.value ?? 0,
+    scene,
+  );
+  const { seconds, symbol } = ratePeriodOf(excursion?.window_s);
+  const format = (value: number): string =>
+    display.format(display.scale(value) * seconds, COMPUTED_DIGITS, `/${symbol}`);
+  const isTooFast = side === 'beyond' || (side === 'above' ? limit > 0 : limit < 0);
+  const condition = isTooFast ? texts.changing(format(Math.abs(limit))) : texts.changingSlowly(side, format(limit));
+  const period = describePeriod(condition, scene);
+  if (facts.end === undefined) {
+    const change = texts[rate < 0 ? 'falling' : 'rising'](format(Math.abs(rate)));
+    return {
+      statement: dateIfOld(withMetricName(change, scene), measuredMsOf(measurement), scene),
+      sentences: [period],
+    };
+  }
+  const worst = excursion?.peak?.value ?? rate;
+  const reached = texts.reached(format(isTooFast ? Math.abs(worst) : worst));
+  return { statement: texts.backToNormal, sentences: [period, reached] };
+}
+
+function describeDeviation(scene: Scene): Description | undefined {
+  const { facts, measurement, context, texts } = scene;
+  const { measure: score, limit, readings } = measurement.evidence;
+  const { reading } = measurement;
+  const metric = readings.at(-1)?.metric;
+  if (score === undefined || limit === undefined || metric === undefined || reading === null) return undefined;
+  const number = (value: number, digits: number): string => formatValue(value, null, context.language, digits);
+  const sentences = [
+    describePeriod(texts.farFromUsual, scene),
+    texts.score(number(score, COMPUTED_DIGITS), number(limit, READING_DIGITS)),
+  ];
+  if (facts.end !== undefined) return { statement: withMetricName(texts.backToNormal, scene), sentences };
+  const display = displayOf(reading.unit, reading.value, scene);
+  const shown = display.convert(reading.value);
+  const value = dateIfOld(display.format(shown, digitsOfReading(shown)), measuredMsOf(measurement), scene);
+  return { statement: `${texts.unusual(nameMetric(metric, scene))}, ${value}`, sentences };
+}
+
+function describeSilence(scene: Scene): Description | undefined {
+  const { facts, measurement, context, texts } = scene;
+  const { limit, measure, silent_metrics: probes, still_reporting: isReporting } = measurement.evidence;
+  if (limit === undefined || measure === undefined) return undefined;
+  const isOffline = measurement.evidence.offline_since_us !== undefined;
+  const names = probes?.map(({ metric }) => nameMetric(metric, scene)).join(texts.and);
+  const state = isOffline ? texts.offline : texts.noReadings(names);
+  if (facts.end !== undefined) return { statement: texts.reportingAgain, sentences: [describePeriod(state, scene)] };
+  const { offlineGateway: gateway } = facts;
+  const cadence = isReporting === true ? texts.stillReports : texts.expectedEvery(formatDuration(limit * 1000));
+  return {
+    statement: texts.since(state, formatMinute(silentSinceMsOf(measurement, measure), context)),
+    sentences: [
+      isOffline ? undefined : cadence,
+      gateway && ALERT_TEXTS[context.language].gatewayOffline(gateway.id, formatMinute(gateway.lastSeenMs, context)),
+    ],
+  };
+}
+
+function describePosition(scene: Scene): Description | undefined {
+  const { facts, measurement, texts, began } = scene;
+  const { when, zoneName } = measurement;
+  if (when !== 'inside' && when !== 'outside') return undefined;
+  const state = texts.position(when === 'inside', zoneName);
+  if (facts.end === undefined) return { statement: texts.since(state, began), sentences: [] };
+  return {
+    statement: texts.again(texts.position(when !== 'inside', zoneName)),
+    sentences: [describePeriod(state, scene)],
+  };
+}

@@ -1,0 +1,86 @@
+/** What the describers of all rule kinds start from, and how they write times, names and numbers. */
+import type { Alert } from '../../../../contracts/api/alerts.ts';
+import { familiarUnitOf } from '../../../../core/telemetry/familiar-unit.ts';
+import { converterBetween } from '../../../../core/telemetry/unit-conversion.ts';
+import { capitaliseClause } from '../../../../core/text/capitalise-clause.ts';
+import { metricTitleOf } from '../../../../core/text/metric-title.ts';
+import { unitSymbol } from '../../../../core/text/unit-symbol.ts';
+import { MINUTE_MS } from '../../../../core/time/units.ts';
+import { formatTimestamp, formatValue } from '../format.ts';
+import type { AlertContentContext, DeviceAlertEvidence, NotificationDetails } from '../notification-details.ts';
+import type { PERSON_TEXTS } from './person-texts.ts';
+
+export interface Scene {
+  readonly alert: Alert;
+  readonly facts: NotificationDetails;
+  readonly measurement: DeviceAlertEvidence;
+  readonly context: AlertContentContext;
+  readonly texts: (typeof PERSON_TEXTS)['en'];
+  readonly began: string;
+  /** Only for a condition that is over. */
+  readonly duration: string | undefined;
+}
+
+export interface Description {
+  /** Follows the device's name in the title. For an ended alert it tells the recovery, and only an all-clear uses it. */
+  readonly statement: string;
+  readonly sentences: readonly (string | undefined)[];
+  /** A second line, such as a formula's inputs. */
+  readonly details?: string | undefined;
+}
+
+export const formatMinute = (ms: number, context: AlertContentContext): string =>
+  formatTimestamp(ms, context, context.nowMs, 'minute');
+
+/** Adds the time to a value that the reader could otherwise mistake for the current one. */
+export const dateIfOld = (statement: string, atMs: number, { context, texts }: Scene): string =>
+  context.nowMs - atMs > MINUTE_MS ? texts.at(statement, formatMinute(atMs, context)) : statement;
+
+/** An acknowledgement repeats the evidence with a later time, so the newest reading dates it. */
+export const measuredMsOf = ({ evidence, atMs }: DeviceAlertEvidence): number =>
+  Math.max(0, ...evidence.readings.map(({ time_us: timeUs }) => timeUs / 1000)) || atMs;
+
+/** `Above 8 °C since 07:24.`, or once it has ended, `Above 8 °C for 20 min, from 07:24.` */
+export function describePeriod(statement: string, { facts, texts, began, duration }: Scene): string {
+  const subject = capitaliseClause(statement);
+  if (facts.end === undefined) return `${texts.since(subject, began)}.`;
+  return duration === undefined ? texts.heldFrom(subject, began) : texts.heldFor(subject, duration, began);
+}
+
+const CAPITALISED_WORD = /^\p{Lu}(?=\p{Ll})/u;
+
+/** A metric's label, or its name as it is written inside a sentence: `soil moisture`, `CO2`. */
+export const nameMetric = (metric: string, { measurement, context }: Scene): string =>
+  measurement.metrics.labels?.get(metric) ??
+  metricTitleOf(metric, context.language).replace(CAPITALISED_WORD, (initial) => initial.toLowerCase());
+
+const isTemperature = (unit: string | null | undefined): boolean => unit === 'Cel' || unit === 'degF';
+
+/** Puts the metric's name first, unless the unit says it all: for a device's only value, or its only temperature. */
+export function withMetricName(statement: string, scene: Scene): string {
+  const { units, labels } = scene.measurement.metrics;
+  const metric = scene.alert.excursion?.metric ?? scene.measurement.evidence.readings.at(-1)?.metric;
+  if (metric === undefined) return statement;
+  const unit = units.get(metric) ?? null;
+  const rivals = [...units.values()].filter((each) => !isTemperature(unit) || isTemperature(each));
+  const isEvident = unit !== null && rivals.length === 1 && labels?.has(metric) !== true;
+  return isEvident ? statement : `${nameMetric(metric, scene)} ${statement}`;
+}
+
+/**
+ * The unit that the console shows, such as hPa for Pa.
+ * @param typical chooses one unit for all the values of a message
+ */
+export function displayOf(unit: string | null, typical: number, { alert, context }: Scene) {
+  const shown = unit && familiarUnitOf(unit, Math.abs(typical), alert.excursion?.metric ?? '');
+  const converter = unit !== null && shown !== null ? converterBetween(unit, shown) : undefined;
+  return {
+    convert: (value: number): number => converter?.convert(value) ?? value,
+    scale: (change: number): number => converter?.scale(change) ?? change,
+    format: (value: number, digits: number, per = ''): string =>
+      formatValue(value, `${symbolOf(shown)}${per}`, context.language, digits),
+  };
+}
+
+/** The sentence already names humidity. */
+export const symbolOf = (unit: string | null): string => (unit === '%RH' ? '%' : unitSymbol(unit));
