@@ -311,7 +311,7 @@ test('a cold store is set up and run from the browser', async (t) => {
   await defrosted.send(15);
   const coldMs = await cold.send(-1.5);
   await click(page, 'Home');
-  assertContains(await emails(/Fridge 5/), `began at ${clockOf(coldMs)}`, 'Fridge 5 measured -1.5 °C, below 2 °C.');
+  assertContains(await emails(/Fridge 5/), 'Fridge 5: -1.5 °C', `Below 2 °C since ${clockOf(coldMs).slice(0, 5)}`);
   await showsRow('Fridge 5 Temperature −1.5 °C below 2 °C');
   await shows(page, 'Temperature −1.5 °C', '.chip[data-level=severe]');
   await shows(page, /^Fridge 3 Temperature 15 °C .+ Maintenance until \d\d:\d\d/m, '.device');

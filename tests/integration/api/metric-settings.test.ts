@@ -7,6 +7,7 @@ import { sensorTilesSchema } from '../../../contracts/api/overview.ts';
 import { recordCalibration } from '../../../control/fleet/calibrations/record-calibration.ts';
 import { correctMetricUnit } from '../../../control/fleet/devices/correct-unit.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../core/time/units.ts';
+import { readDevices } from '../../../platform/redis/read-projection.ts';
 import { metricName, numberReading } from '../../../testbed/readings/packs.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
@@ -75,6 +76,9 @@ test('a label and hiding accompany the name, and survive a unit correction', asy
     (await loadCharts('south-1', 3 * HOUR_MS))['tilt'],
   ];
   for (const each of shown) assert.deepEqual([each?.label, each?.hidden], ['<b>Lid</b>', true]);
+  await region.project();
+  const projected = (await readDevices(api.stores.redis, ['south-1'])).get('south-1');
+  assert.equal(projected?.labels?.get('tilt'), '<b>Lid</b>', 'messages take the label from the projection');
   valueOf(await correctMetricUnit(api.stores, ADMIN, 'south-1', 'tilt', 'rad'));
   const labelled = (await loadDevice('south-1')).metrics.filter(({ label }) => label !== undefined);
   assert.deepEqual(
