@@ -28,7 +28,7 @@ export function AcknowledgePage({ token }: { readonly token: string }) {
   const [failure, setFailure] = useState<string>();
   useDocumentTitle(t.title);
   const preview = useResource(
-    `${token} ${result?.acknowledged_by ?? ''}`,
+    token,
     async (signal) => (await request(emailLinksApi.preview, { body: { token, with_alert: true }, signal })).data,
   );
   const { alert, can_sign_in: canSignIn = true } = preview.data.value ?? {};
@@ -58,7 +58,7 @@ export function AcknowledgePage({ token }: { readonly token: string }) {
             : (result.already ? t.already : t.doneBy)(result.acknowledged_by)}
         </p>
       </div>
-      {alert !== undefined && <LinkedAlertCard alert={alert} />}
+      {alert !== undefined && <LinkedAlertCard alert={alert} justAcknowledgedBy={result?.acknowledged_by} />}
       {result === undefined && obstacle === undefined && (
         <Form class="link-form" onSubmit={acknowledge}>
           <TextField label={t.note} name="note" maxLength={200} autocomplete="off" />

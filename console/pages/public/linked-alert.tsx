@@ -5,8 +5,14 @@ import { DateTime, SeverityBadge } from '../../components/badges.tsx';
 import { routeFormTexts } from '../../i18n/route-form.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
 
+interface LinkedAlertProps {
+  readonly alert: LinkedAlert;
+  /** Who has acknowledged the alert since it was loaded. */
+  readonly justAcknowledgedBy: string | undefined;
+}
+
 /** What the holder of an acknowledge link sees of its alert. */
-export function LinkedAlertCard({ alert }: { readonly alert: LinkedAlert }) {
+export function LinkedAlertCard({ alert, justAcknowledgedBy }: LinkedAlertProps) {
   const t = texts.value;
   const words = routeFormTexts.value.link;
   const { acknowledged, ended_at: endedAt } = alert;
@@ -33,7 +39,7 @@ export function LinkedAlertCard({ alert }: { readonly alert: LinkedAlert }) {
         <dt>{words.acknowledgedBy}</dt>
         <dd>
           {acknowledged === null ? (
-            words.nobody
+            (justAcknowledgedBy ?? words.nobody)
           ) : (
             <>
               {acknowledged.token_name ?? acknowledged.by}, <DateTime at={acknowledged.at} />

@@ -197,6 +197,7 @@ test('two colleagues are emailed about the fridges, acknowledge from the email, 
   await assertForEverybody(phone);
   await press(phone, 'Acknowledge');
   await says(phone, 'Recorded as ana.');
+  assert.equal(await phone.$eval('dd:last-child', (cell) => cell.textContent), 'ana');
   assert.deepEqual(await (await acknowledge(ben)).json(), {
     headline: alert.headline,
     acknowledged_by: 'ana',

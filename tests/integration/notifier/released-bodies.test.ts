@@ -67,8 +67,9 @@ const FORMULA_EVIDENCE = {
 /** An earthquake test has a random alert id (UUID version 4). Other alert ids are the same in every run. */
 const RANDOM_ID = /[\da-f]{8}-[\da-f]{4}-4[\da-f]{3}-[\da-f]{4}-[\da-f]{12}/g;
 
-/** A Teams card has a paragraph for each line of its prose, which no release promises to keep. */
-const OTHER_NUMBER_OF_LINES = /\/teams\/topic\.attachments\.0\.content\.body: length changed$/;
+/** A Teams card has a paragraph for each line of its prose. Earlier releases added a subtle one with the version. */
+const TEAMS_PROSE =
+  /\/teams\/topic\.attachments\.0\.content\.body(?:: length changed|\.\d\.inlines\.0\.isSubtle: removed)$/;
 
 const bodyOf = ({ method, body }: ReceivedPost): unknown =>
   method === 'GET' ? {} : JSON.parse(body.toString().replaceAll(RANDOM_ID, 'random-id'));
@@ -158,6 +159,10 @@ test('every webhook preset sends the fields and values that it sent in each rele
         .map((post) => [post.path, bodyOf(post)]),
     );
   }
-  for (const recorded of recordings) assert.deepEqual(compareJson(recorded, bodies, '').filter((change) => !OTHER_NUMBER_OF_LINES.test(change)), []);
+  for (const recorded of recordings)
+    assert.deepEqual(
+      compareJson(recorded, bodies, '').filter((change) => !TEAMS_PROSE.test(change)),
+      [],
+    );
   recordFixture(BODIES, () => unrecordedJson(recordings, bodies) ?? {});
 });

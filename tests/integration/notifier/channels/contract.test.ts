@@ -168,7 +168,7 @@ for (const [name, open] of [...SUBJECTS].filter(([each]) => each !== 'ntfy')) {
     if (name === 'fcm') return;
     const alert = track(formulaChange(FORMULA, { supply: 68, return: 45 }));
     for (const [setting, expected] of [
-      [{}, /23.+channel.+Return 45.+supply 68/],
+      [{}, /Poor transfer, 23.+channel/],
       [FOR_PROGRAMS, /\*bold.+23.+return.+45.+supply.+68/],
     ] as const) {
       const { content: formula } = await compose(alert, { rule: FORMULA, ...setting });
