@@ -26,9 +26,12 @@ export function createChannelToken(
   return url && signLinkToken(keyRing, PURPOSE, `${alert}~${route}~${channel.id}`, url);
 }
 
-/** A channel that is named like a user or an API token must not act in their name. */
-const authorNameOf = ({ name }: StoredChannel): string =>
-  usernameSchema.safeParse(name).success || name.startsWith('token:') ? `ntfy: ${name}` : name;
+/** Viewers see this name, so it must not disclose the topic or an address. Nor may it pass for a user or an API token. */
+function authorNameOf(name: string, url: string): string {
+  const topic = new URL(url).pathname.split('/').findLast(Boolean) ?? '';
+  if (name.includes('@') || name.includes(topic)) return 'ntfy app';
+  return usernameSchema.safeParse(name).success || name.startsWith('token:') ? `ntfy: ${name}` : name;
+}
 
 interface ChannelLink {
   readonly alertId: string;
@@ -55,5 +58,5 @@ export async function resolveChannelLink(
   if (stored?.route.acknowledge_by_link !== true || stored.disabled) return undefined;
   if (![stored.route, ...stored.route.escalation].some(({ channels }) => channels?.includes(channelId) === true))
     return undefined;
-  return { alertId, name: authorNameOf(channel), zones: intersectZones(stored.reach, channel.zones) };
+  return { alertId, name: authorNameOf(channel.name, url), zones: intersectZones(stored.reach, channel.zones) };
 }

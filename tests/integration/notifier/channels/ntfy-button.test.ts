@@ -149,3 +149,17 @@ test('a button ends with its topic, its channel, or the option of its route', { 
     assert.equal(await status(), 200);
   }
 });
+
+test(
+  'an acknowledgement, which viewers read, does not name a channel that is named after its topic',
+  { skip },
+  async () => {
+    valueOf(await changeChannel(platform.accounts, ADMIN, CHANNEL, { name: 'Topic first' }));
+    const { button } = await raise('attic');
+    assert.deepEqual(await (await press(button)).json(), {
+      headline: 'Too warm',
+      acknowledged_by: 'ntfy app',
+      already: false,
+    });
+  },
+);
