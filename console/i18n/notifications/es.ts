@@ -147,6 +147,7 @@ export const notifications: typeof english = {
     disabledChannel: (name) => `${name} (desactivado)`,
     fallback: (earlier, name) => `Si ${earlier} falla, se usa ${name}.`,
     reminders: (time) => `Recordatorios cada ${time} hasta que se reconozca.`,
+    rationedReminders: (minutes) => `Sin credenciales, ntfy.sh solo recibe un recordatorio cada ${minutes} min.`,
     noReminders: (time) => `Los recordatorios (cada ${time}) no se envían a canales de máquinas.`,
     daily: (time, zone) => `Se envía como resumen diario a las ${time} (${zone}), sin escalado ni recordatorios.`,
     notSummarised: (channels) => `Las alertas por ${channels} se envían una a una.`,

@@ -1,6 +1,7 @@
 import type { Channel } from '../../../contracts/api/notifications.ts';
 import type { RouteRecipients, NotificationRoute } from '../../../contracts/operations/routes.ts';
 import { RULE_KINDS } from '../../../core/detection/rules/rule-kinds.ts';
+import { PUBLIC_NTFY_HOST, PUBLIC_NTFY_REMINDER_GAP_MIN } from '../../../core/notifications/public-ntfy.ts';
 import { routeKindOf } from '../../../core/notifications/route-match.ts';
 import { ROLES } from '../../../core/roles.ts';
 import { formatSchedule } from '../../format/schedule.ts';
@@ -100,6 +101,9 @@ export class RouteFormatter {
       if (reachesPeople && machines.length > 0) notes.push(t.notSummarised(names(machines)));
     } else if (remindS !== undefined) {
       notes.push(reachesPeople ? t.reminders(this.duration(remindS)) : t.noReminders(this.duration(remindS)));
+      const isRationed = channels.some(({ where, settings }) => where === PUBLIC_NTFY_HOST && !settings.has_token);
+      if (isRationed && remindS < PUBLIC_NTFY_REMINDER_GAP_MIN * 60)
+        notes.push(t.rationedReminders(PUBLIC_NTFY_REMINDER_GAP_MIN));
     }
     if (fixed.length > 0 && personal.length > 0) {
       notes.push(isEmpty(to) ? t.skipped(names(personal)) : t.fixedDestination(names(fixed)));

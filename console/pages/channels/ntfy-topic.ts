@@ -1,4 +1,6 @@
-export const DEFAULT_NTFY_SERVER = 'https://ntfy.sh';
+import { PUBLIC_NTFY_HOST } from '../../../core/notifications/public-ntfy.ts';
+
+export const DEFAULT_NTFY_SERVER = `https://${PUBLIC_NTFY_HOST}`;
 
 /** 32 characters, without those that are easily mistaken for each other when a topic is typed on a phone. */
 const ALPHABET = 'abcdefghijkmnpqrstuvwxyz23456789';
