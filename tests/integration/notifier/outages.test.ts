@@ -119,10 +119,8 @@ test('people read the site in the title while PostgreSQL hangs, programs get a f
   const second = await platform.startNotifier({ DATABASE_URL: behind.url });
   await platform.tell('raised');
   await siren.untilEvents(['raised', 'raised']);
-  const titles = () => server.mails.map((mail) => /Strong motion.*/.exec(partOf(mail, 'text/plain'))?.[0]);
-  await eventually(() =>
-    assert.deepEqual(titles(), ['Strong motion: Roof', 'Strong motion: Basement, South building']),
-  );
+  const places = () => server.mails.map((mail) => partOf(mail, 'text/plain').split(':')[0]);
+  await eventually(() => assert.deepEqual(places(), ['Roof', 'Basement, South building']));
   const [labelled, sited] = receiver.posts.map((post) => jsonOf(post)['data'] as { title: string; alert: Alert });
   assert.match(sited?.title ?? '', /Strong motion: Basement$/);
   assert.deepEqual([labelled?.alert.site, sited?.alert.site], [undefined, 'South building']);
