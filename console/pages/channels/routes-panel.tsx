@@ -1,4 +1,4 @@
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { routesApi } from '../../../contracts/api/endpoints/routes.ts';
 import type { NotificationRouteListItem } from '../../../contracts/api/notifications.ts';
 import type { NotificationRoute } from '../../../contracts/operations/routes.ts';
@@ -83,8 +83,8 @@ function DraftRow({ initial, routes, choices, reload, close }: DraftProps) {
   const [route, setRoute] = useState(initial);
   useUnsavedWarning(route !== initial);
   const element = useRef<HTMLDivElement>(null);
-  // "Cover these hours" is below all the routes.
-  useEffect(() => element.current?.focus(), []);
+  // "Cover these hours" is below all the routes. A passive effect could take the focus from a field that is being typed in.
+  useLayoutEffect(() => element.current?.focus(), []);
   const change = (next: NotificationRoute): void => {
     // Recipients that are still the default follow the channels.
     const follows =
