@@ -75,7 +75,7 @@ async function choose(page: Page, name: string, content: string): Promise<void> 
 test('a newcomer adds a device, and sees its first reading', async () => {
   await browser.go(ana, '/devices#add');
   await type(ana, 'Device ID', OWN);
-  await ana.select('.add select', 'motion');
+  await press(ana, 'Ground motion');
   await type(ana, 'Latitude', '19.43');
   await type(ana, 'Longitude', '-99.13');
   await press(ana, 'Add device');
