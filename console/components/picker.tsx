@@ -30,6 +30,8 @@ interface PickerProps extends PickerFieldProps {
   readonly labelOf?: (value: string) => string | undefined;
   /** Whether typed text that is not an option may be used as a value. */
   readonly acceptsText?: ((text: string) => boolean) | undefined;
+  /** Says what is wrong with other text, if more is accepted than the options. */
+  readonly unchosenText?: string;
   /** For options that the server filters: called with the search text, also when the list opens. */
   readonly onSearch?: (text: string) => void;
 }
@@ -99,9 +101,9 @@ export function Picker(props: PickerProps) {
     else if (typed === '' || values.includes(typed)) close();
     else setOpen(false);
   };
+  const whyUnchosen = options === undefined && !props.hasFailed ? t.loading : (props.unchosenText ?? t.unchosen);
   // Other text stays, and blocks the form, until the options arrive or the user corrects it.
-  const unchosen =
-    !isOpen && typed !== '' ? (options === undefined && !props.hasFailed ? t.loading : t.unchosen) : undefined;
+  const unchosen = !isOpen && typed !== '' ? whyUnchosen : undefined;
   useEffect(() => {
     if (unchosen !== undefined) onBlur();
   }, [unchosen]);

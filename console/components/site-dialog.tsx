@@ -18,11 +18,13 @@ const MAX_STEM_LENGTH = 58;
 interface SiteDialogProps {
   /** The site to rename; without one, the dialog creates a site. */
   readonly site?: NamedRef;
+  /** The name that a new site starts with. */
+  readonly suggestion?: string;
   readonly onSaved: (name: string) => void;
   readonly onClose: () => void;
 }
 
-export function SiteDialog({ site, onSaved, onClose }: SiteDialogProps) {
+export function SiteDialog({ site, suggestion, onSaved, onClose }: SiteDialogProps) {
   const t = siteTexts.value;
   const listId = useId();
   const { sites } = useZones();
@@ -46,7 +48,7 @@ export function SiteDialog({ site, onSaved, onClose }: SiteDialogProps) {
         hint={t.addHint}
         name="site-name"
         list={listId}
-        defaultValue={site?.name}
+        defaultValue={site?.name ?? suggestion}
         maxLength={MAX_SITE_NAME_LENGTH}
         autocomplete="off"
         required

@@ -69,7 +69,13 @@ export function SiteField({ value, onChange, emptyLabel }: SiteFieldProps) {
           {warning}
         </p>
       )}
-      {isAdding && <SiteDialog onSaved={chooseNew} onClose={() => setAdding(false)} />}
+      {isAdding && (
+        <SiteDialog
+          suggestion={names.includes(typed) ? '' : typed}
+          onSaved={chooseNew}
+          onClose={() => setAdding(false)}
+        />
+      )}
     </div>
   );
 }

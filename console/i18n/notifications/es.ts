@@ -125,6 +125,9 @@ export const notifications: typeof english = {
     every: 'toda alerta',
     quakes: 'todo sismo',
     above: (severity) => `alertas de gravedad ${severity} o superior`,
+    only: (severity) => `alertas de gravedad ${severity}`,
+    installationTimeZone: 'Los mensajes usan la zona horaria de la instalación.',
+    messageTimeZone: (name) => `Los mensajes usan la zona horaria ${name}.`,
     anyHour: 'a cualquier hora',
     noRecipients: 'nadie',
     roles: {

@@ -1,11 +1,11 @@
 import type { ComponentChildren } from 'preact';
-import { DAYS, WEEK_MIN } from '../../../core/detection/rules/active-hours.ts';
+import { DAY_MIN, DAYS, WEEK_MIN } from '../../../core/detection/rules/active-hours.ts';
 import { Icon } from '../../components/icon.tsx';
 import { formatSchedule } from '../../format/schedule.ts';
 import { coverageTexts } from '../../i18n/notifications/coverage.ts';
 import { texts } from '../../i18n/texts.ts';
 import type { WeekCoverage } from './use-coverage.ts';
-import { countMinutes, dayAt, scheduleFor, type WeekRange } from './week-ranges.ts';
+import { clockAt, countMinutes, dayAt, joinAcrossSunday, scheduleFor, type WeekRange } from './week-ranges.ts';
 import './coverage-strip.css';
 
 /** A shorter bar has no room for its length. */
@@ -94,13 +94,11 @@ interface GapProps extends Pick<StripProps, 'cover'> {
 function Gap({ title, ranges, timeZone, cover }: GapProps) {
   const t = coverageTexts.value;
   if (ranges.length === 0) return null;
-  const isAlways = countMinutes(ranges) >= WEEK_MIN;
-  const hours = isAlways ? t.atAnyHour : formatSchedule(scheduleFor(ranges, timeZone), texts.value) || t.inMarkedHours;
   return (
     <p class="uncovered">
       <Icon name="moderate" />
       <span>
-        <b>{title}</b> {hours}.
+        <b>{title}</b> {describeHours(ranges, timeZone)}.
       </span>
       {cover && (
         <button class="btn" onClick={() => cover(ranges)}>
@@ -109,4 +107,20 @@ function Gap({ title, ranges, timeZone, cover }: GapProps) {
       )}
     </p>
   );
+}
+
+/** Hours that repeat are listed with their days. A gap of a day or more has a start and an end. */
+function describeHours(ranges: readonly WeekRange[], timeZone: string): string {
+  const t = coverageTexts.value;
+  const { and, routes } = texts.value;
+  if (countMinutes(ranges) >= WEEK_MIN) return t.atAnyHour;
+  const joined = joinAcrossSunday(ranges);
+  const short = joined.filter(({ from, to }) => to - from < DAY_MIN);
+  const daily = formatSchedule(scheduleFor(short, timeZone), texts.value);
+  if (short.length > 0 && daily === '') return t.inMarkedHours;
+  const moment = (minute: number): string => `${routes.days[dayAt(minute)]} ${clockAt(minute)}`;
+  const long = joined
+    .filter((range) => !short.includes(range))
+    .map(({ from, to }) => routes.hours(moment(from), moment(to)));
+  return and([daily, ...long].filter(Boolean));
 }

@@ -1,5 +1,6 @@
 import type { Channel } from '../../../contracts/api/notifications.ts';
 import type { RouteRecipients, NotificationRoute } from '../../../contracts/operations/routes.ts';
+import type { Severity } from '../../../core/alerts/alert.ts';
 import { RULE_KINDS } from '../../../core/detection/rules/rule-kinds.ts';
 import { PUBLIC_NTFY_HOST, PUBLIC_NTFY_REMINDER_GAP_MIN } from '../../../core/notifications/public-ntfy.ts';
 import { routeKindOf } from '../../../core/notifications/route-match.ts';
@@ -13,6 +14,9 @@ const nameOf = (id: string, all: readonly { readonly id: string; readonly name: 
   all.find((each) => each.id === id)?.name ?? id;
 
 const isEmpty = ({ people, roles }: RouteRecipients): boolean => people.length + roles.length === 0;
+
+export const describeMinimum = (minimum: Severity, { routes, severity }: Texts): string =>
+  minimum === 'Extreme' ? routes.only(severity[minimum]) : routes.above(severity[minimum]);
 
 /** Describes any stored route in words, including values that can be set only through the API. */
 export class RouteFormatter {
@@ -32,7 +36,7 @@ export class RouteFormatter {
     if (kinds?.join() === 'quorum' && severity === undefined) return t.quakes;
     const matched = kinds?.flatMap((listed) => RULE_KINDS.filter((kind) => routeKindOf(kind) === listed));
     const types = matched?.map((kind) => (kind === 'quorum' ? t.earthquakeType : rule.kinds[kind]));
-    return [severity === undefined ? t.every : t.above(this.#t.severity[severity]), types && t.ofType(t.or(types))]
+    return [severity === undefined ? t.every : describeMinimum(severity, this.#t), types && t.ofType(t.or(types))]
       .filter(Boolean)
       .join(' ');
   }
@@ -86,7 +90,7 @@ export class RouteFormatter {
   }
 
   /** Sentences for the route settings that its main sentence leaves out. */
-  notes(): readonly string[] {
+  notes(readerTimeZone: string): readonly string[] {
     const { status, summary_at: summaryAt, remind_every_s: remindS, time_zone: timeZone, to } = this.#route;
     const { and, routes: t } = this.#t;
     const channels = this.#find(this.#route.channels);
@@ -104,6 +108,9 @@ export class RouteFormatter {
       const isRationed = channels.some(({ where, settings }) => where === PUBLIC_NTFY_HOST && !settings.has_token);
       if (isRationed && remindS < PUBLIC_NTFY_REMINDER_GAP_MIN * 60)
         notes.push(t.rationedReminders(PUBLIC_NTFY_REMINDER_GAP_MIN));
+    }
+    if (reachesPeople && summaryAt === undefined && timeZone !== readerTimeZone) {
+      notes.push(timeZone === 'UTC' ? t.installationTimeZone : t.messageTimeZone(timeZone));
     }
     if (fixed.length > 0 && personal.length > 0) {
       notes.push(isEmpty(to) ? t.skipped(names(personal)) : t.fixedDestination(names(fixed)));

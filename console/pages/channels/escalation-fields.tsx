@@ -45,6 +45,7 @@ export function EscalationFields({ route, choices, change }: RouteFieldProps) {
         <ChannelPicker
           label={t.channels}
           placeholder={t.sameChannels}
+          hint={step.channels === undefined && !description.usesAudience() ? t.samePeople : undefined}
           channels={choices.channels}
           values={step.channels ?? []}
           onChange={(ids) => update({ channels: ids.length === 0 ? undefined : [...ids] })}
@@ -111,7 +112,7 @@ function MinutesField({ seconds, minS, change, ...props }: MinutesProps) {
       step="any"
       inputMode="decimal"
       value={(toSeconds(typed) ?? 0) === (seconds ?? 0) ? typed : stored}
-      error={isOutOfRange ? routeFormTexts.value.escalation.range(MAX_MINUTES) : undefined}
+      error={isOutOfRange ? routeFormTexts.value.escalation.range : undefined}
       onValueChange={(text) => {
         setTyped(text);
         change(toSeconds(text));

@@ -43,6 +43,7 @@ export function AudiencePicker({ to, people: accounts, change }: AudienceProps) 
           detail: email ?? undefined,
         })),
       ]}
+      unchosenText={t.notARecipient}
       acceptsText={(text) => parseAddressList(text).length > 0}
       onChange={setRecipients}
     />

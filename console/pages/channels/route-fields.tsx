@@ -10,7 +10,7 @@ import { texts } from '../../i18n/texts.ts';
 import { capitalise } from '../../live/health.ts';
 import { showsSeismic } from '../../live/overview.ts';
 import { isEmailAddress } from './address-list.ts';
-import { RouteFormatter } from './describe-route.ts';
+import { describeMinimum, RouteFormatter } from './describe-route.ts';
 import { EscalationFields } from './escalation-fields.tsx';
 import { AudiencePicker, ChannelPicker } from './recipient-fields.tsx';
 import type { RouteFieldProps } from './route-editor-choices.ts';
@@ -111,11 +111,13 @@ function filterOf({ kinds, min_severity: minimum }: NotificationRoute): string {
 }
 
 function SeverityField({ route, choices, change }: RouteFieldProps) {
-  const { routes: t, severity } = texts.value;
+  const t = texts.value.routes;
   const chosen = filterOf(route);
+  // Minor and above is as good as every alert.
+  const minimums = MINIMUMS.filter((minimum) => minimum !== 'Minor' || minimum === chosen);
   const options: SelectOption[] = [
     ['', t.every],
-    ...MINIMUMS.map((minimum): SelectOption => [minimum, t.above(severity[minimum])]),
+    ...minimums.map((minimum): SelectOption => [minimum, describeMinimum(minimum, texts.value)]),
   ];
   if (showsSeismic.value || chosen === EARTHQUAKES) options.push([EARTHQUAKES, t.quakes]);
   if (chosen === OTHER_KINDS) options.push([chosen, new RouteFormatter(route, choices, texts.value).filter()]);

@@ -56,7 +56,10 @@ export function RouteRow({ route: listed, choices, coverage, reload }: RowProps)
   };
   const save = async (): Promise<void> => {
     try {
-      const body = { route: notificationRouteSchema.parse(await withAccountsForAddresses(route, choices.people)) };
+      // A name that the console made up from the recipients follows them.
+      const isMadeUp = route.name === defaultRouteName(saved, choices);
+      const named = isMadeUp ? { ...route, name: defaultRouteName(route, choices) } : route;
+      const body = { route: notificationRouteSchema.parse(await withAccountsForAddresses(named, choices.people)) };
       const updated = await callApi(routesApi.update, {
         params: { id },
         body,

@@ -13,7 +13,7 @@ export function RouteSentence({ route, choices }: Omit<RouteFieldProps, 'change'
   const isOtherTimeZone = schedule !== undefined && schedule.time_zone !== userLocale.value.timeZone;
   // The notifier does not escalate a route with a daily summary.
   const steps = route.summary_at === undefined ? route.escalation.toSorted((a, b) => a.after_s - b.after_s) : [];
-  const notes = description.notes();
+  const notes = description.notes(userLocale.value.timeZone);
   return (
     <div class="sentence">
       <p>

@@ -38,7 +38,7 @@ export function RoutesPanel({ routes, isLoadingPeople, choices, coverage, reload
   const [draft, setDraft] = useState<NotificationRoute>();
   const mayStart = isAdmin && !isLoadingPeople && draft === undefined;
   const cover = (hours: readonly WeekRange[]): void =>
-    setDraft({ ...defaultRoute(choices), schedule: scheduleFor(hours, timeZone) });
+    setDraft({ ...defaultRoute(choices), min_severity: undefined, schedule: scheduleFor(hours, timeZone) });
   return (
     <Panel
       id="routes"

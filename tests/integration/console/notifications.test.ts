@@ -56,7 +56,7 @@ test('all-clears are on for a new route, can be turned off, and stay off through
   await clickOn(page, 'input[name=all_clear]:checked');
   await saved({ all_clear: false, version: 2 });
   await press(page, 'Edit');
-  await choose(page, 'Severity', 'Minor');
+  await choose(page, 'Severity', 'Moderate');
   await saved({ all_clear: false, version: 3 });
 });
 

@@ -31,6 +31,10 @@ before(async () => {
   browser = await openConsoleBrowser(await platform.startApi());
   const { code } = valueOf(await createSignInLink(platform.accounts, ADMIN, 'ana'));
   page = await browser.open(`/settings/channels#welcome=${code}`);
+  // Sentences name a time zone that differs from the reader's.
+  await page.emulateTimezone('UTC');
+  await says(page, 'Add a phone');
+  await page.reload();
 });
 after(async () => {
   await browser[Symbol.asyncDispose]();
@@ -52,7 +56,7 @@ test('a new route is a draft until it is saved', async () => {
   await page.select('.route [name=min_intensity]', '5');
   assert.deepEqual(await query('SELECT id FROM routes'), []);
   await press(page, 'Save');
-  await shows(page, 'Extreme or higher alerts', '.route:not(.changed)');
+  await shows(page, 'Extreme alerts', '.route:not(.changed)');
   assert.deepEqual(await query('SELECT all_clear, min_intensity, version FROM routes'), [
     { all_clear: true, min_intensity: 5, version: 1 },
   ]);
@@ -71,7 +75,7 @@ test('a route takes its own hours, reminders and escalation, and one button cove
   await press(page, 'Choose hours and days');
   await shows(page, 'Mon to Fri from 08:00 to 18:00', '.sentence');
   await setTime(0, '18:00');
-  await shows(page, 'Choose a different time.', 'label:has([aria-invalid])');
+  await shows(page, 'The end must differ from the start', 'label:has([aria-invalid])');
   await press(page, 'Save');
   await setTime(1, '08:00');
   await shows(page, 'Mon to Fri from 18:00 to 08:00', '.sentence');
@@ -92,6 +96,7 @@ test('a route takes its own hours, reminders and escalation, and one button cove
   await shows(page, 'Nobody is notified Mon from 00:00 to 18:00 and Tue to Fri from 08:00 to 18:00.', '.uncovered');
 
   await click(page, 'Cover these hours');
+  await shows(page, 'of every alert in all sites, Mon from 00:00', '.route.changed');
   await press(page, 'Save');
   await says(page, 'Somebody is notified at every hour');
 });
