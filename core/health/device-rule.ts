@@ -106,7 +106,10 @@ function checkReadings(rule: DeviceRule, devices: readonly FleetDevice[], states
   const isSending = ({ id }: FleetDevice): boolean => states.connection(id) !== 'offline';
   if (!devices.some(isSending)) {
     const facts = { ...truncateDeviceList(devices), ...findOfflineCauses(devices, states) };
-    return [{ code: 'devices-offline', level: 'problem', facts }];
+    // Discarded values are a known fault, however new the device is.
+    const isPremature =
+      facts.discarded === undefined && devices.every(({ id }) => states.isTooNewToMiss?.(id) === true);
+    return [{ code: 'devices-offline', level: 'problem', facts, ...(isPremature && { isPremature }) }];
   }
   const reasons = states.skipped.get(rule.id);
   if (reasons === undefined) return [];

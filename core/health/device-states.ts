@@ -47,6 +47,8 @@ export interface ContentRejection {
 export interface DeviceStates {
   /** `late`: the device is sending, but its readings are over a minute old. */
   connection(device: string): 'online' | 'late' | 'offline';
+  /** Whether the device has not shown its interval yet, and may only be between two reports. */
+  isTooNewToMiss?(device: string): boolean;
   /** Unix milliseconds; undefined if the device has never sent anything. */
   lastSeenMs(device: string): number | undefined;
   /** Time of the device's newest reading, Unix milliseconds by its own clock. */

@@ -297,6 +297,8 @@ export interface FindingOf<Code extends FindingCode> {
   readonly isTotal?: boolean | undefined;
   /** Whether the finding concerns only exercise devices or an exercise rule, such as those of the demo. */
   readonly isExercise?: boolean | undefined;
+  /** The devices that look offline are all too new to tell, so admins get no notice yet. */
+  readonly isPremature?: boolean;
   /** The machine is so busy that a running worker can look as if it were down. */
   readonly isOverloaded?: boolean;
   /** Absent if the finding concerns the whole installation. */

@@ -1,7 +1,7 @@
 import type { ReadingColumns } from '../detection/state/reading-columns.ts';
 import type { DerivedAcceleration } from '../detection/signal/geophone.ts';
 import { sampleClockOffset } from '../telemetry/clock-offset.ts';
-import { MIN_RUN } from '../telemetry/expected-interval.ts';
+import { showsInterval } from '../telemetry/expected-interval.ts';
 import {
   isDelayedEnvelope,
   LATE_READING_THRESHOLD_US,
@@ -142,9 +142,8 @@ export class SensorHealthMonitor {
     return gapsUs.length === 0 ? undefined : learnedIntervalUs({ lastUs, gapsUs }, false);
   }
 
-  /** The first intervals may be those of a start, such as a pairing, and one longer one after them looks like an outage. */
   get hasShownInterval(): boolean {
-    return (this.#cadence?.gapsUs.length ?? 0) > MIN_RUN;
+    return showsInterval(this.#cadence?.gapsUs.length ?? 0);
   }
 
   /** The regular metrics that rules read, and that the device has gone on without. */

@@ -13,6 +13,8 @@ export const MIN_RUN = 3;
 export const UNKNOWN_INTERVAL_US = 1200e6;
 /** Assumed for a sensor that reports on change and has not shown its heartbeat, so that an hourly one is no outage. */
 export const UNSEEN_HEARTBEAT_US = 1500e6;
+/** The first intervals may be those of a start, such as a pairing, and one longer one after them looks like an outage. */
+export const showsInterval = (intervalCount: number): boolean => intervalCount > MIN_RUN;
 const MIN_FASTER_RUN = 10;
 
 /** An interval that a run has confirmed, and the time since it last occurred. */

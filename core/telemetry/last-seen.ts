@@ -1,7 +1,9 @@
 import { latestUs } from '../time/clock-step.ts';
 import { IngestDowntime } from './downtime.ts';
+import { showsInterval, UNSEEN_HEARTBEAT_US } from './expected-interval.ts';
 import { isOnline } from './is-online.ts';
 import { isStaleReading } from './reading.ts';
+import { staleAfterS } from './stale.ts';
 
 /** When a device was last seen, and how much it has sent. Times are Unix microseconds. */
 export interface LastSeen {
@@ -55,4 +57,10 @@ export function connectionStatusOf(
   const { intervalUs: periodUs = lastSeen.periodUs, downtime = IngestDowntime.NONE } = expected;
   if (!isOnline({ atUs, periodUs }, nowUs - downtime.between(atUs, nowUs))) return 'silent';
   return isStaleReading(newestUs, atUs) ? 'late' : 'online';
+}
+
+/** Whether a device is too new for its silence to mean an outage. The offline switch waits as long for it. */
+export function isTooNewToMiss(lastSeen: LastSeen | undefined, nowUs: number, expected: ExpectedReporting): boolean {
+  if (lastSeen === undefined || expected.intervalUs !== undefined || showsInterval(lastSeen.packs - 1)) return false;
+  return nowUs - lastSeen.atUs < staleAfterS(UNSEEN_HEARTBEAT_US) * 1e6;
 }

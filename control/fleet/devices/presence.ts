@@ -2,7 +2,12 @@ import type { DeviceState } from '../../../contracts/api/devices.ts';
 import { parseLastSeenByDevice } from '../../../contracts/redis/ingest-counts.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { isAssumedInterval } from '../../../core/sensor-health/report-interval.ts';
-import { connectionStatusOf, type LastSeen, type ExpectedReporting } from '../../../core/telemetry/last-seen.ts';
+import {
+  connectionStatusOf,
+  isTooNewToMiss,
+  type LastSeen,
+  type ExpectedReporting,
+} from '../../../core/telemetry/last-seen.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { loadExpectedReportingLookup } from '../../../platform/redis/read-expected-reporting.ts';
 import { TtlCache } from '../../ttl-cache.ts';
@@ -72,6 +77,10 @@ export class FleetPresence {
     return learnedUs === undefined || isAssumedInterval(learnedUs, undefined)
       ? this.#expected(device).intervalUs
       : learnedUs;
+  }
+
+  isTooNewToMiss(device: string): boolean {
+    return isTooNewToMiss(this.#contacts.get(device), this.#nowUs, this.#expected(device));
   }
 
   stateOf({ id, disabled }: { readonly id: string; readonly disabled: boolean }): DeviceState {

@@ -84,6 +84,7 @@ export function toDeviceStates(stored: StoredDeviceStates, nowMs: number): Devic
   }
   return {
     connection: (device) => (online.has(device) ? 'online' : late.has(device) ? 'late' : 'offline'),
+    isTooNewToMiss: (device) => fleet.isTooNewToMiss(device),
     lastSeenMs: (device) => {
       const contact = fleet.find(device);
       return contact && contact.atUs / 1000;

@@ -111,7 +111,8 @@ export class AdminHealthNotifier {
   #send(health: HealthEvent, findings: readonly Finding[], ruleNames?: RuleNames): Promise<boolean> {
     return sendToAdmins(this.#context, {
       health,
-      build: (language) => buildHealthNotice(findings, language, this.#context.publicUrl, ruleNames),
+      build: (language, isMachine) =>
+        buildHealthNotice(findings, language, this.#context.publicUrl, ruleNames, isMachine),
     });
   }
 

@@ -15,6 +15,7 @@ const TEXTS = {
     improvedText: 'No urgent problem is left, but these findings remain:',
     fix: 'Fix',
     more: (count: number) => `And ${count} more.`,
+    andMore: (title: string, count: number) => `${title}, and ${count} more`,
     open: 'Open the console',
   },
   es: {
@@ -25,16 +26,21 @@ const TEXTS = {
     improvedText: 'No queda ningún problema urgente, pero sigue pendiente lo siguiente:',
     fix: 'Solución',
     more: (count: number) => `Y ${count} más.`,
+    andMore: (title: string, count: number) => `${title}, y ${count} más`,
     open: 'Abrir la consola',
   },
 } satisfies Record<Language, unknown>;
 
-/** @param findings the problems or, for a recovery, the lesser findings that remain */
+/**
+ * @param findings the problems or, for a recovery, the lesser findings that remain
+ * @param isMachine a program may match the title, so it gets no count in it
+ */
 export function buildHealthNotice(
   findings: readonly Finding[],
   language: Language,
   publicUrl: string,
   ruleNames?: RuleNames,
+  isMachine = false,
 ): SystemNotice {
   const texts = TEXTS[language];
   const action = { text: texts.open, url: publicUrl };
@@ -47,7 +53,9 @@ export function buildHealthNotice(
       `${capitaliseClause(title, names)}. ${capitaliseClause(cause, names)}. ${texts.fix}: ${fix}.`,
   );
   if (findings.length > listed.length) paragraphs.push(texts.more(findings.length - listed.length));
+  const others = findings.length - 1;
+  const subject = others === 0 || isMachine ? listed[0].title : texts.andMore(listed[0].title, others);
   if (findings.some(({ level }) => level === 'problem'))
-    return { title: texts.degraded(listed[0].title), text: paragraphs.join('\n\n'), action };
-  return { title: texts.improved(listed[0].title), text: [texts.improvedText, ...paragraphs].join('\n\n'), action };
+    return { title: texts.degraded(subject), text: paragraphs.join('\n\n'), action };
+  return { title: texts.improved(subject), text: [texts.improvedText, ...paragraphs].join('\n\n'), action };
 }

@@ -5,6 +5,7 @@ import { decryptPushSubscription } from '../../../control/notifications/channels
 import type { StoredChannel } from '../../../control/notifications/channels/stored-channel.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { ChannelSender } from '../channels/channel-type.ts';
+import { channelTraitsOf } from '../channels/channel-type.ts';
 import type { HealthEvent, HealthMessage } from '../channels/health-events.ts';
 import type { RoutingDirectory } from '../directory/directory.ts';
 import type { DirectoryAccount } from '../directory/parts.ts';
@@ -22,7 +23,7 @@ export interface AdminSenderContext {
 
 interface AdminNotice {
   readonly health: HealthEvent;
-  readonly build: (language: Language) => SystemNotice;
+  readonly build: (language: Language, isMachine: boolean) => SystemNotice;
 }
 
 interface NoticeRecipient {
@@ -80,7 +81,7 @@ async function send(
     contents: [],
     email: account?.email_sealed ? keyRing.open(account.email_sealed, emailSealContext(account.id)) : null,
     pushTargets: (account?.push ?? []).map((row) => decryptPushSubscription(row, keyRing)),
-    notice: build(language),
+    notice: build(language, channelTraitsOf(channel.configuration).isMachine),
     health,
   };
   return (await sender.send(channel, message)).ok;

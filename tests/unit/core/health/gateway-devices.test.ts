@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { DroppedValues } from '../../../../contracts/protocol/gateway.ts';
+import { FleetPresence } from '../../../../control/fleet/devices/presence.ts';
 import { toGatewayDeviceStates } from '../../../../control/system/health/read-gateways.ts';
 import { ruleSchema } from '../../../../core/detection/rules/rule.ts';
 import { describeFinding } from '../../../../core/health/describe-finding.ts';
 import type { DeviceStates } from '../../../../core/health/device-states.ts';
 import type { FleetDevice } from '../../../../core/health/finding.ts';
+import { INITIAL_HEALTH_NOTICE_STATE, problemsToReport } from '../../../../core/health/notices.ts';
 import { findZonesWithOfflineDevices } from '../../../../core/health/offline-zones.ts';
 import { RuleCoverageAnalyser } from '../../../../core/health/rule-coverage-analyser.ts';
 
@@ -124,6 +126,24 @@ test('a rejected pack impairs only the rules whose metrics it may have had', () 
     /with smoke from hall .*\(record 2: C is coulomb\); correct what/,
   );
   assert.match(explain({ soil_temp: 500, '*': 400 }), /a message from hall was rejected/);
+});
+
+test('admins get no notice about a silent device until its interval is known or 75 minutes have passed', () => {
+  const isNoticed = (packs: number, silentMin: number, intervalUs?: number, dropped: DroppedValues = []): boolean => {
+    const contact = { atUs: 0, newestUs: 0, periodUs: 1e6, packs, readings: packs };
+    const fleet = new FleetPresence(new Map([['hall', contact]]), silentMin * 60_000, () => ({ intervalUs }));
+    const findings = check({
+      dropped,
+      changes: { connection: () => 'offline', isTooNewToMiss: (id) => fleet.isTooNewToMiss(id) },
+    });
+    assert.equal(findings[0]?.code, 'devices-offline');
+    return problemsToReport(findings, INITIAL_HEALTH_NOTICE_STATE).length > 0;
+  };
+  assert.equal(isNoticed(4, 74), false);
+  assert.equal(isNoticed(4, 76), true);
+  assert.equal(isNoticed(5, 1), true);
+  assert.equal(isNoticed(2, 1, 1e6), true);
+  assert.equal(isNoticed(2, 1, undefined, [{ device: 'hall', metric: '*', reason: 'smoke has no value.' }]), true);
 });
 
 test('an offline device that its gateway hears is not called silent', () => {

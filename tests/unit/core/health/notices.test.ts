@@ -59,7 +59,8 @@ test('the subject names the new problem, and a cause instead of its backlog', ()
   const subjectAfter = (...reported: string[]): string =>
     buildHealthNotice(problemsToReport(findings, { ...INITIAL_HEALTH_NOTICE_STATE, reported }), 'en', '').title;
   assert.match(subjectAfter(), /the database is down/);
-  assert.match(subjectAfter('database-down'), /no notification channel/);
+  assert.match(subjectAfter('database-down'), /no notification channel.*, and 1 more$/);
+  assert.doesNotMatch(buildHealthNotice(findings, 'en', '', undefined, true).title, /more$/);
 });
 
 test('a database that may still be starting is not reported, unless admins already know that it is down', () => {
@@ -93,7 +94,7 @@ test('a problem that only became a warning is not announced as resolved', () => 
   ];
   const state = { ...INITIAL_HEALTH_NOTICE_STATE, reported: ['zone-offline'] };
   const { title, text } = buildHealthNotice(warningAndSetupFindings(findings, state), 'en', '');
-  assert.equal(title, 'Telltale has partly recovered: 50 of 52 devices offline');
+  assert.equal(title, 'Telltale has partly recovered: 50 of 52 devices offline, and 1 more');
   assert.doesNotMatch(text, /resolved/);
   assert.match(text, /the demo is stopped.*until 2026-12-26 03:26 UTC/s);
   assert.equal(buildHealthNotice(warningAndSetupFindings([], state), 'en', '').title, 'Telltale has recovered');
