@@ -1,12 +1,16 @@
 import { booleanSubjectOf, isSwitched, wordForBoolean } from '../../core/text/boolean-words.ts';
+import { capitaliseClause } from '../../core/text/capitalise-clause.ts';
+import { wordState } from '../../core/text/state-words.ts';
 import type { Texts } from '../i18n/en.ts';
 
 export function formatBoolean(value: boolean, metric: string, t: Texts): string {
   return isSwitched(metric) ? t.switched[value ? 'on' : 'off'] : wordForBoolean(value, metric, t.booleans);
 }
 
-/** `Leak detected`, or `Door open (back_door)`. Undefined for a metric whose name does not say what it means. */
+/** `Leak detected`, `Not running`, or `Door open (back_door)`. Undefined for a metric whose name does not say what it means. */
 export function describeBooleanState(value: boolean, metric: string, t: Texts): string | undefined {
+  const worded = wordState(value, metric, t.stateWords);
+  if (worded !== undefined) return capitaliseClause(worded.thing === '' ? worded.state : `${worded.state} (${metric})`);
   const subject = booleanSubjectOf(metric);
   if (subject === undefined) return undefined;
   const [on, off] = t.excursion.states[subject];

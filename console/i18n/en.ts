@@ -2,6 +2,7 @@ import type { DeviceState } from '../../contracts/api/devices.ts';
 import type { NoTriggerReason } from '../../contracts/api/alerts.ts';
 import type { Severity } from '../../core/alerts/alert.ts';
 import { BOOLEAN_WORDS, SWITCHED_WORDS } from '../../core/text/boolean-words.ts';
+import { STATE_WORDS } from '../../core/text/state-words.ts';
 import { END_REASON_WORDS } from '../../core/text/end-reason-words.ts';
 import { FORMULA_WORDS } from '../../core/text/formula-words.ts';
 import { NBSP } from '../format/measures.ts';
@@ -35,6 +36,7 @@ export const en = {
   excursion,
   booleans: BOOLEAN_WORDS.en,
   switched: SWITCHED_WORDS.en,
+  stateWords: STATE_WORDS.en,
   formulaWords: FORMULA_WORDS.en,
   profile,
   signIn,

@@ -3,6 +3,7 @@ import type { DeviceState } from '../../contracts/api/devices.ts';
 import type { NoTriggerReason } from '../../contracts/api/alerts.ts';
 import type { Severity } from '../../core/alerts/alert.ts';
 import { BOOLEAN_WORDS, SWITCHED_WORDS } from '../../core/text/boolean-words.ts';
+import { STATE_WORDS } from '../../core/text/state-words.ts';
 import { END_REASON_WORDS } from '../../core/text/end-reason-words.ts';
 import { FORMULA_WORDS } from '../../core/text/formula-words.ts';
 import { NBSP } from '../format/measures.ts';
@@ -42,6 +43,7 @@ export const es: Texts = {
   excursion,
   booleans: BOOLEAN_WORDS.es,
   switched: SWITCHED_WORDS.es,
+  stateWords: STATE_WORDS.es,
   formulaWords: FORMULA_WORDS.es,
   profile,
   signIn,

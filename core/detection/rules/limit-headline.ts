@@ -50,6 +50,12 @@ export function limitHeadlineOf(
   return made.find((each) => Object.values(each).includes(inherited))?.[kind] ?? inherited;
 }
 
+/** Whether a title is the one that is made here, in any language, for an on/off value or for the offline switch. */
+export const isGeneratedHeadline = (headline: string, kind: 'state' | 'offline', metric: string): boolean =>
+  Object.entries(HEADLINES).some(
+    ([language, headlines]) => headlines(metricTitleOf(metric, language))[kind] === headline,
+  );
+
 /** The Spanish for a title that was made here in English; undefined for any other title. */
 export function spanishLimitHeadlineOf(headline: string, metric: string): string | undefined {
   const english = HEADLINES.en(metricTitleOf(metric, 'en'));

@@ -8,18 +8,24 @@ import {
   describeLateDetection,
   describeLateMessage,
   draftAlertContent,
-  type AlertDraft,
   type AlertMessageContent,
 } from '../alert-content.ts';
 import { writeSubject } from '../alert-email.ts';
 import { ALERT_TEXTS } from '../alert-texts.ts';
 import { describeEarlierPeak, describeEndGap } from '../describe-course.ts';
-import { alertEndOutcomeOf, describeDuration, describeState, isAllClearEnd, nameAlert } from '../describe-state.ts';
+import {
+  alertEndOutcomeOf,
+  describeDuration,
+  describeState,
+  isAllClearEnd,
+  isFollowUpReason,
+  nameAlert,
+} from '../describe-state.ts';
 import { emailCallout, emailParagraphs } from '../email-layout.ts';
 import { formatTime, joinNonEmpty, stripControlCharacters } from '../format.ts';
 import type { AlertContentContext, NotificationDetails } from '../notification-details.ts';
-import { NOTIFICATION_TEXTS } from '../texts.ts';
 import { describeCondition } from './describe-condition.ts';
+import { labelAlert } from './label-alert.ts';
 import { PERSON_TEXTS } from './person-texts.ts';
 import { formatMinute, type Description } from './scene.ts';
 
@@ -48,8 +54,13 @@ export function buildPersonContent(
   const story = [evidenceText, course.details && stripControlCharacters(course.details)];
   const isRemarkFirst = end !== undefined && !isAllClear && outcome !== 'past';
   const lines = isRemarkFirst ? [remark, ...story] : [...story, remark];
-  const label = labelAlert(headline, { ...draft, isAllClear: isAllClear && statement !== undefined }, facts, context);
-  const text = joinNonEmpty([draft.exerciseNote, ...lines, draft.instruction, label], '\n');
+  const labelOf = (saysResolved: boolean) =>
+    labelAlert({ alert, title: draft.title, headline, saysResolved }, facts, context);
+  const textWith = (label: string | undefined): string =>
+    joinNonEmpty([draft.exerciseNote, ...lines, draft.instruction, label], '\n');
+  const statesRecovery = isAllClear && statement !== undefined;
+  // An email's heading already starts with "Resolved".
+  const emailLabel = labelOf(statesRecovery && outcome !== 'recovered');
   const formula = measurement?.result?.text?.replace(/\s+/g, ' ');
   const footnote = formula && PERSON_TEXTS[language].formula(formula);
   // A tick and the statement say that it is resolved.
@@ -58,17 +69,17 @@ export function buildPersonContent(
     ...draft,
     began,
     remark,
-    text,
+    text: textWith(labelOf(statesRecovery)),
     isAllClear,
     chatTitle: isPlainAllClear ? stripControlCharacters(name) : draft.followUpTitle,
     recap: evidenceText,
     wordEmail: (sentMs) => ({
       subject: writeSubject(draft),
-      text: joinNonEmpty([text, footnote], '\n'),
+      text: joinNonEmpty([textWith(emailLabel), footnote], '\n'),
       body: [
         ...emailParagraphs(...lines),
         ...(draft.instruction === undefined ? [] : [emailCallout(draft.instruction)]),
-        ...emailParagraphs(label, footnote),
+        ...emailParagraphs(emailLabel, footnote),
       ],
       sentAt: formatTime(sentMs, timeZone, language, true, 'minute'),
     }),
@@ -118,6 +129,7 @@ function writeRemark(alert: Alert, facts: NotificationDetails, context: AlertCon
   const state = isRise ? PERSON_TEXTS[language].worsened : describeState(alert, facts, context);
   return joinSentences([
     isResolved ? undefined : state,
+    describeAcknowledgement(alert, facts, context),
     reason === 'raised' ? describeLateDetection(delays) : undefined,
     describeLateMessage(delays),
     describeEarlierPeak(facts, context, 'minute'),
@@ -125,20 +137,13 @@ function writeRemark(alert: Alert, facts: NotificationDetails, context: AlertCon
   ]);
 }
 
-/** `Alert: Too warm (severe).` The rule's title is left out if the message's title has it. */
-function labelAlert(
-  headline: string,
-  { alert, title, isAllClear }: AlertDraft,
-  { end }: NotificationDetails,
-  { language }: AlertContentContext,
+/** Only a recipient who may see the device learns who it was. The notifier does not know the names of API tokens. */
+function describeAcknowledgement(
+  { acknowledged }: Alert,
+  { end, hiddenDevice }: NotificationDetails,
+  { language, reason }: AlertContentContext,
 ): string | undefined {
-  if (end?.reason === 'false_alarm') return undefined;
-  const texts = PERSON_TEXTS[language];
-  const severity = NOTIFICATION_TEXTS[language].severities[end?.peakSeverity ?? alert.severity];
-  const name = stripControlCharacters(headline);
-  const labelled = (label: string): string => `${label}: ${name} (${severity.toLowerCase()}).`;
-  // An SMS has no tick, so only this line says that the alert is resolved.
-  if (isAllClear === true) return labelled(ALERT_TEXTS[language].outcomes.recovered);
-  if (!title.toLowerCase().includes(name.toLowerCase())) return labelled(texts.alert);
-  return end === undefined ? texts.severity(severity) : ALERT_TEXTS[language].peak(severity);
+  if (acknowledged === null || end !== undefined || isFollowUpReason(reason)) return undefined;
+  const isNamed = hiddenDevice === undefined && !acknowledged.by.startsWith('token:');
+  return PERSON_TEXTS[language].acknowledged(isNamed ? acknowledged.by : undefined);
 }

@@ -44,6 +44,8 @@ const en = {
   resultUnknown: 'After that, the result became unknown.',
   formula: (text: string) => `Formula: ${text}`,
   alert: 'Alert',
+  endedAlert: 'The alert was',
+  acknowledged: (by: string | undefined) => (by === undefined ? 'Already acknowledged.' : `Acknowledged by ${by}.`),
   severity: (severity: string) => `Severity: ${severity}.`,
   worsened: 'This alert has worsened.',
 };
@@ -88,6 +90,8 @@ const es: typeof en = {
   resultUnknown: 'Después, el resultado pasó a ser desconocido.',
   formula: (text) => `Fórmula: ${text}`,
   alert: 'Alerta',
+  endedAlert: 'La alerta era',
+  acknowledged: (by) => (by === undefined ? 'Ya está reconocida.' : `Reconocida por ${by}.`),
   severity: (severity) => `Gravedad: ${severity}.`,
   worsened: 'Esta alerta ha empeorado.',
 };

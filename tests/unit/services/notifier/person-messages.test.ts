@@ -87,6 +87,7 @@ test('every other kind of rule says what happened, and how it ended', async () =
   for (const [definition, evidence, raised, ended] of [
     [SWITCH, state('water_leak'), /: water leak since T\n/, /: back to normal\nWater leak for 5 min, from T\./],
     [SWITCH, state('back_door'), /: back door open since T\n/, /: back door closed again\nBack door open for 5 min/],
+    [SWITCH, state('pump_running'), /: pump running since T\n/, /: back to normal\nPump running for 5 min/],
     [SWITCH, state('pump'), /: pump on since T\n/, /: pump off again\n/],
     [
       rate,
@@ -110,6 +111,48 @@ test('every other kind of rule says what happened, and how it ended', async () =
     const over = track(raise(310), { ...reading(0, evidence), kind: 'cleared' });
     assert.match((await phone(over, { rule: definition, reason: 'resolved' })).join('\n'), ended);
   }
+});
+
+test('a state reads as people say it, and a generated title is not repeated', async () => {
+  const stopped = (headline: string, agoS: number) => ({
+    headline,
+    ...reading(0, { metric: 'running', limit: 0.5, agoS }),
+  });
+  const setting: Setting = { rule: { ...SWITCH, when: 'below' }, units: [['running', null]] };
+  for (const headline of ['Running alarm', 'Running: alarma']) {
+    const alert = track(stopped(headline, 0));
+    assert.deepEqual(await phone(alert, setting), ['Mains meter: not running since T', 'Severity: Minor.']);
+    assert.deepEqual(await phone(alert, { ...setting, language: 'es' }), [
+      'Mains meter: parado desde las T',
+      'Gravedad: Leve.',
+    ]);
+  }
+  assert.equal((await phone(track(stopped('No vacuum', 0)), setting))[1], 'Alert: No vacuum (minor).');
+  const over = track(stopped('Running alarm', 300), {
+    ...reading(1, { metric: 'running', limit: 0.5 }),
+    kind: 'cleared',
+  });
+  assert.deepEqual(await phone(over, { ...setting, reason: 'resolved' }), [
+    'Mains meter: running again',
+    'Not running for 5 min, from T.',
+    'Resolved. Peak severity: Minor.',
+  ]);
+  const silence = reading(1, { limit: 90, more: { measure: 90, offline_since_us: 1e15 } });
+  const offline = track({ rule_kind: 'absence', headline: 'Sensor silent', ...silence });
+  assert.deepEqual(await phone(offline, { rule: { ...COMMON, kind: 'absence', absent_s: 90 } }), [
+    'Mains meter: offline since T',
+    'Severity: Minor.',
+  ]);
+});
+
+test('a message about an acknowledged alert says so, and by whom if the recipient may see the device', async () => {
+  const textOf = async (by: string, setting: Setting = {}) =>
+    (await phone(track(LOW, { acknowledged_by: by }), setting)).join('\n');
+  assert.match(await textOf('My phone'), /\nAcknowledged by My phone\.\n/);
+  assert.match(await textOf('My phone', { zones: ['north'] }), /\nAlready acknowledged\./);
+  assert.match(await textOf('token:1'), /\nAlready acknowledged\./);
+  const over = track({ ...LOW, acknowledged_by: 'ana' }, { ...reading(230), kind: 'cleared' });
+  assert.doesNotMatch((await phone(over, { reason: 'resolved' })).join('\n'), /acknowledged/i);
 });
 
 test("a formula's alert gives its title, result and inputs, and only an email has the formula", async () => {
