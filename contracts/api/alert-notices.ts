@@ -16,6 +16,7 @@ const noticeSchema = z.object({
   at: timestampSchema.describe('When the first message arrived or, if it has not, when it is or was due.'),
   last_at: timestampSchema.describe('The same for the last message.'),
   messages: z.int(),
+  repeat: z.boolean().describe('All of the recipients are also in earlier items of the same kind.'),
   names: z.array(z.string()).describe('Up to five of the people and channels whose names the caller may see.'),
   unnamed: z
     .object({ people: z.int(), channels: z.int(), subscribers: z.int() })

@@ -29,8 +29,9 @@ const timelineIncidentSchema = alertSchema.pick({ excursion: true, formula: true
   status: capStatusSchema,
   started_at: timestampSchema,
   ended_at: timestampSchema.nullable(),
-  /** Present while it is active and waits for an acknowledgement. */
+  /** Present while it waits for an acknowledgement, and after its end if nobody acknowledged it. */
   unacknowledged: z.literal(true).optional(),
+  /** Present once an escalation was due and tried. */
   escalated: z.literal(true).optional(),
   /** For an alert without a device: the nearest town or named place. */
   near: z.string().optional(),
@@ -38,7 +39,7 @@ const timelineIncidentSchema = alertSchema.pick({ excursion: true, formula: true
 });
 export type TimelineIncident = z.infer<typeof timelineIncidentSchema>;
 
-/** Start and end in Unix milliseconds, severity, status, and whether it waits for an acknowledgement. */
+/** Start and end in Unix milliseconds, severity, status, and whether it is unacknowledged. */
 const briefIncidentSchema = z.tuple([z.number(), z.number().nullable(), severitySchema, capStatusSchema, z.boolean()]);
 export type BriefIncident = z.infer<typeof briefIncidentSchema>;
 
@@ -46,6 +47,8 @@ const timelineLaneSchema = namedRefSchema.extend({
   /** A rule's lane has the incidents that are not about one device that the caller may see. Its name is their headline. */
   kind: z.enum(['device', 'rule']),
   site: z.string().nullable(),
+  /** When the device was added. Null for a rule. */
+  added_at: timestampSchema.nullable(),
   /** Oldest first. Of more than 40, only the three most urgent. */
   incidents: z.array(timelineIncidentSchema),
   /** Of more than 40 incidents, all in brief; otherwise empty. */

@@ -1,6 +1,7 @@
 /** The lines of a story that say who was notified, and who was not. */
 import type { Notice } from '../../../contracts/api/alert-notices.ts';
 import { isEarthquakeAlert } from '../../../core/alerts/is-earthquake.ts';
+import { groupBy } from '../../../core/group-by.ts';
 import { MINUTE_MS } from '../../../core/time/units.ts';
 import { formatNumber } from '../../format/measures.ts';
 import { formatDateTime, formatExactDuration } from '../../format/times.ts';
@@ -29,9 +30,30 @@ function describeWho({ names, unnamed }: Notice, { words, settings: { locale } }
   return new Intl.ListFormat(locale).format([...names, ...counts]);
 }
 
+/** Joins the rounds of the same message, so that two unnamed recipients at different times count as two. */
+function joinRounds(notices: readonly Notice[]): Notice[] {
+  const kinds = groupBy(notices, ({ alert, occasion, outcome, via }) => [alert, occasion, outcome, via].join());
+  return [...kinds.values()].map((rounds) =>
+    rounds.reduce((all, { repeat, names, unnamed }) => {
+      if (repeat) return all;
+      return {
+        ...all,
+        names: [...new Set([...all.names, ...names])],
+        unnamed: {
+          people: all.unnamed.people + unnamed.people,
+          channels: all.unnamed.channels + unnamed.channels,
+          subscribers: all.unnamed.subscribers + unnamed.subscribers,
+        },
+      };
+    }),
+  );
+}
+
 /** `Ana and Ben by email; On-call phone by ntfy` */
 export function describeWhoAndHow(notices: readonly Notice[], wording: Wording): string {
-  const parts = notices.map((each) => wording.words.whoBy(describeWho(each, wording), describeVia(each.via, wording)));
+  const parts = joinRounds(notices).map((each) =>
+    wording.words.whoBy(describeWho(each, wording), describeVia(each.via, wording)),
+  );
   return [...new Set(parts)].join('; ');
 }
 
@@ -112,9 +134,10 @@ function unreachedLinesOf(notices: readonly Notice[], wording: Wording): StoryLi
   for (const notice of notices) {
     const { outcome, via, reason, occasion } = notice;
     if (outcome === 'delivered' || outcome === 'waiting') continue;
-    const title = words.notReached[outcome](describeWho(notice, wording));
+    const who = describeWho(notice, wording);
+    const title = words.notReached[outcome](who, occasion === 'end');
     const what = words.whoBy(describeOccasion(notice, wording), describeVia(via, wording));
-    const key = JSON.stringify([title, via, reason, occasion === 'escalation']);
+    const key = JSON.stringify([outcome, who, via, reason, occasion === 'escalation']);
     if (!lines.has(key)) lines.set(key, lineAt(notice.at, 'unreached', title, `${joinParts([what, reason], ': ')}.`));
   }
   return [...lines.values()];

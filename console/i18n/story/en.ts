@@ -31,7 +31,7 @@ export const en = {
     people: (count: number, shown: string, isRest: boolean) =>
       `${shown} ${isRest ? 'more ' : ''}${plural(count, 'person', 'people')}`,
     channels: (count: number, shown: string, isRest: boolean) =>
-      `${shown} ${isRest ? 'more ' : ''}${plural(count, 'channel', 'channels')}`,
+      `${shown} ${isRest ? 'more ' : ''}${plural(count, 'recipient', 'recipients')}`,
     subscribers: (count: number, shown: string) => `${shown} ${plural(count, 'subscriber', 'subscribers')}`,
   },
   whoBy: (who: string, via: string) => `${who} by ${via}`,
@@ -50,7 +50,8 @@ export const en = {
   notifiedList: (whoBy: string) => `Notified ${whoBy}.`,
   notReached: {
     failed: (who: string) => `Could not reach ${who}`,
-    retrying: (who: string) => `Still trying to reach ${who}`,
+    retrying: (who: string, isEnd: boolean) =>
+      `Still trying to tell ${who} ${isEnd ? 'that the alert has ended' : 'about the alert'}`,
     partial: (who: string) => `Reached only some addresses of ${who}`,
     skipped: (who: string) => `Not sent to ${who}`,
   },

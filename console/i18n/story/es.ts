@@ -29,7 +29,8 @@ export const es: StoryTexts = {
   via: { email: 'correo', push: 'push web', standard: 'webhook', fcm: 'push de la app' },
   unnamed: {
     people: (count, shown, isRest) => `${shown} ${plural(count, 'persona', 'personas')}${isRest ? ' más' : ''}`,
-    channels: (count, shown, isRest) => `${shown} ${plural(count, 'canal', 'canales')}${isRest ? ' más' : ''}`,
+    channels: (count, shown, isRest) =>
+      `${shown} ${plural(count, 'destinatario', 'destinatarios')}${isRest ? ' más' : ''}`,
     subscribers: (count, shown) => `${shown} ${plural(count, 'suscriptor', 'suscriptores')}`,
   },
   whoBy: (who, via) => `${who} por ${via}`,
@@ -48,7 +49,7 @@ export const es: StoryTexts = {
   notifiedList: (whoBy) => `Se notificó a ${whoBy}.`,
   notReached: {
     failed: (who) => `No se pudo notificar a ${who}`,
-    retrying: (who) => `Se sigue intentando notificar a ${who}`,
+    retrying: (who, isEnd) => `Se sigue intentando avisar a ${who} ${isEnd ? 'del fin de la alerta' : 'de la alerta'}`,
     partial: (who) => `Solo llegó a algunas direcciones de ${who}`,
     skipped: (who) => `No se envió a ${who}`,
   },

@@ -17,11 +17,11 @@ import { defaultStatusOf, STATUSES, useTimeline } from '../../components/timelin
 import { formatDateTime, formatTimeOfDay } from '../../format/times.ts';
 import { userLocale } from '../../i18n/texts.ts';
 import { timelineTexts } from '../../i18n/timeline.ts';
+import { worstEnded } from './recap-choice.ts';
 import { useLastLook } from './use-last-look.ts';
 import '../../components/timeline/bars.css';
 import './recap.css';
 
-const MAX_SENTENCES = 2;
 /** With more, the bars would only cover each other. */
 const MAX_STRIP_BARS = 30;
 
@@ -53,8 +53,8 @@ export function RecapCard({ platform }: { readonly platform: SystemStatus | unde
           <Icon name="next" />
         </a>
       </div>
-      {worstEnded(timeline, nowMs).map(({ lane, incident }) => (
-        <Sentence key={incident.id} {...{ lane, incident, nowMs }} />
+      {worstEnded(timeline.lanes, nowMs).map(({ lane, incident }, index) => (
+        <Sentence key={incident.id} {...{ lane, incident, nowMs }} more={incidents - active - index - 1} />
       ))}
       {incidents <= MAX_STRIP_BARS && <Strip timeline={timeline} nowMs={nowMs} />}
       <button
@@ -69,23 +69,16 @@ export function RecapCard({ platform }: { readonly platform: SystemStatus | unde
   );
 }
 
-/** The most severe, and of those the longest. */
-function worstEnded({ lanes }: Timeline, nowMs: number) {
-  return lanes
-    .flatMap((lane) => lane.incidents.map((incident) => ({ lane, incident, ...spanOf(incident, nowMs) })))
-    .filter(({ incident }) => incident.state !== 'active')
-    .sort((a, b) => bySeverity(a.incident, b.incident) || b.toMs - b.fromMs - (a.toMs - a.fromMs))
-    .slice(0, MAX_SENTENCES);
-}
-
 interface SentenceProps {
   readonly lane: TimelineLane;
   readonly incident: TimelineIncident;
   readonly nowMs: number;
+  /** How many ended incidents remain after this one. Only the last sentence that the screen has room for shows it. */
+  readonly more: number;
 }
 
-/** `Server room: Too warm, 33.1 °C, from 02:20, for 1 h 4 min.` */
-function Sentence({ lane, incident, nowMs }: SentenceProps) {
+/** `Server room: Too warm, 33.1 °C, from 02:20, for 1 h 4 min · escalated · and 2 more` */
+function Sentence({ lane, incident, nowMs, more }: SentenceProps) {
   const t = timelineTexts.value;
   const { fromMs, toMs } = spanOf(incident, nowMs);
   const title = incidentTitleOf(incident);
@@ -96,9 +89,16 @@ function Sentence({ lane, incident, nowMs }: SentenceProps) {
     t.recap.when(formatPast(fromMs, nowMs), formatRoughDuration((toMs - fromMs) / 1000)),
     incident.state === 'cancelled' && t.cancelled,
   ];
+  const concerns = [incident.escalated && t.recap.escalated, incident.unacknowledged && t.recap.unacknowledged].filter(
+    Boolean,
+  );
   return (
     <p>
-      <b>{isDevice ? lane.name : title}</b>: {facts.filter(Boolean).join(', ')}.
+      <span class="recap-facts">
+        <b>{isDevice ? lane.name : title}</b>: {facts.filter(Boolean).join(', ')}
+      </span>
+      {concerns.length > 0 && <b> · {concerns.join(', ')}</b>}
+      {more > 0 && <span class="recap-more"> · {t.recap.more(more)}</span>}
     </p>
   );
 }
@@ -117,6 +117,7 @@ function Strip({ timeline, nowMs }: { readonly timeline: Timeline; readonly nowM
             class="incident-bar"
             style={{ left: `${left}px`, width: `${width}px` }}
             data-level={levelOf(incident)}
+            data-active={incident.state === 'active' || undefined}
             data-unacknowledged={incident.unacknowledged}
           >
             <Icon name={severityIcon(incident.severity, incident.status)} />

@@ -9,6 +9,7 @@ import { WarnedPlaces } from '../../components/warned-places.tsx';
 import { AlertBanner } from '../../components/alert-banner.tsx';
 import { overviewTexts } from '../../i18n/overview.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
+import { progressOf } from '../../components/delivery-progress.ts';
 import { Icon } from '../../components/icon.tsx';
 import {
   summariseDeliveries,
@@ -64,14 +65,17 @@ export function AlertCard({ alert, showDeliveries, onAlertChange, isOnHome = fal
   );
 }
 
+const PROGRESS_ICONS = { arrived: 'check', failed: 'severe', sending: 'mail' } as const;
+
 function DeliverySummary({ alert }: { readonly alert: Alert }) {
   const t = texts.value;
   const deliveries = useAlertDeliveries(alert.id)?.filter(isDeliveryDue);
   if (deliveries === undefined || deliveries.length === 0) return null;
   const { all, arrived, medianS } = summariseDeliveries(deliveries);
+  const progress = progressOf(deliveries);
   return (
-    <p class={arrived > 0 ? 'deliveries arrived' : 'deliveries'}>
-      <Icon name={arrived > 0 ? 'check' : 'mail'} />
+    <p class="deliveries" data-progress={progress}>
+      <Icon name={PROGRESS_ICONS[progress]} />
       <span>
         {t.deliveries.title(arrived, all)}
         {medianS !== undefined &&

@@ -14,7 +14,7 @@ import { listNamedPlaces } from '../places/list-places.ts';
 import { loadOwnZonePlaces } from '../places/own-zones.ts';
 import { toApiAlert } from './to-alert-response.ts';
 import { loadVisibleDevices, type VisibleDevices } from './visible-devices.ts';
-import { unixMsSql, alertNotFound, type StoredAlert } from './stored-alert.ts';
+import { ACKNOWLEDGES_SQL, unixMsSql, alertNotFound, type StoredAlert } from './stored-alert.ts';
 import { waitUntilAlertsPersisted } from './wait-for-stored-alerts.ts';
 import { findReadableAlert } from './warned-alert.ts';
 import { toIsoTimestamp, optionalTokenName } from './wire.ts';
@@ -74,7 +74,7 @@ async function loadTransitions(database: Pool, { id }: StoredAlert): Promise<rea
     `SELECT t.version, t.kind, coalesce(t.severity, a.severity) AS severity, t.note, t.actor, t.evidence,
        ${tokenNameSql('t.actor')} AS token, t.acknowledged_by, ${tokenNameSql('t.acknowledged_by')} AS acknowledged_token,
        ${unixMsSql('t.at')} AS at_ms, ${unixMsSql('t.decided_at')} AS decided_ms,
-       t.kind = 'updated' AND t.actor LIKE 'operator:%' AND (t.severity IS NULL OR t.acknowledged_by IS NOT NULL) AS acknowledges
+       ${ACKNOWLEDGES_SQL} AS acknowledges
      FROM alert_transitions t JOIN alerts a ON a.id = t.alert_id
      WHERE t.alert_id = $1 AND (t.version = 1 OR t.version IN
        (SELECT version FROM alert_transitions WHERE alert_id = $1 ORDER BY version DESC LIMIT $2)) ORDER BY t.version`,

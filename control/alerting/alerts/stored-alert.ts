@@ -121,6 +121,11 @@ export const alertLastsUntilSql = (parameter: string): string => `(a.state = 'ac
 export const IS_ACKNOWLEDGED_SQL = `(a.acknowledged_by IS NOT NULL
   AND (a.state <> 'active' OR a.acknowledged_until IS NULL OR a.acknowledged_until > now()))`;
 
+/** SQL condition: in the transition `t`, an operator acknowledges the alert or withdraws an acknowledgement. */
+export const IS_ANSWER_SQL = `t.kind = 'updated' AND t.actor LIKE 'operator:%'`;
+/** SQL condition: the transition `t` acknowledges the alert. */
+export const ACKNOWLEDGES_SQL = `${IS_ANSWER_SQL} AND (t.severity IS NULL OR t.acknowledged_by IS NOT NULL)`;
+
 /**
  * Positions that may be those of a device outside the actor's zones: a quorum alert without an estimated epicentre is at
  * its first triggered station, and a single-device alert follows its device.

@@ -7,13 +7,16 @@ import { DAY_MS } from '../../../core/time/units.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { inIncidentSql, incidentOrderSql } from '../alerts/incidents.ts';
 import {
+  ACKNOWLEDGES_SQL,
   alertInZoneSql,
   alertLastsUntilSql,
   alertVisibleSql,
   IS_ACKNOWLEDGED_SQL,
+  IS_ANSWER_SQL,
   unixMsSql,
 } from '../alerts/stored-alert.ts';
 import { OUTSIDE_ALERT_AFFECTS_ZONES_SQL } from '../alerts/warned-alert.ts';
+import { toIsoTimestampOrNull } from '../alerts/wire.ts';
 
 const MAX_INCIDENTS = 20_000;
 /** A condition that began within the period may have raised its alert this much later. */
@@ -27,7 +30,7 @@ export interface TimelineScope {
 }
 
 export interface FoundIncident extends Pick<TimelineIncident, 'id' | 'headline' | 'state' | 'severity' | 'status'> {
-  readonly lane: Pick<TimelineLane, 'kind' | 'id' | 'name' | 'site'>;
+  readonly lane: Pick<TimelineLane, 'kind' | 'id' | 'name' | 'site' | 'added_at'>;
   /** Oldest first. */
   readonly alerts: readonly string[];
   readonly startedMs: number;
@@ -42,9 +45,12 @@ interface AlertRow extends Pick<TimelineIncident, 'id' | 'headline' | 'state' | 
   readonly device: string | null;
   readonly name: string | null;
   readonly site: string | null;
+  readonly added_ms: number | null;
   readonly started_ms: number;
   readonly ended_ms: number | null;
-  readonly is_unacknowledged: boolean;
+  readonly is_own: boolean;
+  /** Null if it has ended, and nobody acknowledged it or withdrew an acknowledgement. */
+  readonly is_acknowledged: boolean | null;
   readonly is_escalated: boolean;
 }
 
@@ -63,6 +69,15 @@ const ENDED_MS = `CASE WHEN a.state = 'active' THEN NULL WHEN a.rule_kind = 'quo
       THEN (a.excursion->>'ended_ms')::float8 END,
     ${unixMsSql('a.ended_at')}) END`;
 
+/** A higher severity clears the alert's acknowledgement. For an ended alert, the last answer still counts, as in its story. */
+const IS_ACKNOWLEDGED = `CASE WHEN a.state = 'active' OR a.acknowledged_by IS NOT NULL THEN ${IS_ACKNOWLEDGED_SQL} ELSE (
+  SELECT ${ACKNOWLEDGES_SQL} FROM alert_transitions t
+  WHERE t.alert_id = a.id AND ${IS_ANSWER_SQL} ORDER BY t.version DESC LIMIT 1) END`;
+
+/** An escalation is recorded as soon as it is planned, and counts only once it was tried. */
+const IS_ESCALATED = `EXISTS (SELECT FROM deliveries m
+  WHERE m.alert_id = a.id AND m.purpose = 'escalation' AND (m.attempts > 0 OR m.state IN ('delivered', 'failed')))`;
+
 /** The public view of an earthquake is not grouped, and does not say who responded. */
 const SELECT_ALERTS = `
   WITH found AS MATERIALIZED (
@@ -72,10 +87,8 @@ const SELECT_ALERTS = `
     GROUP BY 1 ORDER BY bool_or(a.state = 'active') DESC, max(a.raised_at) DESC LIMIT ${MAX_INCIDENTS + 1})
   SELECT CASE WHEN ${IS_OWN} THEN found.id ELSE a.id END AS incident,
     a.id, a.headline, a.state, a.severity, a.status, a.rule_id, d.id AS device, d.name, d.site,
-    ${STARTED_MS} AS started_ms, ${ENDED_MS} AS ended_ms,
-    ${IS_OWN} AND a.state = 'active' AND NOT ${IS_ACKNOWLEDGED_SQL} AS is_unacknowledged,
-    ${IS_OWN} AND EXISTS (SELECT FROM deliveries m
-      WHERE m.alert_id = a.id AND m.purpose = 'escalation' AND m.state <> 'skipped') AS is_escalated
+    ${unixMsSql('d.created_at')} AS added_ms, ${STARTED_MS} AS started_ms, ${ENDED_MS} AS ended_ms,
+    ${IS_OWN} AS is_own, ${IS_ACKNOWLEDGED} AS is_acknowledged, ${IS_OWN} AND ${IS_ESCALATED} AS is_escalated
   FROM found JOIN alerts a ON ${inIncidentSql('found.id')}
   LEFT JOIN devices d ON d.id = a.subject AND a.rule_kind IS DISTINCT FROM 'quorum' AND ${deviceVisibleSql('$1')}
   WHERE ${IS_READABLE} ORDER BY ${incidentOrderSql('a')}`;
@@ -105,6 +118,7 @@ function toIncident(alerts: readonly AlertRow[]): FoundIncident | [] {
   const { headline, state, status, device, name, site, ended_ms: endedMs } = newest;
   const startedMs = Math.min(...alerts.map((alert) => alert.started_ms));
   const worst = alerts.reduce((a, b) => (severityRank(b.severity) < severityRank(a.severity) ? b : a));
+  const answered = alerts.findLast((alert) => alert.is_acknowledged !== null);
   return {
     id: first.id,
     headline,
@@ -113,12 +127,12 @@ function toIncident(alerts: readonly AlertRow[]): FoundIncident | [] {
     severity: worst.severity,
     lane:
       device === null
-        ? { kind: 'rule', id: newest.rule_id, name: headline, site: null }
-        : { kind: 'device', id: device, name: name ?? device, site },
+        ? { kind: 'rule', id: newest.rule_id, name: headline, site: null, added_at: null }
+        : { kind: 'device', id: device, name: name ?? device, site, added_at: toIsoTimestampOrNull(newest.added_ms) },
     alerts: alerts.map(({ id }) => id),
     startedMs,
     endedMs: endedMs === null ? null : Math.max(startedMs, endedMs),
-    isUnacknowledged: newest.is_unacknowledged,
+    isUnacknowledged: newest.is_own && answered?.is_acknowledged !== true,
     isEscalated: alerts.some((alert) => alert.is_escalated),
   };
 }

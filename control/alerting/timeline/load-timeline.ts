@@ -115,14 +115,23 @@ async function withIncidents(
 }
 
 async function loadFleet(database: Pool, { zones }: Actor, zone: string | undefined) {
-  const { rows } = await database.query<Lane & { readonly count: number }>(
-    `SELECT d.id, coalesce(d.name, d.id) AS name, d.site, count(*) OVER ()::int AS count FROM devices d
+  const { rows } = await database.query<Omit<Lane, 'added_at'> & { readonly created_at: Date; readonly count: number }>(
+    `SELECT d.id, coalesce(d.name, d.id) AS name, d.site, d.created_at, count(*) OVER ()::int AS count FROM devices d
      WHERE d.retired_at IS NULL AND ${deviceVisibleSql('$1')} AND ${deviceVisibleSql('$2')} LIMIT ${MAX_LISTED_FLEET}`,
     [zones, zone === undefined ? null : [zone]],
   );
   const count = rows[0]?.count ?? 0;
   const listed = count > MAX_LISTED_FLEET ? [] : rows;
-  return { count, listed: listed.map(({ id, name, site }): Lane => ({ kind: 'device', id, name, site })) };
+  return {
+    count,
+    listed: listed.map(({ id, name, site, created_at: addedAt }): Lane => ({
+      kind: 'device',
+      id,
+      name,
+      site,
+      added_at: addedAt.toISOString(),
+    })),
+  };
 }
 
 function countIncidents(incidents: readonly FoundIncident[]) {

@@ -53,28 +53,39 @@ const SELECT_MESSAGES = `
   WHERE ${inIncidentSql('$3::uuid')} AND (${alertVisibleSql('$1')} OR (a.id = $5 AND judged.is_visible))`;
 
 const SAME_KIND_SQL = 'alert, occasion, in_summary, outcome, via';
+const SAME_DUE_SQL = `${SAME_KIND_SQL}, is_subscriber, wanted_at_round`;
+
+/** Subscribers become due one by one as an earthquake's estimate grows. Escalation steps can be a second apart. */
+const DUE_PAUSE_SQL = `CASE WHEN is_subscriber THEN interval '1 minute'
+  WHEN occasion = 'escalation' THEN interval '1 second' ELSE interval '3 seconds' END`;
+
+/** Numbers the rounds into which pauses in the column `time` divide each `partition` of `source`. */
+const roundsSql = (source: string, partition: string, time: string, pause: string): string => `
+  SELECT *, count(*) FILTER (WHERE follows_${time}_pause) OVER (PARTITION BY ${partition} ORDER BY ${time}) AS ${time}_round
+  FROM (SELECT *, occasion NOT IN ('reminder', 'update')
+      AND ${time} - lag(${time}) OVER (PARTITION BY ${partition} ORDER BY ${time}) >= ${pause} AS follows_${time}_pause
+    FROM ${source}) marked`;
 
 /**
- * A pause of a minute, or the next escalation step, starts a new round of messages. All reminders are one round, and so are all
- * updates. A skipped message matters only if it was a recipient's first, and nothing else was tried.
+ * Messages are one round if they became due together, and arrived without a pause of a minute. All reminders are one round, and so
+ * are all updates. A skipped message matters only if it was a recipient's first, and nothing else was tried.
  */
 const SELECT_NOTICES = `
   WITH messages AS (${SELECT_MESSAGES}),
-  marked AS (
-    SELECT *, occasion NOT IN ('reminder', 'update') AND (at - lag(at) OVER earlier > interval '1 minute'
-      OR (occasion = 'escalation' AND wanted_at - lag(wanted_at) OVER earlier >= interval '1 second')) AS starts_round
-    FROM messages WHERE outcome <> 'skipped' OR (occasion = 'start' AND was_tried IS NOT TRUE)
-    WINDOW earlier AS (PARTITION BY ${SAME_KIND_SQL} ORDER BY at)),
-  rounds AS (
-    SELECT *, count(*) FILTER (WHERE starts_round) OVER (PARTITION BY ${SAME_KIND_SQL} ORDER BY at) AS round FROM marked)
-  SELECT ${SAME_KIND_SQL}, min(at) AS at, max(at) AS last_at, count(*)::int AS messages,
+  told AS (
+    SELECT *, audience = 'subscriber' AS is_subscriber,
+      row_number() OVER (PARTITION BY ${SAME_KIND_SQL}, recipient ORDER BY at) > 1 AS is_repeat
+    FROM messages WHERE outcome <> 'skipped' OR (occasion = 'start' AND was_tried IS NOT TRUE)),
+  due AS (${roundsSql('told', `${SAME_KIND_SQL}, is_subscriber`, 'wanted_at', DUE_PAUSE_SQL)}),
+  rounds AS (${roundsSql('due', SAME_DUE_SQL, 'at', `interval '1 minute'`)})
+  SELECT ${SAME_KIND_SQL}, min(at) AS at, max(at) AS last_at, count(*)::int AS messages, bool_and(is_repeat) AS repeat,
     CASE WHEN min(reason) = max(reason) THEN min(reason) END AS reason,
     count(DISTINCT recipient) FILTER (WHERE audience = 'account')::int AS people,
     count(DISTINCT recipient) FILTER (WHERE audience = 'channel')::int AS channels,
     count(DISTINCT recipient) FILTER (WHERE audience = 'subscriber')::int AS subscribers,
     (array_agg(DISTINCT name) FILTER (WHERE audience = 'account' AND name IS NOT NULL))[1:${MAX_NAMES}] AS people_names,
     (array_agg(DISTINCT name) FILTER (WHERE audience = 'channel' AND name IS NOT NULL))[1:${MAX_NAMES}] AS channel_names
-  FROM rounds GROUP BY ${SAME_KIND_SQL}, round, CASE WHEN audience = 'subscriber' THEN NULL ELSE reason END
+  FROM rounds GROUP BY ${SAME_DUE_SQL}, at_round, CASE WHEN is_subscriber THEN NULL ELSE reason END
   ORDER BY min(at), via LIMIT ${MAX_NOTICES}`;
 
 type NoticeRow = Omit<Notice, 'at' | 'last_at' | 'names' | 'unnamed'> &

@@ -191,7 +191,10 @@ test('the list and its export give each excursion, worst first', async () => {
 test('Home leads to the timeline, whose bar tells its story and whose period carries over to the device', async () => {
   await browser.go(page, '/');
   await says(page, '4 alerts, 2 still active');
-  assert.match((await textsOf('.recap p')).join(), /north-1: Out of range, 12.25 °C, from .+, for 11 min/);
+  assert.match(
+    (await textsOf('.recap p')).join(),
+    /north-1: Out of range, 12.25 °C, from .+, for 11 min\s+· not acknowledged/,
+  );
   await clickOn(page, '.recap a');
   await says(page, 'on 3 of');
   assert.match((await visibleTexts(page, '.timeline-totals dd')).join('|'), /^4 on .+\|2 .+\|0\|2 in 7 min/);

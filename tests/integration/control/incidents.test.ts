@@ -222,6 +222,23 @@ test('the table of alerts history has one row for an incident, with its start an
   assert.equal((JSON.parse(await history('--json')) as { alerts: unknown[] }).alerts.length, 2);
 });
 
+test('an ended incident stays unacknowledged, unless one of its alerts was acknowledged', async () => {
+  const { device, detect, operate } = await openDevice();
+  await detect(10, 'raised', 'ignored');
+  await detect(11, 'cleared', 'ignored');
+  await operate(await detect(12, 'raised', 'old'), { kind: 'updated' });
+  await detect(13, 'updated', 'old', { severity: 'Extreme' });
+  await detect(14, 'raised', 'new', { severity: 'Extreme' }, { replaces: 'old' });
+  await detect(14, 'cancelled', 'old', { end_reason: 'replaced' }, { replaced_by: 'new' });
+  const laneOf = async () => (await timelineOf({ from: isoOf(9) })).lanes.find(({ id }) => id === device);
+  const unacknowledged = async () => (await laneOf())?.incidents.map((each) => each.unacknowledged);
+  assert.deepEqual(await unacknowledged(), [true, true], 'a higher severity waits for a new acknowledgement');
+  await detect(15, 'cleared', 'new');
+  assert.deepEqual(await unacknowledged(), [true, undefined]);
+  await stores.database.query('UPDATE devices SET created_at = $2 WHERE id = $1', [device, '2020-01-01T00:00:00Z']);
+  assert.equal((await laneOf())?.added_at, '2020-01-01T00:00:00.000Z');
+});
+
 test('the timeline of a large fleet has only the most urgent lanes with incidents, and counts all', async () => {
   await stores.database.query(
     `INSERT INTO devices (id, registry_version) SELECT 'quiet-' || n, 1 FROM generate_series(1, 50) n`,
@@ -235,6 +252,8 @@ test('the timeline of a large fleet has only the most urgent lanes with incident
     `INSERT INTO deliveries (id, purpose, alert_id, channel_id, recipient) VALUES ($1, 'escalation', $1, 'manager', 'channel')`,
     [id],
   );
+  assert.equal((await timelineOf({ from: isoOf(19) })).totals.escalated, 0, 'it is only planned');
+  await stores.database.query('UPDATE deliveries SET attempts = 1');
   const all = await timelineOf({ from: isoOf(19) });
   assert.ok(all.lanes.length > 1 && all.lanes.every(({ incidents }) => incidents.length > 0));
   const { lanes, totals, omitted_lanes: omitted } = await timelineOf({ from: isoOf(19), lanes: 1 });

@@ -180,6 +180,28 @@ test('everybody learns how many were notified, and only operators of their zones
   assert.deepEqual(await describe(await signIn('victor')), forViewer);
   assert.deepEqual(await describe(await signIn('vera')), forViewer.with(1, 'start delivered email vera +2+1'));
 
+  await database.query(
+    `UPDATE deliveries SET wanted_at = wanted_at + interval '20 s', done_at = done_at + interval '20 s' WHERE channel_id = 'pager'`,
+  );
+  await database.query(
+    `INSERT INTO deliveries (id, purpose, alert_id, channel_id, recipient, state, wanted_at)
+     SELECT gen_random_uuid(), 'alert', $1, 'mail', 'subscriber:' || n, 'delivered', now() + n / 10 * interval '5 s'
+     FROM generate_series(1, 100) n`,
+    [raised.alert_id],
+  );
+  const rounds = (await admin()).items.filter(
+    ({ occasion, outcome }) => occasion === 'start' && outcome === 'delivered',
+  );
+  assert.deepEqual(
+    rounds.map(({ names, unnamed, repeat }) => [names.join(), unnamed.subscribers, repeat]).sort(),
+    [
+      ['', 100, false],
+      ['emil,vera,wanda', 0, false],
+      ['pager@example.org', 0, false],
+    ],
+    'what became due later is told apart, except for subscribers',
+  );
+
   await database.query(`UPDATE alerts SET state = 'cleared', ended_at = now(), updated_at = now() - interval '2 days'`);
   assert.equal((await admin()).expired, undefined);
   await publishRetentionSettings(redis, { deliveries: 1 });

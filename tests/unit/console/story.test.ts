@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { progressOf } from '../../../console/components/delivery-progress.ts';
 import { buildStory } from '../../../console/components/story/story-lines.ts';
 import { toIncident, type Incident, type Wording } from '../../../console/components/story/story-model.ts';
 import { summariseIncident } from '../../../console/components/story/story-summary.ts';
@@ -91,6 +92,7 @@ const notice = (occasion: Notice['occasion'], clock: string, more: Partial<Notic
   at: at(clock),
   last_at: at(clock),
   messages: 1,
+  repeat: false,
   names: ['On-call phone'],
   unnamed: NOBODY,
   reason: null,
@@ -161,6 +163,35 @@ test('recipients without names are counted', () => {
   assert.equal(
     lineOf({ names: ['Ana'], unnamed: { people: 1, channels: 0, subscribers: 4200 }, last_at: at('02:29') }),
     '02:25 | Ana, 1 more person and 4,200 subscribers notified | Delivered by email, the last at 02:29.',
+  );
+});
+
+test('the summary counts each recipient of several rounds once, and a retry says which message it is', () => {
+  const unnamed = { names: [], unnamed: { ...NOBODY, channels: 1 } };
+  const incident = incidentOf({}, [
+    notice('start', '02:25', unnamed),
+    notice('start', '02:26', unnamed),
+    notice('start', '02:27', { ...unnamed, repeat: true }),
+    notice('end', '03:25', { outcome: 'retrying' }),
+  ]);
+  assert.equal(summarise(incident)[2], 'Notified 2 recipients by ntfy. Not acknowledged.');
+  assert.match(read(incident).at(-1) ?? '', /Still trying to tell On-call phone that the alert has ended/);
+});
+
+test('deliveries have arrived only if all have, and have failed if one has', () => {
+  const withOneDelivered = (state: 'delivered' | 'waiting' | 'failed', attempts: object[] = []) =>
+    progressOf([
+      { state: 'delivered', attempts: [{}] },
+      { state, attempts },
+    ]);
+  assert.deepEqual(
+    [
+      withOneDelivered('delivered'),
+      withOneDelivered('waiting'),
+      withOneDelivered('waiting', [{}]),
+      withOneDelivered('failed'),
+    ],
+    ['arrived', 'sending', 'failed', 'failed'],
   );
 });
 

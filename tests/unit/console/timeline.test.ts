@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { deviceLinkFor, readPeriod } from '../../../console/app/period-link.ts';
-import { layOutLane } from '../../../console/pages/alerts/timeline/lane-layout.ts';
+import { layOutLane, lineStartOf } from '../../../console/pages/alerts/timeline/lane-layout.ts';
 import { lookAgain, unseenSinceMs } from '../../../console/pages/home/last-look.ts';
+import { worstEnded } from '../../../console/pages/home/recap-choice.ts';
 import type { BriefIncident, TimelineIncident } from '../../../contracts/api/alert-timeline.ts';
 import { HOUR_MS } from '../../../core/time/units.ts';
 
@@ -60,4 +61,16 @@ test('Home sums up from last evening at first, and later from the end of the pre
   assert.equal(unseenSinceMs(reloaded, at(10, 17, 40)), at(9, 18));
   assert.equal(unseenSinceMs(reloaded, at(11, 7)), at(10, 17, 20), 'the tab was left open');
   assert.equal(unseenSinceMs(lookAgain(reloaded, at(11, 7)), at(11, 7, 5)), at(10, 17, 20));
+});
+
+test("a lane's line starts when its device was added", () => {
+  const startOf = (hour: number) => lineStartOf({ added_at: new Date(hour * HOUR_MS).toISOString() }, SCALE);
+  assert.deepEqual([startOf(2), startOf(15), startOf(30)], [0, 500, 1000]);
+});
+
+test('Home names ended incidents of different devices, and an escalated one before a longer one', () => {
+  const tank = { incidents: [incident(10, 15), { ...incident(16, 17), escalated: true } as const, incident(18)] };
+  const named = (...lanes: (typeof tank)[]) => worstEnded(lanes, SCALE.toMs).map((each) => each.incident.id);
+  assert.deepEqual(named(tank, { incidents: [incident(11, 12)] }), ['16', '11']);
+  assert.deepEqual(named(tank), ['16', '10']);
 });

@@ -6,6 +6,7 @@ import {
   bySeverity,
   spanOf,
   timeAt,
+  xOf,
   type Box,
   type Level,
   type Scale,
@@ -58,6 +59,10 @@ export function layOutLane(lane: Lane, scale: Scale, nowMs: number): LaneLayout 
   );
   return { rows: rows.length, bars: bars.sort((a, b) => a.left - b.left), cells: [] };
 }
+
+/** A device's line starts when the device was added. */
+export const lineStartOf = ({ added_at: addedAt }: Pick<TimelineLane, 'added_at'>, scale: Scale): number =>
+  addedAt === null ? 0 : xOf(scale, Date.parse(addedAt));
 
 type IncidentBox = Box & Pick<Bar, 'incident'>;
 

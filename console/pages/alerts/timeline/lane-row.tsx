@@ -13,7 +13,7 @@ import { boxOf, spanOf, type Box, type Scale } from '../../../components/timelin
 import { formatDateTime } from '../../../format/times.ts';
 import { texts, userLocale } from '../../../i18n/texts.ts';
 import { timelineTexts } from '../../../i18n/timeline.ts';
-import { layOutLane, type Bar, type Cell } from './lane-layout.ts';
+import { layOutLane, lineStartOf, type Bar, type Cell } from './lane-layout.ts';
 
 /** Generous, because labels are placed without measuring them. */
 const LETTER_PX = 6.8;
@@ -51,7 +51,7 @@ export function LaneRow({ lane, scale, nowMs, cellNames, selected, onSelect }: L
           {name}
         </span>
       )}
-      <div class="track" style={{ '--rows': allRows }}>
+      <div class="track" style={{ '--rows': allRows, '--line-start': `${lineStartOf(lane, scale)}px` }}>
         {bars.map((bar) => (
           <IncidentBar
             key={bar.incident.id}
@@ -128,6 +128,7 @@ function IncidentBar({ bar, name, nowMs, isSelected, onSelect }: IncidentBarProp
       aria-label={description}
       aria-pressed={isSelected}
       data-level={levelOf(incident)}
+      data-active={state === 'active' || undefined}
       data-unacknowledged={incident.unacknowledged}
       onClick={() => onSelect(incident.id)}
     >

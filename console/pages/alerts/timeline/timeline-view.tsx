@@ -120,6 +120,7 @@ function Legend({ timeline, scope }: { readonly timeline: Timeline | undefined; 
           </span>
         ))}
       <span>{t.solid}</span>
+      <span>{t.arrow}</span>
       <span class="drag-hint">{t.dragHint}</span>
       <PeriodSteps period={scope.period} />
     </footer>
