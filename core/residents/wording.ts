@@ -75,11 +75,13 @@ const en = {
   /** Below III, then III to X. */
   levels: ['little or no', 'weak', 'light', 'moderate', 'strong', 'very strong', 'severe', 'violent', 'extreme'],
   marks: { drill: 'DRILL', exercise: 'EXERCISE', test: 'TEST' },
-  takeCover: 'Earthquake! Drop, cover and hold on',
-  beReady: 'Earthquake! Be ready to take cover',
-  rehearse: 'No earthquake. Drop, cover and hold on',
-  stronger: 'Update: stronger shaking. Take cover',
-  strongerNow: 'Update: stay covered',
+  instructions: {
+    takeCover: 'Earthquake! Drop, cover and hold on',
+    beReady: 'Earthquake! Be ready to take cover',
+    rehearse: 'No earthquake. Drop, cover and hold on',
+    stronger: 'Update: stronger shaking. Take cover',
+    stayCovered: 'Update: stay covered',
+  },
   renewed: 'The cancelled warning applies again.',
   raised: (level: string, where: string) => `The estimate${where} has risen to ${level} shaking.`,
   stay: 'Stay covered until it stops.',
@@ -108,11 +110,13 @@ const en = {
 const es: typeof en = {
   levels: ['mínima o nula', 'débil', 'ligera', 'moderada', 'fuerte', 'muy fuerte', 'severa', 'violenta', 'extrema'],
   marks: { drill: 'SIMULACRO', exercise: 'EJERCICIO', test: 'PRUEBA' },
-  takeCover: '¡Sismo! Agáchate, cúbrete y sujétate',
-  beReady: '¡Sismo! Prepárate para protegerte',
-  rehearse: 'No hay sismo. Agáchate, cúbrete y sujétate',
-  stronger: 'Actualización: sacudida más fuerte. Protégete',
-  strongerNow: 'Actualización: sigue a cubierto',
+  instructions: {
+    takeCover: '¡Sismo! Agáchate, cúbrete y sujétate',
+    beReady: '¡Sismo! Prepárate para protegerte',
+    rehearse: 'No hay sismo. Agáchate, cúbrete y sujétate',
+    stronger: 'Actualización: sacudida más fuerte. Protégete',
+    stayCovered: 'Actualización: sigue a cubierto',
+  },
   renewed: 'El aviso cancelado vuelve a estar vigente.',
   raised: (level, where) => `La estimación${where} subió a sacudida ${level}.`,
   stay: 'Protégete hasta que deje de temblar.',
@@ -167,57 +171,118 @@ export function wordWarning(warning: LocalWarning, language: ResidentLanguage, n
   return { title: markPurpose(title, warning.purpose, language), body };
 }
 
-function wordUnmarked(warning: LocalWarning, language: ResidentLanguage, nowMs: number): WarningText {
-  const texts = TEXTS[language];
-  const { purpose, place, intensity, warnedIntensity, magnitude, official, arrivalMs, announce } = warning;
-  const where = place === undefined ? '' : texts.where(localiseTownName(place, language));
-  const isOver = warning.isCancelled || nowMs >= warning.endsMs;
-  if (isOver && purpose !== 'actual') return { title: texts.pastRehearsal, body: texts.nothingToDo };
-  if (warning.isCancelled) return { title: texts.cancelled, body: texts.withdrawn(where) };
-  const level = intensity === undefined ? undefined : intensityWord(intensity, language);
-  if (isOver) {
-    const warned = warnedIntensity && texts.warnedOf(intensityWord(warnedIntensity, language));
-    const estimate = warning.isProvisional === true ? texts.highest : texts.estimated;
-    return {
-      title: magnitude === undefined ? texts.past : `${texts.past} (${texts.magnitude(magnitude.toFixed(1))})`,
-      body: joinSentences(
-        level && estimate(level, where),
-        warned,
-        official && wordOfficial(official, language),
-        texts.aftershocks,
-      ),
-    };
-  }
-  if (warning.isNews === true) {
-    return {
-      title: purpose === 'actual' ? texts.news : texts.newsRehearsal,
-      body: joinSentences(level && texts.estimated(level, where), texts.arrived),
-    };
-  }
-  // An early estimate grows with the rupture, so a low one is never worded as reassurance.
-  const isLow = intensity !== undefined && intensity < FELT_CLASS;
-  const claim = level === undefined || isLow ? texts.possible : texts.shaking(level);
-  // Rounded down, so that a countdown never overstates the time left.
-  const seconds = arrivalMs === undefined ? undefined : Math.floor((arrivalMs - nowMs) / 1000);
-  const stage =
-    arrivalMs === undefined || (seconds ?? 0) > 0 ? 'before' : stageAfterArrival(arrivalMs, warning.isLate, nowMs);
-  const when = { before: seconds === undefined ? '' : texts.inSeconds(seconds), now: texts.now, shaking: '' }[stage];
-  const isUpdate = announce === 'stronger' && level !== undefined && warning.isResumed !== true;
+/** What kind of message it is at the time of wording. */
+type Situation = 'rehearsalOver' | 'cancelled' | 'over' | 'news' | 'order';
+/** What an order tells its reader to do. */
+type Instruction = keyof typeof en.instructions;
+/** Where the S wave is. */
+type Timing = 'unlocated' | 'coming' | 'now' | 'shaking';
+
+function situationOf({ purpose, isCancelled, isNews, endsMs }: LocalWarning, nowMs: number): Situation {
+  const hasEnded = isCancelled || nowMs >= endsMs;
+  if (hasEnded && purpose !== 'actual') return 'rehearsalOver';
+  if (isCancelled) return 'cancelled';
+  if (hasEnded) return 'over';
+  return isNews === true ? 'news' : 'order';
+}
+
+/** Rounded down, so that a countdown never overstates the time left. */
+const secondsLeft = (arrivalMs: number, nowMs: number): number => Math.floor((arrivalMs - nowMs) / 1000);
+
+function timingOf({ arrivalMs, isLate }: LocalWarning, nowMs: number): Timing {
+  if (arrivalMs === undefined) return 'unlocated';
+  return secondsLeft(arrivalMs, nowMs) > 0 ? 'coming' : stageAfterArrival(arrivalMs, isLate, nowMs);
+}
+
+const hasArrived = (timing: Timing): boolean => timing === 'now' || timing === 'shaking';
+
+/** A reader who was told that it is over gets the whole order again, and not an update. */
+const isUpdate = ({ announce, intensity, isResumed }: LocalWarning): boolean =>
+  announce === 'stronger' && intensity !== undefined && isResumed !== true;
+
+const isUnfelt = ({ intensity }: LocalWarning): boolean => intensity !== undefined && intensity < FELT_CLASS;
+
+function instructionOf(warning: LocalWarning, timing: Timing): Instruction {
+  if (warning.purpose !== 'actual') return 'rehearse';
+  if (!isUpdate(warning)) return isUnfelt(warning) ? 'beReady' : 'takeCover';
   // A late warning may have been only news so far, so its reader may not be under cover.
-  const update = stage === 'before' || warning.isLate === true ? texts.stronger : texts.strongerNow;
-  const lead =
-    isUpdate && stage !== 'before'
-      ? texts.raised(level, where)
-      : `${claim.charAt(0).toUpperCase()}${claim.slice(1)}${where}${when}.`;
+  const isUnderCover = hasArrived(timing) && warning.isLate !== true;
+  return isUnderCover ? 'stayCovered' : 'stronger';
+}
+
+/** The parts that every situation's text is made of, in the reader's language. */
+interface Words {
+  readonly language: ResidentLanguage;
+  readonly texts: typeof en;
+  /** Such as ` in Puebla`; empty if the place has no name. */
+  readonly where: string;
+  /** Such as `strong`; undefined if the intensity is unknown. */
+  readonly level: string | undefined;
+}
+
+function wordUnmarked(warning: LocalWarning, language: ResidentLanguage, nowMs: number): WarningText {
+  const { purpose, place, intensity } = warning;
+  const texts = TEXTS[language];
+  const where = place === undefined ? '' : texts.where(localiseTownName(place, language));
+  const level = intensity === undefined ? undefined : intensityWord(intensity, language);
+  const words = { language, texts, where, level };
+  switch (situationOf(warning, nowMs)) {
+    case 'rehearsalOver':
+      return { title: texts.pastRehearsal, body: texts.nothingToDo };
+    case 'cancelled':
+      return { title: texts.cancelled, body: texts.withdrawn(where) };
+    case 'over':
+      return wordSummary(warning, words);
+    case 'news':
+      return {
+        title: purpose === 'actual' ? texts.news : texts.newsRehearsal,
+        body: joinSentences(level && texts.estimated(level, where), texts.arrived),
+      };
+    case 'order':
+      return wordOrder(warning, words, nowMs);
+  }
+}
+
+function wordSummary(warning: LocalWarning, { language, texts, where, level }: Words): WarningText {
+  const { warnedIntensity, magnitude, official } = warning;
+  const estimate = warning.isProvisional === true ? texts.highest : texts.estimated;
   return {
-    title: purpose !== 'actual' ? texts.rehearse : isUpdate ? update : isLow ? texts.beReady : texts.takeCover,
+    title: magnitude === undefined ? texts.past : `${texts.past} (${texts.magnitude(magnitude.toFixed(1))})`,
     body: joinSentences(
-      purpose === 'actual' && warning.isAfterDrill === true && texts.notDrill,
-      lead,
-      stage === 'shaking' && !isUpdate && texts.stay,
-      announce === 'renewed' && texts.renewed,
+      level && estimate(level, where),
+      warnedIntensity && texts.warnedOf(intensityWord(warnedIntensity, language)),
+      official && wordOfficial(official, language),
+      texts.aftershocks,
     ),
   };
+}
+
+function wordOrder(warning: LocalWarning, words: Words, nowMs: number): WarningText {
+  const { texts, where, level } = words;
+  const timing = timingOf(warning, nowMs);
+  const isRiseDuringShaking = isUpdate(warning) && hasArrived(timing) && level !== undefined;
+  return {
+    title: texts.instructions[instructionOf(warning, timing)],
+    body: joinSentences(
+      warning.purpose === 'actual' && warning.isAfterDrill === true && texts.notDrill,
+      isRiseDuringShaking ? texts.raised(level, where) : wordExpectation(warning, words, nowMs),
+      timing === 'shaking' && !isUpdate(warning) && texts.stay,
+      warning.announce === 'renewed' && texts.renewed,
+    ),
+  };
+}
+
+/** Such as `Strong shaking in Puebla in 12 s.` */
+function wordExpectation(warning: LocalWarning, { texts, where, level }: Words, nowMs: number): string {
+  // An early estimate grows with the rupture, so a low one is never worded as reassurance.
+  const claim = level === undefined || isUnfelt(warning) ? texts.possible : texts.shaking(level);
+  const when: Record<Timing, string> = {
+    unlocated: '',
+    coming: texts.inSeconds(secondsLeft(warning.arrivalMs ?? nowMs, nowMs)),
+    now: texts.now,
+    shaking: '',
+  };
+  return `${claim.charAt(0).toUpperCase()}${claim.slice(1)}${where}${when[timingOf(warning, nowMs)]}.`;
 }
 
 const joinSentences = (...sentences: readonly unknown[]): string => sentences.filter(Boolean).join(' ');
