@@ -41,14 +41,15 @@ export class HostOriginGuard {
     const host = headers.host ?? '';
     const isLocal = isLocalRequest(request);
     if (!isLocal && !this.#isPublicHost(host)) return this.#denyHost(host, request.url ?? '/');
-    // ntfy's web app posts from its own origin. This endpoint ignores cookies: its token is the only credential.
-    if (request.url === emailLinksApi.acknowledge.path) return undefined;
+    const hasSession = hasCookie(headers.cookie, cookie);
+    // ntfy's web app posts from its own origin, without cookies. The link's token is its only credential.
+    if (!hasSession && request.url === emailLinksApi.acknowledge.path) return undefined;
     const own = isLocal ? `http://${host.toLowerCase()}` : this.#publicUrl?.origin;
     const { origin } = headers;
     if (origin !== undefined && origin !== own) {
       return deny(`cross-origin request refused: it has "Origin: ${origin}" and "Host: ${host}". ${HOW_TO_FIX}`);
     }
-    if (SAFE_METHODS.has(method) || !hasCookie(headers.cookie, cookie)) return undefined;
+    if (SAFE_METHODS.has(method) || !hasSession) return undefined;
     if (origin === undefined) return deny('a state-changing request with a session cookie must have an Origin header');
     const isForm = headers['content-type'] !== undefined && !/^application\/json\b/i.test(headers['content-type']);
     return isForm ? deny('a state-changing request with a session cookie must send application/json') : undefined;
