@@ -1,6 +1,7 @@
 import type { UnverifiedEnvelope } from '../../contracts/protocol/unverified-envelope.ts';
 import type { DeviceRecord } from '../../contracts/redis/registry.ts';
 import { MAX_METRICS_PER_DEVICE } from '../../core/telemetry/reading.ts';
+import { nameMetric } from '../../core/telemetry/senml/errors/name-metric.ts';
 import { MAX_REPORTED_PACK_ERRORS, type PackValidationError } from '../../core/telemetry/senml/resolver.ts';
 import type { Logger } from '../../platform/log/logger.ts';
 import type { AdmissionOutcome, AdmissionQueue } from './admit/admission-queue.ts';
@@ -24,6 +25,10 @@ export interface PackHandlerDependencies {
   readonly overload: Pick<LoadShedder, 'admits'>;
   readonly configVersionOf: (deviceId: string) => number | undefined;
 }
+
+type NewMetricsRejection = 'unit-conflict' | 'too-many-metrics';
+
+const MAX_NAMED_METRICS = 3;
 
 /**
  * Authenticates, verifies and admits a pack. Cheap checks run first; their order is the precedence of the problem
@@ -63,7 +68,7 @@ export class PackHandler {
     const errors = verification.warnings.filter((warning) => !matchesRegisteredMetric(device, warning));
     const metrics =
       errors.length > 0
-        ? schemaInvalid(errors.slice(0, MAX_REPORTED_PACK_ERRORS).map(({ pointer, detail }) => ({ pointer, detail })))
+        ? schemaInvalid(errors.slice(0, MAX_REPORTED_PACK_ERRORS).map(toValidationError))
         : newMetricsOf(device, verification.metrics);
     if ('kind' in metrics) return { ...metrics, metrics: verification.metrics.map(({ name }) => name) };
     try {
@@ -79,6 +84,8 @@ export class PackHandler {
       });
       if (verification.sentUnits !== undefined) this.#parts.onSentUnits(verification.sentUnits);
       if (typeof admission === 'object') return admission;
+      if (admission === 'unit-conflict' || admission === 'too-many-metrics')
+        return invalidNewMetrics(admission, metrics);
       return outcomeOf(admission, verification.readings, this.#parts.configVersionOf(device.id));
     } catch (error) {
       this.#log.debug({ err: error }, 'the log cannot be written');
@@ -135,6 +142,21 @@ function newMetricsOf(
   return added;
 }
 
+function toValidationError({ pointer, metric, detail }: MetricWarning): PackValidationError {
+  return { pointer, detail: nameMetric(metric, detail) };
+}
+
+/** Redis rejects a pack for one of its new metrics, without saying which. */
+function invalidNewMetrics(admission: NewMetricsRejection, added: ReadonlyMap<string, unknown>): RejectedOutcome {
+  const names = [...added.keys()];
+  const more = names.length > MAX_NAMED_METRICS ? ` and ${names.length - MAX_NAMED_METRICS} more` : '';
+  const listed = names.slice(0, MAX_NAMED_METRICS).join(', ') + more;
+  if (admission === 'too-many-metrics') {
+    return invalidPack(`a device has at most ${MAX_METRICS_PER_DEVICE} metrics, so it cannot add ${listed}`);
+  }
+  return invalidPack(`${names.length > 1 ? 'one of ' : ''}${listed} has another unit than in its first reading`);
+}
+
 function invalidPack(detail: string): RejectedOutcome {
   return schemaInvalid([{ pointer: '', detail }]);
 }
@@ -143,17 +165,17 @@ function schemaInvalid(errors: readonly PackValidationError[]): RejectedOutcome 
   return rejectedOutcome('schema-invalid', { errors });
 }
 
-function outcomeOf(admission: Extract<AdmissionOutcome, string>, readings: number, config?: number): IngestOutcome {
+function outcomeOf(
+  admission: Exclude<Extract<AdmissionOutcome, string>, NewMetricsRejection>,
+  readings: number,
+  config?: number,
+): IngestOutcome {
   switch (admission) {
     case 'accepted':
       return { kind: 'accepted', readings, config };
     case 'replay-detected':
     case 'nonce-too-old':
       return rejectedOutcome(admission);
-    case 'unit-conflict':
-      return invalidPack('a metric has another unit than in its first reading');
-    case 'too-many-metrics':
-      return invalidPack(`a device has at most ${MAX_METRICS_PER_DEVICE} metrics`);
     case 'backlog-full':
       return serviceUnavailable('backlog-full');
     case 'no-log':

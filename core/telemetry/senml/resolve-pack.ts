@@ -1,8 +1,10 @@
 import { z } from 'zod';
 import { boundingLists } from '../../bounded-lists.ts';
+import type { DeviceId } from '../../identity/ids.ts';
 import { failureResult, type Result } from '../../result.ts';
 import { MAX_READINGS_PER_PACK } from '../reading.ts';
 import { explainFieldTypeError } from './errors/field-type-error.ts';
+import { metricOfName, nameMetric } from './errors/name-metric.ts';
 import { SenmlRecord } from './record.ts';
 import {
   MAX_REPORTED_PACK_ERRORS,
@@ -61,7 +63,10 @@ export function resolveSenmlPack(
   if (!parsed.success) {
     const issues = parsed.error.issues.slice(0, MAX_REPORTED_PACK_ERRORS);
     return failureResult(
-      issues.map((issue) => ({ pointer: toJsonPointer(issue.path), detail: explainIssue(input, issue) })),
+      issues.map((issue) => ({
+        pointer: toJsonPointer(issue.path),
+        detail: nameMetric(findMetric(input, issue.path[0], context.deviceId), explainIssue(input, issue)),
+      })),
     );
   }
   const resolver = new SenmlResolver(context);
@@ -72,6 +77,17 @@ export function resolveSenmlPack(
     resolver.add(Object.assign(new SenmlRecord(), fields, unknownLabels.length > 0 && { unknownLabels }));
   }
   return resolver.finish();
+}
+
+const namesSchema = z.object({ bn: z.string().optional(), n: z.string().optional() });
+
+/** The metric of a record in a pack that the schema rejected. Undefined if its name is unusable too. */
+function findMetric(input: unknown, index: PropertyKey | undefined, deviceId: DeviceId): string | undefined {
+  if (!Array.isArray(input) || typeof index !== 'number') return undefined;
+  const names = input.slice(0, index + 1).map((record) => namesSchema.safeParse(record).data);
+  const own = names.at(-1);
+  const baseName = names.findLast((each) => each?.bn !== undefined)?.bn ?? '';
+  return own && metricOfName(baseName + (own.n ?? ''), deviceId);
 }
 
 /** The schema has its own messages for everything but a wrong type. */

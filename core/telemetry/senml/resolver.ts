@@ -2,7 +2,7 @@ import type { DeviceId } from '../../identity/ids.ts';
 import { successResult, failureResult, type Result } from '../../result.ts';
 import type { PackColumns } from '../chunk/pack-columns.ts';
 import { isValidCoordinate, LatLonPairer, coordinateKindOf } from '../position-record.ts';
-import { MAX_READINGS_PER_PACK, parseMetricName, type ReadingWarning } from '../reading.ts';
+import { MAX_READINGS_PER_PACK, type ReadingWarning } from '../reading.ts';
 import { primaryUnitOf, type PrimaryUnit } from '../units.ts';
 import { PackColumnsBuilder, type PackMetricEntry } from './column-builder.ts';
 import {
@@ -11,6 +11,7 @@ import {
   TOO_MANY_READINGS_MESSAGE,
   validateCompactRecord,
 } from './compact.ts';
+import { metricOfName, nameMetric } from './errors/name-metric.ts';
 import { explainNumericString } from './errors/text-value.ts';
 import { explainTimeUnitError } from './errors/time-unit.ts';
 import { explainWrongTemperatureUnit, explainUnknownUnit } from './errors/unit-errors.ts';
@@ -97,6 +98,16 @@ export class SenmlResolver implements SenmlRecordSink {
     this.#recordIndex += 1;
     const errorsBefore = this.#errors.length;
     if (errorsBefore >= MAX_REPORTED_PACK_ERRORS) return;
+    this.#addRecord(record, errorsBefore);
+    if (this.#errors.length === errorsBefore) return;
+    const metric = metricOfName(this.#baseName + (record.n ?? ''), this.#context.deviceId);
+    for (const { pointer, detail } of this.#errors.splice(errorsBefore)) {
+      const isAboutPack = detail === TOO_MANY_READINGS_MESSAGE;
+      this.#errors.push({ pointer, detail: isAboutPack ? detail : nameMetric(metric, detail) });
+    }
+  }
+
+  #addRecord(record: SenmlRecord, errorsBefore: number): void {
     if (record.unknownLabels !== undefined) this.#checkUnknownLabels(record.unknownLabels);
     this.#applyBase(record);
     if ((record.bn ?? record.bu ?? record.bs ?? record.u) !== undefined) this.#sampled.clear();
@@ -211,9 +222,9 @@ export class SenmlResolver implements SenmlRecordSink {
   #resolveName(given: string | undefined): PackMetricEntry | undefined {
     const name = this.#baseName + (given ?? '');
     if (name === '') return this.#fail('n', 'the record has no name');
-    const prefix = `${this.#context.deviceId}:`;
-    const metric = parseMetricName(name.startsWith(prefix) ? name.slice(prefix.length) : name);
-    if (metric === undefined) return this.#fail('n', explainInvalidName(name, prefix));
+    const { deviceId } = this.#context;
+    const metric = metricOfName(name, deviceId);
+    if (metric === undefined) return this.#fail('n', explainInvalidName(name, `${deviceId}:`));
     const entry = this.#columns.entryOf(metric);
     this.#metrics.set(given, entry);
     return entry;
@@ -264,7 +275,7 @@ export class SenmlResolver implements SenmlRecordSink {
     if (columns.count === MAX_READINGS_PER_PACK) return this.#fail('', TOO_MANY_READINGS_MESSAGE);
     if (columns.has(metric, timeUs)) return this.#fail('', 'an earlier record has the same metric and time');
     if (metric.unit !== undefined && metric.unit !== unitName) {
-      return this.#fail('u', `an earlier record gives ${metric.name} in ${metric.unit ?? 'no unit'}`);
+      return this.#fail('u', `an earlier record gives it in ${metric.unit ?? 'no unit'}`);
     }
     metric.unit = unitName;
     const value = number === undefined ? (record.vs ?? record.vb ?? null) : this.#resolveNumber(number, unit);

@@ -150,6 +150,7 @@ test('a device keeps to its 64 metrics over packs, and to the unit of each', asy
   ]) {
     const problem = assertProblem(await send(platform.port, full.pack([wrong])), 422, 'schema-invalid');
     assert.equal(problem.errors?.length, 1);
+    assert.ok(problem.errors[0]?.detail.split(' ').includes(wrong.n), problem.errors[0]?.detail);
   }
 });
 
@@ -164,7 +165,8 @@ test('a new metric has its unit from its first pack on, before the registry know
   assert.equal(replies.filter(({ status }) => status === 202).length, admitted.length);
   assert.ok(replies.every(({ status }) => status === 202 || status === 422));
   assert.ok(admitted.length < packs.length);
-  assertProblem(await send(platform.port, fresh.pack([{ n: 'new', u: 'A', v: 1, t: -9 }])), 422, 'schema-invalid');
+  const other = await send(platform.port, fresh.pack([{ n: 'new', u: 'A', v: 1, t: -9 }]));
+  assert.match(assertProblem(other, 422, 'schema-invalid').errors?.[0]?.detail ?? '', /^new has another unit than/);
 });
 
 test('a device gets no more than 64 metrics, however fast they come', async () => {

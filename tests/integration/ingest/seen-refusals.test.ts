@@ -41,7 +41,7 @@ test('an operator sees why a device is refused, how often, and nothing that is s
     assert.deepEqual(codes, ['schema-invalid 1', 'timestamp-skew 1', 'unauthorized 2', 'unsupported-media-type 1']);
   });
   const { stdout } = await telltale('devices', 'show', device.id);
-  assert.match(stdout, /schema-invalid +1 +\S+Z +\/0\/u "°C" is not a SenML unit: write Cel/);
+  assert.match(stdout, /schema-invalid +1 +\S+Z +\/0\/u \S+: "°C" is not a SenML unit: write Cel/);
   assert.match(
     stdout,
     /unauthorized +2 +\S+Z +unknown API key: it is corrupted, or another sender is using this device id/,

@@ -1,4 +1,5 @@
 import { fahrenheitToCelsius } from '../../number-text.ts';
+import { converterBetween, suggestUnit } from '../../unit-conversion.ts';
 import { findUnitIgnoringCase, isCaseVariantOf } from '../../units.ts';
 
 /** Common unit spellings, in lower case, and their SenML names. */
@@ -36,6 +37,21 @@ const SPELLINGS: ReadonlyMap<string, string> = new Map([
   ['μg/m³', 'ug/m3'],
   ['ug/m³', 'ug/m3'],
 ]);
+/** For each unit that only limits and rules accept, the nearest one of SenML. */
+const UNITS_TO_SEND: ReadonlyMap<string, string> = new Map([
+  ['kPa', 'hPa'],
+  ['mbar', 'hPa'],
+  ['bar', 'hPa'],
+  ['psi', 'hPa'],
+  ['mph', 'km/h'],
+  ['kn', 'km/h'],
+  ['in', 'cm'],
+  ['ft', 'cm'],
+  ['l/min', 'l/s'],
+  ['l/h', 'l/s'],
+  ['m3/h', 'l/s'],
+]);
+const FACTOR_DIGITS = 7;
 const MAX_QUOTED_LENGTH = 24;
 const CHARGE = 'C';
 const CAPACITANCE = 'F';
@@ -55,8 +71,20 @@ export function explainUnknownUnit(unit: string): string {
   const lowerCase = text.toLowerCase();
   const meant = (isCaseVariantOf(text, lowerCase) ? SPELLINGS.get(lowerCase) : undefined) ?? findUnitIgnoringCase(text);
   const quoted = unit.length <= MAX_QUOTED_LENGTH ? `"${unit}" is` : 'this is';
-  if (FAHRENHEIT.test(text)) return `${quoted} not a SenML unit: convert the value to degrees Celsius, and write Cel`;
-  return `${quoted} not a SenML unit${meant === undefined ? ': see RFC 8428 and RFC 8798' : `: write ${meant}`}`;
+  const advice = meant === undefined ? explainConversion(text) : `write ${meant}`;
+  return `${quoted} not a SenML unit: ${advice ?? 'see RFC 8428 and RFC 8798'}`;
+}
+
+/** How to send a value whose unit only limits and rules accept. */
+function explainConversion(text: string): string | undefined {
+  if (FAHRENHEIT.test(text)) return 'subtract 32 from the value, divide it by 1.8, and write Cel';
+  const unit = suggestUnit(text) ?? '';
+  const target = UNITS_TO_SEND.get(unit);
+  if (target === undefined) return undefined;
+  const factor = converterBetween(unit, target)?.scale(1) ?? 1;
+  const rounded = (value: number): number => Number(value.toPrecision(FACTOR_DIGITS));
+  const step = factor < 1 ? `divide the value by ${rounded(1 / factor)}` : `multiply the value by ${rounded(factor)}`;
+  return factor === 1 ? `write ${target}` : `${step}, and write ${target}`;
 }
 
 /** Returns undefined if a gateway's mapping can have this unit. The gateway converts from it, so Fahrenheit is `degF`. */

@@ -34,54 +34,64 @@ test('each rule of a pack has a refusal of its own', () => {
       '/0/n: "a b" is not a valid metric name: use up to 64 letters, digits and _ . -, starting with a letter or digit',
     ],
     [[{ n: `x${'x'.repeat(128)}`, v: 1 }], '/0/n: the name is too long: a metric has at most 64 characters'],
-    [[{ n: 'a', vs: 'a\0' }], '/0/vs: contains NUL or a lone surrogate: remove it'],
-    [[{ n: 'a', vs: long }], '/0/vs: a string has at most 4096 characters'],
-    [[{ n: 'a', v: 1, bver: 1.5 }], '/0/bver: bver must be an integer: omit it'],
+    [[{ n: 'a', vs: 'a\0' }], '/0/vs: a: contains NUL or a lone surrogate: remove it'],
+    [[{ n: 'a', vs: long }], '/0/vs: a: a string has at most 4096 characters'],
+    [[{ n: 'a', v: 1, bver: 1.5 }], '/0/bver: a: bver must be an integer: omit it'],
     [
       [
         { n: 'a', v: 1, bver: 5 },
         { n: 'b', v: 1, bver: 6 },
       ],
-      '/1/bver: all records of a pack have one version',
+      '/1/bver: b: all records of a pack have one version',
     ],
-    [[{ n: 'a', v: 1, x_: 1 }], '/0/x_: this label ends in _ and is not supported'],
+    [[{ n: 'a', v: 1, x_: 1 }], '/0/x_: a: this label ends in _ and is not supported'],
     [
       [
         { n: 'a', v: 1 },
         { n: 'a', v: 1 },
       ],
-      '/1: an earlier record has the same metric and time',
+      '/1: a: an earlier record has the same metric and time',
     ],
     [
       [
         { n: 'a', v: 1 },
         { n: 'a', u: 'm', v: 1, t: -1 },
       ],
-      '/1/u: an earlier record gives a in no unit',
+      '/1/u: a: an earlier record gives it in no unit',
     ],
     [
       [
         { n: 'a', u: 'm', v: 1 },
         { n: 'a', u: 's', v: 1, t: -1 },
       ],
-      '/1/u: an earlier record gives a in m',
+      '/1/u: a: an earlier record gives it in m',
     ],
-    [[{ n: 'a', v: 1, t: 31 }], "/0/t: the time is more than 30 s after the envelope's created"],
-    [[{ n: 'a', v: 1, bt: -604_801 }], "/0: the reading is older than 7 days, counted from the envelope's created"],
-    [[{ n: 'a', v: 1, t: 1e300 }], '/0/t: not a time'],
-    [[{ n: 'a', vd: 'AA' }], '/0/vd: data values are not accepted'],
-    [[{ n: 'a', v: 1, vb: true }], '/0: a record has one of v, vs and vb'],
-    [[{ n: 'a' }], '/0: a record needs v, vs, vb, s or vi_'],
-    [[{ n: 'a', v: 1.7e308, bv: 1.7e308 }], '/0/v: not a finite number'],
-    [[{ n: 'a', u: 'km', s: 1.7e308 }], '/0/s: not a finite number'],
+    [[{ n: 'a', v: 1, t: 31 }], "/0/t: a: the time is more than 30 s after the envelope's created"],
+    [[{ n: 'a', v: 1, bt: -604_801 }], "/0: a: the reading is older than 7 days, counted from the envelope's created"],
+    [[{ n: 'a', v: 1, t: 1e300 }], '/0/t: a: not a time'],
+    [[{ n: 'a', vd: 'AA' }], '/0/vd: a: data values are not accepted'],
+    [[{ n: 'a', v: 1, vb: true }], '/0: a: a record has one of v, vs and vb'],
+    [[{ n: 'a' }], '/0: a: a record needs v, vs, vb, s or vi_'],
+    [[{ n: 'a', v: 1.7e308, bv: 1.7e308 }], '/0/v: a: not a finite number'],
+    [[{ n: 'a', u: 'km', s: 1.7e308 }], '/0/s: a: not a finite number'],
     [[lat], '/0: the longitude of this time is missing'],
     [[lon], '/0: the latitude of this time is missing'],
     [[{ ...lat, v: 91 }, lon], '/0/v: lat is a number of degrees from -90 to 90'],
     [[lat, { ...lon, v: 181 }], '/1/v: lon is a number of degrees from -180 to 180'],
-    [[lat, lon, { ...lat, n: 'y' }], '/2: an earlier record has lat at this time'],
+    [[lat, lon, { ...lat, n: 'y' }], '/2: y: an earlier record has lat at this time'],
   ] as const) {
     assert.deepEqual(refusalsOf(pack), [refusal]);
   }
+});
+
+test('a refusal names the metric, also if a base name gives it', () => {
+  const before = { bn: 'dev-1:tank.', n: 'level', v: 1 };
+  assert.deepEqual(refusalsOf([before, { n: 'flow', u: 'l/h', v: 90 }]), [
+    '/1/u: tank.flow: "l/h" is not a SenML unit: divide the value by 3600, and write l/s',
+  ]);
+  assert.deepEqual(refusalsOf([before, { n: 'pump', v: true }]), [
+    '/1/v: tank.pump: v must be a number: write "vb":true',
+  ]);
 });
 
 test('a reading says in which unit the device sent it, where that is not the one it is stored in', () => {

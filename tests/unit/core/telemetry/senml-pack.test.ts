@@ -274,20 +274,23 @@ test('a refusal names the value and what to write instead', () => {
   const refusals: readonly (readonly [pack: unknown, detail: string])[] = [
     [[{ n: 'soil', v: null }], 'soil has no value (v is null): omit the record until there is one'],
     [[{ n: 'soil', v: NaN }], 'soil has no value (v is NaN): omit the record until there is one'],
-    [[{ n: 'soil', v: '45,5' }], '45,5 is not a number: write 45.5, without quotes'],
-    [[{ n: 'soil', u: 'Cel', vs: '45,5' }], '45,5 is not a number: write 45.5, as "v"'],
-    [[{ n: 'soil', u: '°C', v: 5 }], '"°C" is not a SenML unit: write Cel'],
-    [[{ n: 'soil', u: 'HPA', v: 5 }], '"HPA" is not a SenML unit: write hPa'],
+    [[{ n: 'soil', v: '45,5' }], 'soil: 45,5 is not a number: write 45.5, without quotes'],
+    [[{ n: 'soil', u: 'Cel', vs: '45,5' }], 'soil: 45,5 is not a number: write 45.5, as "v"'],
+    [[{ n: 'soil', u: '°C', v: 5 }], 'soil: "°C" is not a SenML unit: write Cel'],
+    [[{ n: 'soil', u: 'HPA', v: 5 }], 'soil: "HPA" is not a SenML unit: write hPa'],
     [
       [{ n: 'dev-2:soil', v: 5 }],
       'dev-2:soil is not a metric of this device: write dev-1:<metric>, or the metric alone',
     ],
     [
       [{ n: 'soil', v: 5, t: '2026-12-17T10:00:00+01:00' }],
-      't must be a number, not "2026-12-17T10:00:00+01:00": write Unix seconds, 1797498000',
+      'soil: t must be a number, not "2026-12-17T10:00:00+01:00": write Unix seconds, 1797498000',
     ],
-    [[{ n: 'soil', v: 5, bt: '17.12.2026 10:00' }], 'bt must be a number, not "17.12.2026 10:00": write Unix seconds'],
-    [[{ n: 'soil', v: 5, bver: 27 }], 'SenML version 27 is not known: write 10, or omit bver'],
+    [
+      [{ n: 'soil', v: 5, bt: '17.12.2026 10:00' }],
+      'soil: bt must be a number, not "17.12.2026 10:00": write Unix seconds',
+    ],
+    [[{ n: 'soil', v: 5, bver: 27 }], 'soil: SenML version 27 is not known: write 10, or omit bver'],
   ];
   for (const [pack, detail] of refusals) assert.deepEqual(details(pack), [detail]);
 });

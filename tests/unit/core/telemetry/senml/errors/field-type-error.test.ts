@@ -9,6 +9,8 @@ import {
   explainUnknownUnit,
   metricNeedsUnit,
 } from '../../../../../../core/telemetry/senml/errors/unit-errors.ts';
+import { compatibleUnits } from '../../../../../../core/telemetry/unit-conversion.ts';
+import { SENML_UNITS } from '../../../../../../core/telemetry/units.ts';
 
 const explain = (label: string, value: unknown, name: unknown = 'soil') =>
   explainFieldTypeError({ n: name, [label]: value }, label);
@@ -70,13 +72,22 @@ test('a time in a finer unit is told in seconds, from 1973 on', () => {
 
 test('a unit that SenML does not know is quoted as long as it is short, with the one that is meant', () => {
   assert.equal(explainUnknownUnit(' Percent '), '" Percent " is not a SenML unit: write %');
-  assert.match(explainUnknownUnit('degF'), /convert the value to degrees Celsius, and write Cel$/);
   assert.equal(explainUnknownUnit('LX'), '"LX" is not a SenML unit: write lx');
   assert.equal(
     explainUnknownUnit('x'.repeat(24)),
     `"${'x'.repeat(24)}" is not a SenML unit: see RFC 8428 and RFC 8798`,
   );
   assert.equal(explainUnknownUnit('x'.repeat(25)), 'this is not a SenML unit: see RFC 8428 and RFC 8798');
+});
+
+test('a sender of a unit that only limits accept is told how to convert its value', () => {
+  assert.match(explainUnknownUnit('degF'), /: subtract 32 from the value, divide it by 1.8, and write Cel$/);
+  assert.match(explainUnknownUnit('L/min'), /: divide the value by 60, and write l\/s$/);
+  assert.match(explainUnknownUnit('psi'), /: multiply the value by 68.94757, and write hPa$/);
+  assert.match(explainUnknownUnit('knots'), /: multiply the value by 1.852, and write km\/h$/);
+  const others = SENML_UNITS.flatMap(compatibleUnits).filter((unit) => !SENML_UNITS.includes(unit));
+  assert.ok(others.includes('m3/h'));
+  for (const unit of new Set(others)) assert.match(explainUnknownUnit(unit), /write \S+$/);
 });
 
 test('coulombs and farads are degrees where the name of the metric says so', () => {

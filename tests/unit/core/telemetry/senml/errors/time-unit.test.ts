@@ -23,7 +23,7 @@ test('a time in a finer unit is refused with that unit and with what to write', 
       [{ bt: time }, '/0'],
     ] as const) {
       const parsed = parsePack([{ n: 'x', v: 1, ...record }], context);
-      assert.deepEqual(parsed, { ok: false, error: [{ pointer, detail: expected }] });
+      assert.deepEqual(parsed, { ok: false, error: [{ pointer, detail: `x: ${expected}` }] });
     }
   }
 });
