@@ -1,4 +1,5 @@
 import { DatabaseError } from 'pg';
+import { explainTimeout, TIMEOUT_ADVICE } from '../platform/lifecycle/explain-timeout.ts';
 
 /** SQLSTATE class 28: invalid authorisation (wrong role or password). */
 const AUTHENTICATION_FAILED = /^28/;
@@ -14,6 +15,8 @@ export function explainFailure(error: unknown): string {
   if (code === 'ECONNREFUSED' || code === 'ENOTFOUND' || code === 'ETIMEDOUT' || code === 'EHOSTUNREACH') {
     return `cannot reach the database (${errorMessageOf(error)}): check DATABASE_URL and that the server is running, or run "telltale doctor"`;
   }
+  const timeout = explainTimeout(error);
+  if (timeout !== undefined) return `${timeout}: ${TIMEOUT_ADVICE}`;
   const certificate = explainCertificateError(error);
   if (certificate !== undefined)
     return `the certificate of the database is not trusted (${error.message}): ${certificate}`;

@@ -1,3 +1,5 @@
+import { explainTimeout } from '../lifecycle/explain-timeout.ts';
+
 /** The fields of an error that are safe to log. */
 export interface LoggableError {
   readonly type: string;
@@ -22,9 +24,10 @@ export function toLoggableError(error: unknown, depth = 0): LoggableError {
     };
   }
   const code: unknown = Reflect.get(error, 'code');
+  const timeout = explainTimeout(error);
   return {
     type: error.name,
-    message: error.message,
+    message: timeout === undefined ? error.message : `${timeout} (${error.message})`,
     ...(typeof code === 'string' && { code }),
     ...(error.stack !== undefined && { stack: error.stack }),
     ...(error.cause !== undefined && depth < MAX_CAUSE_DEPTH && { cause: toLoggableError(error.cause, depth + 1) }),

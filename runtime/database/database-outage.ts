@@ -1,5 +1,6 @@
 import type pg from 'pg';
 import { errorMessageOf } from '../../cli/explain-failure.ts';
+import { explainTimeout } from '../../platform/lifecycle/explain-timeout.ts';
 import { isDatabaseClosed } from '../../platform/postgres/data-error.ts';
 import { PrimaryClient } from '../../platform/postgres/primary-client.ts';
 
@@ -19,7 +20,10 @@ export async function findDatabaseUnreachableReason(databaseUrl: string): Promis
   } catch (error) {
     if (!(error instanceof Error)) throw error;
     const isOutage = ('code' in error && OUTAGE_CODE.test(String(error.code))) || OUTAGE_MESSAGE.test(error.message);
-    return isOutage || isDatabaseClosed(error) ? errorMessageOf(error) : undefined;
+    if (!isOutage && !isDatabaseClosed(error)) return undefined;
+    return explainTimeout(error) === undefined
+      ? errorMessageOf(error)
+      : `no answer within ${CONNECT_TIMEOUT_MS / 1000} s`;
   } finally {
     await client?.end();
   }

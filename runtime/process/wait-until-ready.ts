@@ -10,12 +10,17 @@ export async function waitUntilReady(
   deadlineMs: number,
 ): Promise<void> {
   const deadline = performance.now() + deadlineMs;
-  while (!(await probe().catch(() => false))) {
+  let lastError = '';
+  const noteError = (error: unknown): false => {
+    lastError = error instanceof Error ? ` (${error.message})` : '';
+    return false;
+  };
+  while (!(await probe().catch(noteError))) {
     if (running.hasExited) {
       await running.exited;
       throw running.failure('exited before it was ready');
     }
-    if (performance.now() > deadline) throw running.failure(`is not ready after ${deadlineMs / 1000} s`);
+    if (performance.now() > deadline) throw running.failure(`is not ready after ${deadlineMs / 1000} s${lastError}`);
     await delay(POLL_MS);
   }
 }

@@ -21,13 +21,15 @@ export async function waitForService(
   logPath: string,
   print: (line: string) => void,
 ): Promise<void> {
+  let reason = `it has not answered on port ${adminPort} yet`;
   const isReady = async (): Promise<boolean> => {
     const signal = AbortSignal.timeout(PROBE_TIMEOUT_MS);
-    const { status } = await fetchText(`http://127.0.0.1:${adminPort}/readyz`, { signal });
+    const { status, text } = await fetchText(`http://127.0.0.1:${adminPort}/readyz`, { signal });
+    reason = text.trim().replaceAll('\n', '; ');
     return status === 200;
   };
-  const message = `Still waiting for the ${name} to become ready; see ${logPath}.`;
-  const notice = setInterval(() => print(message), SLOW_START_NOTICE_MS);
+  const printNotice = (): void => print(`Still waiting for the ${name} to become ready (${reason}); see ${logPath}.`);
+  const notice = setInterval(printNotice, SLOW_START_NOTICE_MS);
   try {
     await waitUntilReady(running, isReady, Infinity);
   } finally {

@@ -4,6 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { test, type TestContext } from 'node:test';
 import { startProcess } from '../../../runtime/process/running-process.ts';
+import { waitUntilReady } from '../../../runtime/process/wait-until-ready.ts';
 import { waitForService } from '../../../runtime/services/wait-for-service.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
@@ -13,7 +14,7 @@ async function startSlowWorker(context: TestContext) {
   const admin = { status: 503, probes: 0 };
   const server = createServer((_request, response) => {
     admin.probes += 1;
-    response.writeHead(admin.status).end();
+    response.writeHead(admin.status).end('Redis does not answer\nno shards\n');
   }).listen(0, '127.0.0.1');
   context.after(() => server.close().closeAllConnections());
   await once(server, 'listening');
@@ -25,17 +26,32 @@ async function startSlowWorker(context: TestContext) {
   return { admin, service };
 }
 
-test('the start waits for a service that needs ten minutes, and says so every 30 s', async (context) => {
+test('the start waits for a service that needs ten minutes, and says why every 30 s', async (context) => {
   const { admin, service } = await startSlowWorker(context);
   using clock = new ManualClock('performance.now', 'setInterval');
   const printed: string[] = [];
   const waiting = waitForService(service, 'logs/worker.log', (line) => printed.push(line));
-  clock.advance(600_000);
+  clock.advance(300_000);
   await Promise.race([waiting, eventually(() => assert.ok(admin.probes >= 2, 'the service is no longer probed'))]);
+  clock.advance(300_000);
   admin.status = 200;
   await waiting;
   clock.advance(60_000);
-  assert.deepEqual(printed, Array(20).fill('Still waiting for the worker to become ready; see logs/worker.log.'));
+  const notices = (reason: string) =>
+    Array<string>(10).fill(`Still waiting for the worker to become ready (${reason}); see logs/worker.log.`);
+  assert.deepEqual(printed, [
+    ...notices(`it has not answered on port ${service.adminPort} yet`),
+    ...notices('Redis does not answer; no shards'),
+  ]);
+});
+
+test('a server that is not ready in time is named, with the reason', async (context) => {
+  const { service } = await startSlowWorker(context);
+  const refuse = () => Promise.reject(new Error('connect ECONNREFUSED 127.0.0.1:6379'));
+  await assert.rejects(
+    waitUntilReady(service.running, refuse, 0),
+    /worker is not ready after 0 s \(connect ECONNREFUSED 127.0.0.1:6379\)/,
+  );
 });
 
 test('the start fails if the service exits meanwhile', async (context) => {
