@@ -2,6 +2,7 @@ import type { Pool } from 'pg';
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { awaitWithTimeout } from '../../platform/lifecycle/await-with-timeout.ts';
 import { RunLoop } from '../../platform/lifecycle/run-loop.ts';
+import { toLoggableError } from '../../platform/log/loggable-error.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { loadMqttCredentials, loadMqttCredentialsRevision } from '../../platform/postgres/mqtt-credentials.ts';
 import { closePostgresPool, openPostgresPool } from '../../platform/postgres/open-postgres.ts';
@@ -94,7 +95,7 @@ export class BrokerLoginSync {
     this.#options.metrics?.logins.failures.inc();
     if (this.#failing) return;
     this.#failing = true;
-    this.#options.logError(`Failed to write the broker logins, retrying: ${String(error)}`);
+    this.#options.logError(`Failed to write the broker logins, retrying: ${toLoggableError(error).message}`);
   }
 
   async #refresh(): Promise<void> {
