@@ -45,9 +45,10 @@ const addRoute = (rule: string, more: object) =>
 /** Raises an alert of a new rule, whose route escalates after an hour. */
 async function raise(rule: string): Promise<string> {
   await addRoute(rule, escalationAfter(3600));
-  const { alert_id: id } = await platform.tell('raised', { rule, severity: 'Minor' });
+  const raised = await platform.tell('raised', { rule, severity: 'Minor' });
   await eventually(() => assert.equal(to('marta').length, 1));
-  return id;
+  await platform.untilStored(raised);
+  return raised.alert_id;
 }
 
 /** Waits until the alert's escalations have these states and reasons, oldest first. */

@@ -20,6 +20,7 @@ test('a handover keeps the acknowledgement unless it is more severe, and adds no
   await world.startNotifier();
   const evidence = { rule_version: 1, readings: [] };
   const old = await world.tell('raised', { rule: 'old' });
+  await world.untilStored(old);
   valueOf(await acknowledgeAlert(world.stores, ADMIN, old.alert_id, {}));
 
   const next = await world.append('raised', { rule: 'new', evidence: { ...evidence, replaces: 'old' } });
