@@ -25,6 +25,8 @@ if TYPE_CHECKING:
 
     _Point = tuple[int, int, int]
     _Reading = tuple[int, int, str, str]  # clock, time, the JSON of name and unit, the JSON of the value
+    _Moves = dict[int, tuple[int, int]]  # for a clock: the clock that replaces it, and the shift of its times
+    _Log = Callable[[str], object]
 
 __all__ = ["Device"]
 
@@ -36,6 +38,7 @@ _MAX_TEXT_LENGTH = 4096
 _MAX_UNIT_LENGTH = 32
 _PACK_BYTES = 2_500 if _MICROPYTHON else 25_000
 _KEY_ID = "1"
+_ID_PUNCTUATION = ":._-"
 
 _URL = r"^(https?)://(\[([0-9A-Fa-f:.]+)\]|[A-Za-z0-9._-]+)(:([0-9]+))?/?$"
 _SERVER_TIME = r'"server_time": *([0-9]+)\.?([0-9]*)'
@@ -194,57 +197,218 @@ def _derive_api_key(token: str, device_id: str, secret: str) -> str:
 
 # --- Files
 
+_ENOENT = 2
+_MEMORY_BYTES = 5_000 if _MICROPYTHON else sys.maxsize
+_SPARE_BYTES = 8192  # A file system needs a block or two besides a file's content.
+_OWNER_LABEL = b"device\t"
+
+
+def _absolute_path(path: str) -> str:
+    if not _MICROPYTHON:
+        folder, name = os.path.split(path)
+        return os.path.join(os.path.realpath(folder), name)
+    names: list[str] = []
+    for name in (path if path.startswith("/") else os.getcwd() + "/" + path).split("/"):
+        if name == "..":
+            names = names[:-1]
+        elif name not in ("", "."):
+            names.append(name)
+    return "/" + "/".join(names)
+
 
 def _file_size(path: str) -> int:
     try:
         return os.stat(path)[6]
     except OSError as error:
-        if error.errno != 2:  # ENOENT
+        if error.errno != _ENOENT:
             raise
         return 0
+
+
+def _free_bytes(path: str) -> int:
+    """The room beside a file, or plenty if the system does not tell."""
+    try:
+        _, block_bytes, blocks, _, available = os.statvfs(path[: path.rfind("/") + 1])[:5]
+    except (AttributeError, OSError):
+        return sys.maxsize
+    return block_bytes * available if blocks else sys.maxsize
+
+
+def _discard_file(path: str) -> None:
+    try:
+        os.remove(path)
+    except OSError:
+        pass
 
 
 def _replace_file(path: str, parts: "Iterable[bytes]") -> None:
     """A power cut leaves either the old file or the new one."""
     temporary = path + ".new"
-    with open(temporary, "wb") as file:
-        if not _MICROPYTHON:
-            os.chmod(temporary, 0o600)
-        for part in parts:
-            file.write(part)
-        if not _MICROPYTHON:
-            file.flush()
-            os.fsync(file.fileno())
-    (os.rename if _MICROPYTHON else os.replace)(temporary, path)
-
-
-def _lock_file(path: str) -> object:
-    """Keeps other processes away for as long as the result is referenced, where the system has such locks."""
-    if _MICROPYTHON or os.name != "posix":
-        return None
-    import fcntl
-
-    file = open(path + ".lock", "wb")  # noqa: SIM115
     try:
-        fcntl.lockf(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
-    except (BlockingIOError, PermissionError):
-        file.close()
-        raise OSError(f"another program is using {path}: stop it, or give each device its own state file") from None
-    return file
+        with open(temporary, "wb") as file:
+            if not _MICROPYTHON:
+                os.chmod(temporary, 0o600)
+            for part in parts:
+                file.write(part)
+            if not _MICROPYTHON:
+                file.flush()
+                os.fsync(file.fileno())
+        (os.rename if _MICROPYTHON else os.replace)(temporary, path)
+    except OSError:
+        _discard_file(temporary)
+        raise
+
+
+class _Lock:
+    """Keeps other processes away for as long as it is referenced, where the system has such locks."""
+
+    def __init__(self, path: str) -> None:
+        self._path = path
+        self._file: Any = None
+        try:
+            self.hold()
+        except OSError as error:
+            # A full or read-only disk is no reason to stop, but a missing folder or another program is.
+            if error.errno in (None, _ENOENT):
+                raise
+
+    def hold(self) -> None:
+        """Must precede every write."""
+        if _MICROPYTHON or os.name != "posix" or self._file:
+            return
+        import fcntl
+
+        file = open(self._path + ".lock", "wb")  # noqa: SIM115
+        try:
+            fcntl.lockf(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except (BlockingIOError, PermissionError):
+            file.close()
+            fix = "stop it, or give each device its own state file"
+            raise OSError(f"another program is using {self._path}: {fix}") from None
+        self._file = file
+
+
+def _line_of(reading: "_Reading") -> bytes:
+    return ("\t".join([str(field) for field in reading]) + "\n").encode()
+
+
+def _reading_of(line: bytes, moves: "_Moves") -> "_Reading | None":
+    """None for the owner's line, and for what a power cut has damaged."""
+    try:
+        clock, moment, metric, value = line.decode().rstrip("\n").split("\t")
+        json.loads("{" + metric + "," + value + "}")
+        target, shift = moves.get(int(clock), (int(clock), 0))
+        return (target, int(moment) + shift, metric, value) if line.endswith(b"\n") else None
+    except ValueError:
+        return None
 
 
 class _Queue:
-    """Unsent readings, one on each line of a file. The bytes before `_start` are done with."""
+    """Unsent readings, one on each line of a file, which also has a line that names their device.
 
-    def __init__(self, path: str, limit: int) -> None:
+    The bytes before `_start` are done with. What cannot be written waits in memory: the newest lines in `_held`, and
+    corrections to the file's times in `_moves`.
+    """
+
+    def __init__(self, path: str, device_id: str, lock: _Lock, limit: int, log: "_Log") -> None:
         self._path = path
-        self._limit = limit
+        self._owner_line = _OWNER_LABEL + device_id.encode() + b"\n"
+        self._lock = lock
+        self.limit = limit
+        self.log = log
         self._start = 0
-        self._end = _file_size(path)
+        self._end = 0
+        self._held: list[bytes] = []
+        self._held_bytes = 0
+        self._moves: _Moves = {}
+        self._share = _PACK_BYTES
+        self._tolerated_bytes = 0
+        self._is_named = False
+        self._is_failing = False
+        self.has_lost = False
         self.overflowed = 0
+        self.reported_overflow = 0
 
-    def read(self) -> "Iterator[tuple[_Reading, int]]":
-        """Each reading, and the position after it. Skips what a power cut has damaged."""
+    def open(self, enrolled_as: "str | None") -> "tuple[str | None, _Reading | None]":
+        """Returns whose readings the file has, if that can be told, and the newest one.
+
+        The next reading overwrites an unfinished line. A file that names no device is that of the state file.
+        """
+        named = None
+        owner = None
+        newest = None
+        end = 0
+        self._end = _file_size(self._path)
+        for line, position in self._lines():
+            reading = _reading_of(line, {})
+            if line.startswith(_OWNER_LABEL):
+                name = line[len(_OWNER_LABEL) :].strip()
+                if name and all(chr(each) in _BASE62 + _ID_PUNCTUATION for each in name):
+                    named = name.decode()
+            elif reading:
+                newest = reading
+                end = position
+                self._is_named = named is not None
+                owner = named or enrolled_as or owner
+                if owner is None and reading[0] == _UNIX_CLOCK:
+                    # Only a device that has reached a server has such times, so its state file has been deleted.
+                    owner = "an unknown device"
+        self._end = end
+        _discard_file(self._path + ".new")
+        if end > self._measure_room():
+            # A backlog that is already too large gets some time to be sent whole.
+            self._tolerated_bytes = min(end, self.limit) + self.limit // 20
+        return owner, newest
+
+    def read(self) -> "Iterator[_Reading]":
+        for reading, _ in self._read_file():
+            yield reading
+        for reading, _ in self._read_held():
+            yield reading
+
+    def append(self, reading: "_Reading") -> None:
+        self._held.append(_line_of(reading))
+        self._held_bytes += len(self._held[-1])
+        self._save()
+        while len(self._held) > 1 and self._held_bytes > min(self.limit, _MEMORY_BYTES):
+            self._held_bytes -= len(self._held.pop(0))
+            self.overflowed += 1
+
+    def is_empty(self) -> bool:
+        return self._start == self._end and not self._held
+
+    def take(self, size: int) -> "tuple[list[_Reading], int]":
+        """The oldest readings, about `size` bytes of them, and the position to pass to `remove`."""
+        self._notice_loss()
+        is_in_file = self._start < self._end
+        readings = []
+        for reading, position in self._read_file() if is_in_file else self._read_held():
+            readings.append(reading)
+            if position - self._start >= size:
+                return readings, position
+        return readings, self._end if is_in_file else self._end + self._held_bytes
+
+    def remove(self, position: int) -> None:
+        while position > self._end and self._held:
+            sent = len(self._held.pop(0))
+            self._held_bytes -= sent
+            position -= sent
+        self._start = min(position, self._end)
+        self._save()
+
+    def move(self, shifts: "dict[int, int]", target: int) -> None:
+        """Shifts the readings of some clocks, and gives them the clock `target`."""
+        moves = {clock: (target, shift) for clock, shift in shifts.items()}
+        for index, (reading, _) in enumerate(self._read_held(moves)):
+            self._held[index] = _line_of(reading)
+        self._held_bytes = sum(len(line) for line in self._held)
+        for clock, (current, shift) in self._moves.items():
+            moves[clock] = (target, shift + shifts[current]) if current in shifts else (current, shift)
+        self._moves = moves
+        self._save()
+
+    def _lines(self) -> "Iterator[tuple[bytes, int]]":
+        """Each line of the file, and the position after it."""
         position = self._start
         while position < self._end:
             # MicroPython does not finish an abandoned generator, so no file stays open across a yield.
@@ -255,71 +419,119 @@ class _Queue:
                 if not line or position >= self._end:
                     return
                 position += len(line)
-                try:
-                    clock, moment, metric, value = line.decode().rstrip("\n").split("\t")
-                    json.loads("{" + metric + "," + value + "}")
-                    reading = (int(clock), int(moment), metric, value)
-                except ValueError:
-                    continue
+                yield line, position
+
+    def _read_file(self) -> "Iterator[tuple[_Reading, int]]":
+        self._notice_loss()
+        for line, position in self._lines():
+            reading = _reading_of(line, self._moves)
+            if reading:
+                yield reading, position
+
+    def _read_held(self, moves: "_Moves | None" = None) -> "Iterator[tuple[_Reading, int]]":
+        """Their positions continue those of the file."""
+        position = self._end
+        for line in self._held:
+            position += len(line)
+            reading = _reading_of(line, moves or {})
+            if reading:
+                yield reading, position
+
+    def _notice_loss(self) -> None:
+        if self._start < self._end and _file_size(self._path) < self._end:
+            end = self._start
+            for line, position in self._lines() if _file_size(self._path) else ():
                 if line.endswith(b"\n"):
-                    yield reading, position
+                    end = position
+            self._end = end
+            self.has_lost = True
+            self.log(f"{self._path} was deleted or cut short, so readings are lost.")
 
-    def open(self) -> "_Reading | None":
-        """Returns the newest reading, and lets the next one overwrite an unfinished line."""
-        newest = None
-        end = 0
-        for reading, position in self.read():
-            newest = reading
-            end = position
-        self._end = end
-        return newest
+    def _measure_room(self) -> int:
+        """A third of the disk's room leaves enough for a copy. Other files that grow cost no queued reading."""
+        self._share = max(self._share, (_free_bytes(self._path) + self._end) // 3)
+        return min(self._share, self.limit)
 
-    def append(self, reading: "_Reading") -> None:
-        line = self._line_of(reading)
-        if not _file_size(self._path):
-            self._start = self._end = 0
-        with open(self._path, "r+b" if self._end else "wb") as file:
-            file.seek(self._end)
-            file.write(line)
-        self._end += len(line)
-        if self._end - self._start > self._limit:
-            self._drop_oldest()
+    def _save(self) -> None:
+        """Brings the file up to date, if the disk allows it."""
+        is_adding = bool(self._held)
+        try:
+            self._lock.hold()
+            self._notice_loss()
+            if self._start == self._end:
+                self._clear_file()
+            if is_adding:
+                self._make_room()
+            if self._moves:
+                self._rewrite(self._end - self._start)
+            if is_adding:
+                self._write_held()
+        except OSError as error:
+            if not self._is_failing:
+                self._is_failing = True
+                effect = "New readings wait in memory, where a restart loses them"
+                self.log(f"cannot write {self._path} ({error}). {effect}. Free some space, or check the disk.")
+            return
+        if is_adding and self._is_failing:
+            self._is_failing = False
+            self.log(f"{self._path} can be written again.")
 
-    def is_empty(self) -> bool:
-        return self._start == self._end
+    def _clear_file(self) -> None:
+        self._moves = {}
+        self._start = self._end = self._tolerated_bytes = 0
+        self._is_named = False
+        _discard_file(self._path)
 
-    def take(self, size: int) -> "tuple[list[_Reading], int]":
-        """The oldest readings, about `size` bytes of them, and the position to pass to `remove`."""
-        readings = []
-        for reading, position in self.read():
-            readings.append(reading)
-            if position - self._start >= size:
-                return readings, position
-        return readings, self._end
+    def _make_room(self) -> None:
+        """Drops a tenth at once, because that copies the file."""
+        needed = self._end + len(self._owner_line) + self._held_bytes
+        if needed <= max(min(self._share, self.limit), self._tolerated_bytes):
+            return
+        room = self._measure_room()
+        if needed <= room:
+            return
+        if room < self.limit and self._held_bytes > room:
+            raise OSError("the disk is full")
+        self._rewrite(max(room * 9 // 10 - self._held_bytes, 0))
 
-    def remove(self, position: int) -> None:
-        self._start = position
-        if self._end and position == self._end:
-            self._start = self._end = 0
-            os.remove(self._path)
+    def _rewrite(self, size: int) -> None:
+        """Keeps the newest `size` bytes. If that fails, nothing is dropped."""
+        if _free_bytes(self._path) < min(size, self._end - self._start) + _SPARE_BYTES:
+            raise OSError("the disk is too full for a copy")
+        dropped = 0
 
-    def rewrite(self, change: "Callable[[_Reading], _Reading]") -> None:
-        _replace_file(self._path, (self._line_of(change(reading)) for reading, _ in self.read()))
+        def kept_lines() -> "Iterator[bytes]":
+            nonlocal dropped
+            yield self._owner_line
+            start = self._start
+            for reading, position in self._read_file():
+                if self._end - start > size:
+                    dropped += 1
+                else:
+                    yield _line_of(reading)
+                start = position
+
+        _replace_file(self._path, kept_lines())
+        self.overflowed += dropped
+        self._moves = {}
+        self._is_named = True
         self._start = 0
         self._end = _file_size(self._path)
+        if dropped:
+            self._tolerated_bytes = 0
 
-    def _drop_oldest(self) -> None:
-        """Drops a tenth at once, because that copies the file."""
-        for _, position in self.read():
-            if self._end - self._start <= self._limit * 9 // 10:
-                break
-            self._start = position
-            self.overflowed += 1
-        self.rewrite(lambda reading: reading)
-
-    @staticmethod
-    def _line_of(reading: "_Reading") -> bytes:
-        return ("\t".join([str(field) for field in reading]) + "\n").encode()
+    def _write_held(self) -> None:
+        with open(self._path, "r+b" if self._end else "wb") as file:
+            file.seek(self._end)
+            if not self._is_named:
+                file.write(self._owner_line)
+            for line in self._held:
+                file.write(line)
+            end = file.tell()
+        self._end = end
+        self._is_named = True
+        self._held = []
+        self._held_bytes = 0
 
 
 # --- Time
@@ -352,7 +564,7 @@ class _Clock:
     rises when a restart has lost the clock. A Unix time is saved before it is sent, so a resent reading is stored once.
     """
 
-    def __init__(self, queue: _Queue) -> None:
+    def __init__(self, queue: _Queue, newest: "_Reading | None") -> None:
         self._queue = queue
         self._offset: int | None = None
         self._synchronised = 0
@@ -360,7 +572,6 @@ class _Clock:
         self._ticks = _ticks_ms()
         self._last = (_UNIX_CLOCK, 0)
         self._number = 1
-        newest = queue.open()
         self._has_undated = newest is not None and newest[0] != _UNIX_CLOCK
         if newest is not None and self._has_undated:
             kept_running = newest[1] <= self._wall and (newest[1] < _EARLIEST) == (self._wall < _EARLIEST)
@@ -411,7 +622,7 @@ class _Clock:
         if not self._has_undated:
             return
         spans: dict[int, tuple[int, int]] = {}
-        for (clock, moment, _, _), _ in self._queue.read():
+        for clock, moment, _, _ in self._queue.read():
             if clock != _UNIX_CLOCK:
                 spans[clock] = (spans[clock][0] if clock in spans else moment, moment)
         shifts = {}
@@ -430,12 +641,8 @@ class _Clock:
         self._has_undated = False
 
     def _move(self, shifts: "dict[int, int]", target: int) -> None:
-        def move(reading: "_Reading") -> "_Reading":
-            clock, moment, metric, value = reading
-            return (target, moment + shifts[clock], metric, value) if clock in shifts else reading
-
         if self._has_undated:
-            self._queue.rewrite(move)
+            self._queue.move(shifts, target)
         if self._last[0] in shifts:
             self._last = (target, self._last[1] + shifts[self._last[0]])
 
@@ -600,7 +807,8 @@ class _Server:
         try:
             return _MicroPythonTls(str(ca)) if _MICROPYTHON else _CPythonTls(ca)
         except (OSError, ValueError) as error:
-            raise ValueError(f"cannot read {ca} ({error}): ca must name a file with a PEM certificate")
+            form = "DER certificate, or a PEM one if the board reads that" if _MICROPYTHON else "PEM certificate"
+            raise ValueError(f"cannot read {ca} ({error}): ca must name a file with a {form}")
 
     def _open_stream(self, opened: "list[Any]") -> "Any":
         if self._tls is None:
@@ -624,6 +832,122 @@ class _Server:
         raise failure
 
 
+# --- The device's files
+
+_SERIAL_NUMBER_FILE = "/sys/firmware/devicetree/base/serial-number"
+
+
+def _hardware_id() -> str:
+    """Empty if unknown. A cloned card has the same machine id, and each container has its own MAC address."""
+    try:
+        if _MICROPYTHON:
+            import machine  # type: ignore[import-not-found]
+
+            return binascii.hexlify(machine.unique_id()).decode()
+        with open(_SERIAL_NUMBER_FILE, "rb") as file:
+            return file.read().strip(b"\0\n").decode()
+    except (ImportError, AttributeError, OSError, ValueError):
+        return ""
+
+
+class _Store:
+    """A device's state and queue. All `Device` objects with the same state file share one."""
+
+    def __init__(self, name: str, path: str, device_id: str, queue_bytes: int, log: "_Log") -> None:
+        self.device_id = device_id
+        self._name = name
+        self._path = path
+        self._lock = _Lock(path)
+        self.load()
+        self.queue = _Queue(path + ".queue", device_id, self._lock, queue_bytes, log)
+        owner, newest = self.queue.open(self.state.get("device"))
+        if owner not in (None, device_id):
+            fix = f"give {device_id} its own state file, or delete that queue"
+            raise ValueError(f"{name}.queue has readings of {owner}: {fix}")
+        self.clock = _Clock(self.queue, newest)
+
+    def load(self) -> None:
+        self.state: dict[str, str] = {}
+        if not _file_size(self._path):
+            return
+        try:
+            with open(self._path) as file:
+                state = json.load(file)
+            is_intact = 0 < int(state["key"], 16) < _N and "device" in state
+        except (ValueError, KeyError, TypeError):
+            is_intact = False
+        if not is_intact:
+            raise ValueError(f"{self._name} is damaged or not a state file: restore it, or delete it and enrol again")
+        if "api_key" in state or "unconfirmed" in state:
+            _require_owner(self._name, state["device"], self.device_id)
+        self.state = state
+
+    def check_hardware(self, log: "_Log") -> None:
+        hardware = _hardware_id()
+        if not hardware or "api_key" not in self.state:
+            return
+        if "hardware" not in self.state:
+            self.note(self.state["key"], api_key=self.state["api_key"])
+        elif self.state["hardware"] != hardware:
+            log(
+                f"{self._name} was made on other hardware. If that still runs, both send as {self.device_id}: "
+                "give this one its own id, token and state file. If not, use Replace hardware in the console."
+            )
+
+    def note(self, key: str, **credentials: str) -> None:
+        """Changes the state, also if it cannot be saved: the server can tell the next run how an enrolment went."""
+        self.state = self._state_of(key, credentials)
+        try:
+            self.write(self.state)
+        except _FlushError:
+            pass
+
+    def save(self, key: str, **credentials: str) -> None:
+        """Changes the state only if it can be saved: a token must not be spent on a key that a restart loses."""
+        state = self._state_of(key, credentials)
+        self.write(state)
+        self.state = state
+
+    def write(self, state: "dict[str, str]", suffix: str = "") -> None:
+        try:
+            self._lock.hold()
+            _replace_file(self._path + suffix, [json.dumps(state).encode()])
+        except OSError as error:
+            fix = "Free some space, or check the disk"
+            raise _FlushError(f"cannot enrol, because the key cannot be saved in {self._name} ({error}). {fix}")
+
+    def _state_of(self, key: str, credentials: "dict[str, str]") -> "dict[str, str]":
+        state = {"device": self.device_id, "key": key}
+        state.update(credentials)
+        hardware = self.state.get("hardware") or _hardware_id()
+        if hardware:
+            state["hardware"] = hardware
+        return state
+
+
+def _require_owner(name: str, owner: str, device_id: str) -> None:
+    if owner != device_id:
+        raise ValueError(f"{name} belongs to {owner}: give {device_id} its own state file")
+
+
+# By absolute path. CPython frees a store, and its lock, with the last `Device` that uses it.
+_stores: "dict[str, _Store]" = {} if _MICROPYTHON else __import__("weakref").WeakValueDictionary()
+
+
+def _open_store(name: str, device_id: str, queue_bytes: int, log: "_Log") -> _Store:
+    path = _absolute_path(name)
+    store = _stores.get(path)
+    if store is None:
+        store = _stores[path] = _Store(name, path, device_id, queue_bytes, log)
+    else:
+        _require_owner(name, store.device_id, device_id)
+        store.load()
+        store.queue.limit = queue_bytes
+        store.queue.log = log
+    store.check_hardware(log)
+    return store
+
+
 # --- The device
 
 
@@ -644,7 +968,7 @@ class Device:
     """A sensor with its key and its queue. Use it from one thread at a time.
 
     `state` names the file for the key; the queue, of at most `queue_bytes`, is beside it. `token` is needed only to
-    enrol. `ca` names a PEM file to trust instead of the system's authorities. `log` gets a line for
+    enrol. `ca` names a certificate to trust instead of the system's authorities. `log` gets a line for
     each problem and recovery.
     """
 
@@ -656,24 +980,22 @@ class Device:
         state: "str | os.PathLike[str]" = "telltale.json",
         ca: "str | None" = None,
         queue_bytes: int = 500_000,
-        log: "Callable[[str], object]" = _print_message,
+        log: "_Log" = _print_message,
     ) -> None:
-        _require_name("the device id", device_id, 128, ":._-")
+        _require_name("the device id", device_id, 128, _ID_PUNCTUATION)
         self._server = _Server(url, ca)
         self._id = device_id
         self._token = (token or "").strip()
         self._path = str(state)
         self._log = log
-        self._lock = _lock_file(self._path)
-        self._state = self._load_state()
-        self._queue = _Queue(self._path + ".queue", max(queue_bytes, _PACK_BYTES))
-        self._clock = _Clock(self._queue)
-        self._key: _BuiltInKey | _OpenSslKey | None = None
+        self._store = _open_store(self._path, device_id, max(queue_bytes, _PACK_BYTES), log)
+        self._queue = self._store.queue
+        self._clock = self._store.clock
+        self._keys: dict[str, _BuiltInKey | _OpenSslKey] = {}
         self._nonce = 0
         self._pause = (0, 0)  # its start in ticks, and its length in milliseconds
         self._logged: dict[str, int] = {}
         self._failure: str | None = None
-        self._reported_overflow = 0
 
     def add(self, name: str, value: "float | bool | str | None", unit: "str | None" = None) -> None:
         """Queues a reading with the current time. Logs and skips None, NaN and infinity, as from a failed sensor."""
@@ -702,7 +1024,7 @@ class Device:
         overflowed = self._queue.overflowed
         self._queue.append((clock, moment, metric, f'"{label}":{json.dumps(value)}'))
         if self._queue.overflowed > overflowed:
-            self._warn("the queue is full and drops its oldest readings. Call flush, or raise queue_bytes")
+            self._warn("the queue is full and drops its oldest readings. Call flush, raise queue_bytes, or free space")
 
     def flush(self) -> bool:
         """Enrols if necessary, and sends the queue. Returns True if every reading was accepted.
@@ -715,27 +1037,34 @@ class Device:
         try:
             is_complete = self._enrol_and_send()
         except _FlushError as error:
-            if str(error) != self._failure:
-                self._log(f"{error}. Readings stay queued.")
-            self._failure = str(error)
-            return False
+            return self._fail(str(error))
+        except OSError as error:
+            return self._fail(f"cannot read {self._path}.queue ({error}). Check the disk")
         if self._failure is not None:
             self._log("recovered")
             self._failure = None
-        return is_complete
+        has_lost = self._queue.has_lost
+        self._queue.has_lost = False
+        return is_complete and not has_lost
+
+    def _fail(self, cause: str) -> bool:
+        if cause != self._failure:
+            self._log(f"{cause}. Readings stay queued.")
+        self._failure = cause
+        return False
 
     def _enrol_and_send(self) -> bool:
-        if "api_key" in self._state:
+        if "api_key" in self._store.state:
             try:
                 return self._send_queue()
             except _KeyRefusedError:
-                is_spent = _derive_api_key(self._token, self._id, self._state["key"]) == self._state["api_key"]
+                state = self._store.state
+                is_spent = _derive_api_key(self._token, self._id, state["key"]) == state["api_key"]
                 if is_spent or not _is_token(self._token):
                     raise
-            _replace_file(self._path + ".old", [json.dumps(self._state).encode()])
+            self._store.write(self._store.state, ".old")
             self._log(f"the key was refused, so the device enrols with its new token. {self._path}.old has the old key")
-            self._state = {}
-            self._key = None
+            self._store.state = {}
             self._pause = (0, 0)
         self._enrol()
         return self._send_queue()
@@ -748,36 +1077,16 @@ class Device:
             self._logged[subject or message] = now
             self._log(message + ".")
 
-    def _load_state(self) -> "dict[str, str]":
-        if not _file_size(self._path):
-            return {}
-        try:
-            with open(self._path) as file:
-                state: dict[str, str] = json.load(file)
-            is_intact = 0 < int(state["key"], 16) < _N and "device" in state
-        except (ValueError, KeyError, TypeError):
-            is_intact = False
-        if not is_intact:
-            raise ValueError(f"{self._path} is damaged or not a state file: restore it, or delete it and enrol again")
-        if state["device"] != self._id and ("api_key" in state or "unconfirmed" in state):
-            raise ValueError(f"{self._path} belongs to {state['device']}: give {self._id} its own state file")
-        return state
-
-    def _save_state(self, key: str, **credentials: str) -> None:
-        state = {"device": self._id, "key": key}
-        state.update(credentials)
-        _replace_file(self._path, [json.dumps(state).encode()])
-        self._state = state
-
     def _signing_key(self) -> "_BuiltInKey | _OpenSslKey":
-        if self._key is None:
-            secret = int(self._state["key"], 16)
+        key = self._store.state["key"]
+        if key not in self._keys:
+            secret = int(key, 16)
             try:
-                self._key = _BuiltInKey(secret) if _MICROPYTHON else _OpenSslKey(secret)
+                self._keys = {key: _BuiltInKey(secret) if _MICROPYTHON else _OpenSslKey(secret)}
             except ImportError:
                 self._log('using the slower built-in signer, which is not constant-time: install "cryptography"')
-                self._key = _BuiltInKey(secret)
-        return self._key
+                self._keys = {key: _BuiltInKey(secret)}
+        return self._keys[key]
 
     def _ask_time(self) -> "tuple[int, int, int]":
         reply = self._server.request("/v1/time")
@@ -798,6 +1107,9 @@ class Device:
             text = f"refused ({code}). " + _FIXES[code].format(state=self._path)
         elif reply.status >= 500 or reply.status in (408, 429):
             text = f"{self._server.url} is busy or down (HTTP {reply.status})"
+        elif 300 <= reply.status < 400 and "//" in reply.headers.get("location", ""):
+            address = reply.headers["location"].split("/v1/")[0]
+            text = f"{self._server.url} redirects to {address}. If that is your Telltale, pass it as the address"
         elif code in (None, "not-found"):
             text = f"{self._server.url} is not Telltale's address for telemetry (HTTP {reply.status}). Check the port"
         else:
@@ -810,16 +1122,16 @@ class Device:
         return _KeyRefusedError(text) if _FIXES.get(code) == _START_AGAIN else _FlushError(text)
 
     def _enrol(self) -> None:
-        if "unconfirmed" in self._state and self._confirm_enrolment():
+        if "unconfirmed" in self._store.state and self._confirm_enrolment():
             return
         token = self._token
         if not _is_token(token):
             raise _FlushError("an enrolment token is needed: te_ and 43 characters. Add the device in the console")
         created = self._clock.unix(self._ask_time) // _SECOND
         # The server has just answered, so an ESP32's radio is on, which its random numbers need.
-        secret = self._state.get("key") or hex(int.from_bytes(os.urandom(40), "big") % (_N - 1) + 1)[2:]
-        may_be_enrolled = "unconfirmed" in self._state
-        self._save_state(secret, unconfirmed=_derive_api_key(token, self._id, secret))
+        secret = self._store.state.get("key") or hex(int.from_bytes(os.urandom(40), "big") % (_N - 1) + 1)[2:]
+        may_be_enrolled = "unconfirmed" in self._store.state
+        self._store.save(secret, unconfirmed=_derive_api_key(token, self._id, secret))
         key = self._signing_key()
         public_key = _base64url(b"\x04" + _bytes_of(*key.public_point()))
         claim = [_base64url(_sha256(token.encode())), self._id, _KEY_ID, public_key, str(created)]
@@ -837,24 +1149,25 @@ class Device:
         if reply.fields.get("state") == "done":
             self._finish_enrolment()
         elif reply.fields.get("state") == "pending":
-            self._save_state(secret, unconfirmed=self._state["unconfirmed"], pending=reply.headers.get("location", ""))
+            location = reply.headers.get("location", "")
+            self._store.note(secret, unconfirmed=self._store.state["unconfirmed"], pending=location)
             raise _FlushError(_PENDING)
         else:
             if reply.code in _FIXES and not may_be_enrolled:
-                self._save_state(secret)
+                self._store.note(secret)
             raise self._refusal(reply)
 
     def _confirm_enrolment(self) -> bool:
         """Whether an earlier request, which was pending or got no reply, has succeeded."""
-        if self._state.get("pending"):
-            reply = self._server.request(self._state["pending"])
+        if self._store.state.get("pending"):
+            reply = self._server.request(self._store.state["pending"])
             if reply.fields.get("state") == "pending":
                 raise _FlushError(_PENDING)
             if reply.fields.get("state") == "refused":
-                self._save_state(self._state["key"])
+                self._store.note(self._store.state["key"])
                 raise self._refusal(reply)
         # The server checks the API key and the signature before it refuses an empty pack.
-        reply = self._post([], self._state["unconfirmed"])
+        reply = self._post([], self._store.state["unconfirmed"])
         if reply.code == "unauthorized":
             return False
         if reply.code != "schema-invalid":
@@ -863,7 +1176,7 @@ class Device:
         return True
 
     def _finish_enrolment(self) -> None:
-        self._save_state(self._state["key"], api_key=self._state["unconfirmed"])
+        self._store.note(self._store.state["key"], api_key=self._store.state["unconfirmed"])
         self._log(f"enrolled as {self._id}; the key is in {self._path}")
 
     def _post(self, readings: "list[_Reading]", api_key: str) -> _Reply:
@@ -903,16 +1216,16 @@ class Device:
                 size //= 2
                 continue
             self._queue.remove(position)
-            if self._queue.overflowed > self._reported_overflow:
-                self._reported_overflow = self._queue.overflowed
-                self.add("queue_dropped", self._reported_overflow, "count")
+            if self._queue.overflowed > self._queue.reported_overflow:
+                self._queue.reported_overflow = self._queue.overflowed
+                self.add("queue_dropped", self._queue.reported_overflow, "count")
         return is_complete
 
     def _send(self, readings: "list[_Reading]") -> bool:
         """One bad reading makes the server refuse a pack, so this drops the bad ones and sends the others."""
         is_complete = True
         while readings:
-            reply = self._post(readings, self._state["api_key"])
+            reply = self._post(readings, self._store.state["api_key"])
             if reply.status == 202 and "accepted" in reply.fields:
                 break
             if reply.code != "schema-invalid":

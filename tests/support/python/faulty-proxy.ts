@@ -11,6 +11,8 @@ export interface FaultyProxy extends AsyncDisposable {
   isDown: boolean;
   /** The next reply for this path is lost, after ingest has sent it. */
   loseReplyTo: string | undefined;
+  /** While set, the proxy redirects each request to this origin. */
+  redirectTo: string | undefined;
   /** Changes the certificate. */
   serve(tls: ServerOptions): void;
 }
@@ -20,6 +22,8 @@ export async function startFaultyProxy(ingestPort: number, tls?: ServerOptions):
   const forward: RequestListener = (incoming, outgoing) => {
     const { method, url: path = '', headers } = incoming;
     if (proxy.isDown) return void outgoing.destroy();
+    if (proxy.redirectTo !== undefined)
+      return void outgoing.writeHead(301, { location: proxy.redirectTo + path }).end();
     proxy.forwarded.push(path);
     const upstream = request({ host: '127.0.0.1', port: ingestPort, method, path, headers }, (reply) => {
       if (path === proxy.loseReplyTo) {
@@ -40,6 +44,7 @@ export async function startFaultyProxy(ingestPort: number, tls?: ServerOptions):
     forwarded: [],
     isDown: false,
     loseReplyTo: undefined,
+    redirectTo: undefined,
     serve: (other) => secure?.setSecureContext(other),
     [Symbol.asyncDispose]: async () => {
       server.closeAllConnections();

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
-import { appendFile, readFile, stat, writeFile } from 'node:fs/promises';
+import { execFileSync } from 'node:child_process';
+import { X509Certificate } from 'node:crypto';
+import { appendFile, copyFile, mkdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
@@ -7,6 +9,7 @@ import { replaceHardware } from '../../../../control/fleet/enrolment/replace-har
 import { ADMIN, valueOf } from '../../../../testbed/registry/control.ts';
 import { Registry } from '../../../../testbed/registry/registry.ts';
 import { thresholdRule } from '../../../../testbed/registry/threshold-rule.ts';
+import { RELEASE_COMMITS } from '../../../../testbed/releases/releases.ts';
 import { openScratchFolder } from '../../../../testbed/stack/scratch-folder.ts';
 import { openCertificates, type Certificates } from '../../../support/certificates.ts';
 import { createDetecting, describeTransitions, type Detecting } from '../../../support/detecting.ts';
@@ -20,6 +23,7 @@ import { createProjector, projectNow } from '../../../support/projecting.ts';
 import { startFaultyProxy } from '../../../support/python/faulty-proxy.ts';
 import {
   PYTHONS,
+  pythonTool,
   skipWithoutPython as skip,
   startInterpreter,
   type Python,
@@ -89,6 +93,26 @@ async function openBoard(python: Python, certificate?: string) {
       await device.run(`d = Device("${proxy.url}", "${id}", token="${token}"${options})`);
       return device;
     },
+    /** Starts with a disk that the test can fill or make read-only, and that the next start finds as it was left. */
+    async startWithDisk(clockAheadS = 0) {
+      await copyFile('tests/support/python/disk.py', join(folder.path, 'disk.py'));
+      const device = start(clockAheadS);
+      await device.run('sys.path.append(__import__("os").getcwd()); import disk, os');
+      return device;
+    },
+    /** Code that creates the device as `d`. */
+    create: `d = Device("${proxy.url}", "${id}", token="${token}")`,
+    /** Returns code that makes `Device` that of release 0.6.0. */
+    async installOldClient() {
+      const source = execFileSync('git', ['show', `${RELEASE_COMMITS['0.6.0']}:clients/python/telltale.py`]);
+      await writeFile(join(folder.path, 'old.py'), source);
+      if (python === 'MicroPython') {
+        // Two clients do not fit the heap while one is being compiled.
+        execFileSync(pythonTool('mpy-cross'), ['old.py'], { cwd: folder.path });
+        await rm(join(folder.path, 'old.py'));
+      }
+      return 'import old; old.print = telltale.print; Device = old.Device';
+    },
     async stored() {
       await persistAll(persisting.loop, platform.stores.redis);
       const { rows } = await platform.stores.database.query<{ name: string; unit: string; value: unknown; ms: number }>(
@@ -99,6 +123,9 @@ async function openBoard(python: Python, certificate?: string) {
       );
       return rows;
     },
+    async values(metric = 'n') {
+      return (await this.stored()).filter(({ name }) => name === metric).map(({ value }) => value);
+    },
     async [Symbol.asyncDispose]() {
       await proxy[Symbol.asyncDispose]();
       await folder[Symbol.asyncDispose]();
@@ -107,6 +134,10 @@ async function openBoard(python: Python, certificate?: string) {
 }
 
 const aheadTo1970 = (): number => 100 - Math.floor(Date.now() / 1000);
+
+const upTo = (count: number, from = 0): number[] => Array.from({ length: count - from }, (_, index) => from + index);
+const countMatches = (log: readonly string[], pattern: RegExp): number =>
+  log.filter((line) => pattern.test(line)).length;
 
 function assertBetween(ms: number | undefined, from: number, to: number): void {
   assert.ok(ms !== undefined && ms > from - TIME_TOLERANCE_MS && ms < to + TIME_TOLERANCE_MS, `${from} ${ms} ${to}`);
@@ -321,7 +352,159 @@ for n in range(2, 40):
       await assert.rejects(device.run(`Device("${board.proxy.url}", "${board.id}")`), /telltale.json is damaged/);
     },
   );
+
+  for (const fault of ['fill', 'protect']) {
+    const disk = fault === 'fill' ? 'a full disk' : 'a read-only disk';
+    test(`${python}: with ${disk}, it logs once, sends everything once, and writes again later`, { skip }, async () => {
+      await using board = await openBoard(python);
+      const from = Date.now();
+      {
+        await using device = await board.startWithDisk();
+        await device.run(`${board.create}; assert d.flush(); d.add("n", 0)`);
+      }
+      {
+        // This reading has no Unix time yet, and the disk will not take its correction.
+        await using device = await board.startWithDisk(aheadTo1970());
+        await device.run(`${board.create}; d.add("n", 1)`);
+      }
+      {
+        await using device = await board.startWithDisk(aheadTo1970() - 50);
+        await device.run(`disk.${fault}(); ${board.create}; d.add("n", 2); time.step(${DAY_S}); d.add("n", 3)`);
+        board.proxy.loseReplyTo = '/v1/telemetry';
+        assert.deepEqual(await device.evaluate('[d.flush(), d.add("n", 4), d.flush()]'), [false, null, true]);
+        assert.equal(countMatches(device.log, /cannot write .+ wait in memory/), 1, device.log.join('\n'));
+        // littlefs keeps a short file in its folder's block, even when it is full.
+        await device.run(`disk.${fault}(); d.add("note", "x" * 2000); d.add("n", 5); disk.repair(); d.add("n", 6)`);
+        assert.match(device.log.at(-1) ?? '', /can be written again/);
+      }
+      await using device = await board.startWithDisk();
+      await device.run(`${board.create}; assert d.flush()`);
+      assert.deepEqual(
+        (await board.values()).map(Number).sort((a, b) => a - b),
+        upTo(7),
+      );
+      for (const { ms } of await board.stored()) assertBetween(ms, from - 2000, Date.now());
+    });
+  }
+
+  test(
+    `${python}: the queue in memory is bounded, and no token is spent on a key that is not saved`,
+    { skip },
+    async () => {
+      await using board = await openBoard(python);
+      await using device = await board.startWithDisk();
+      await device.run(`disk.protect(); ${board.create.replace(/\)$/, ', queue_bytes=25_000)')}`);
+      await device.run('for n in range(1000): d.add("n", n)');
+      assert.equal(await device.evaluate('d.flush()'), false);
+      assert.match(device.log.at(-1) ?? '', /cannot enrol, because the key cannot be saved in telltale.json/);
+      assert.ok(!board.proxy.forwarded.includes('/v1/enrolments'));
+      await device.run('disk.repair(); assert d.flush()');
+      const dropped = Number((await board.values('queue_dropped'))[0]);
+      assert.ok(dropped > 200 && dropped < 950, String(dropped));
+      assert.deepEqual(await board.values(), upTo(1000, dropped));
+    },
+  );
+
+  test(`${python}: a queue stays with its device and its folder`, { skip }, async () => {
+    await using board = await openBoard(python);
+    await mkdir(board.path('elsewhere'));
+    const other = 'Device("http://a", "other", state="elsewhere/../telltale.json")';
+    {
+      await using device = await board.boot();
+      await assert.rejects(device.run(other), /telltale.json belongs to py-\d+: give other its own/);
+      await device.run(`first = d; first.add("n", 0); ${board.create}; d.add("n", 1); first.add("n", 2)`);
+      await device.run('import os; os.chdir("elsewhere"); d.add("n", 3); assert d.flush(); d.add("n", 4)');
+      await device.run('assert first.flush(); d.add("lost", 1)');
+      await rm(board.path('telltale.json.queue'));
+      assert.deepEqual(await device.evaluate('[d.flush(), d.flush(), d.add("n", 5)]'), [false, true, null]);
+      assert.match(device.log.join(), /queue was deleted or cut short/);
+    }
+    assert.deepEqual(await board.values(), upTo(5));
+    await rm(board.path('telltale.json'));
+    await using device = board.start();
+    await assert.rejects(device.run(other), /queue has readings of py-\d+: give other its own state file, or delete/);
+    await device.run(board.create);
+  });
+
+  test(`${python}: shares its files with release 0.6.0, and warns of other hardware`, { skip }, async () => {
+    await using board = await openBoard(python);
+    const useOld = await board.installOldClient();
+    const session = async (serial: string, code: string, prepare = 'pass'): Promise<string> => {
+      await using device = board.start();
+      await writeFile(board.path('serial-number'), `${serial}\0`);
+      await device.run(`
+class Machine:
+    unique_id = lambda: b"${serial}"
+sys.modules["machine"] = Machine
+telltale._SERIAL_NUMBER_FILE = "serial-number"
+sys.path.append("")
+${prepare}; ${board.create}; ${code}`);
+      return device.log.join('\n');
+    };
+    await session('a', 'd.add("n", 0)', useOld);
+    await session('a', 'd.add("n", 1)');
+    await session('a', 'assert d.flush(); d.add("n", 2)', useOld);
+    const state = await readFile(board.path('telltale.json'));
+    await rm(board.path('telltale.json'));
+    await assert.rejects(session('a', 'pass'), /queue has readings of an unknown device/);
+    await writeFile(board.path('telltale.json'), state);
+    assert.equal(await session('a', 'd.add("n", 3)'), '');
+    await session('a', 'assert d.flush(); d.add("n", 4)', useOld);
+    assert.match(await session('b', 'assert d.flush()'), /^telltale: telltale.json was made on other hardware[^\n]+$/);
+    assert.equal(await session('a', 'pass'), '');
+    assert.equal(await session('', 'pass'), '');
+    assert.deepEqual(await board.values(), upTo(5));
+  });
 }
+
+test("MicroPython: the queue fits a Pico W's flash, and keeps the newest readings", { skip }, async () => {
+  await using board = await openBoard('MicroPython');
+  await using device = await board.startWithDisk();
+  await device.run(`${board.create}\nfor n in range(600): d.add("n", str(n) + " " * 1000)\nassert d.flush()`);
+  assert.equal(countMatches(device.log, /cannot write/), 0);
+  const dropped = Number((await board.values('queue_dropped'))[0]);
+  assert.ok(dropped < 400, String(dropped));
+  assert.deepEqual((await board.values()).map(Number), upTo(600, dropped));
+});
+
+for (const [outcome, laterReadings] of [
+  ['is sent whole', 1],
+  ['shrinks if the outage goes on', 40],
+] as const) {
+  test(`MicroPython: a queue of 0.6.0 that fills a Pico W's flash ${outcome}`, { skip }, async () => {
+    await using board = await openBoard('MicroPython');
+    const useOld = await board.installOldClient();
+    const add = (from: number, to: number) => `for n in range(${from}, ${to}): d.add("n", str(n) + " " * 1000)`;
+    let count: number;
+    {
+      await using device = await board.startWithDisk();
+      await device.run(`${useOld}; ${board.create}; assert d.flush()`);
+      await assert.rejects(device.run(add(0, 600)), /OSError: (\[Errno )?28/);
+      count = Number(await device.evaluate('n')) + 1;
+    }
+    await using device = await board.startWithDisk();
+    await device.run(`${board.create}\n${add(count, count + laterReadings)}\nassert d.flush()`);
+    const dropped = Number((await board.values('queue_dropped'))[0] ?? 0);
+    assert.equal(dropped > 0, laterReadings > 1);
+    assert.deepEqual((await board.values()).map(Number), upTo(count + laterReadings, dropped));
+  });
+}
+
+test('MicroPython: takes a DER certificate, and asks for one if it cannot read the file', { skip }, async () => {
+  await using board = await openBoard('MicroPython', 'server');
+  await writeFile(board.path('ca.der'), new X509Certificate(await readFile(certificates.path('ca.pem'))).raw);
+  await using device = await board.boot(0, ', ca="ca.der"');
+  assert.equal(await device.evaluate('d.flush()'), true, device.log.join('\n'));
+  await assert.rejects(device.run('Device("https://a", "a", ca="telltale.json")'), /a file with a DER certificate/);
+});
+
+test('a redirect is logged with its address', { skip }, async () => {
+  await using board = await openBoard('MicroPython');
+  await using device = await board.boot();
+  board.proxy.redirectTo = 'https://localhost:8443';
+  assert.equal(await device.evaluate('d.flush()'), false);
+  assert.match(device.log.join(), /redirects to https:\/\/localhost:8443\. If that is your Telltale, pass it/);
+});
 
 test('a device whose key is revoked enrols again, but only with a new token', { skip }, async () => {
   await using board = await openBoard('MicroPython');
