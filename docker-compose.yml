@@ -1,8 +1,9 @@
 # Single-machine production deployment. See docs/install.md, "Docker Compose".
 #
-#   docker compose up -d --build                      the platform
-#   docker compose --profile demo up -d --build       with a simulated fleet and an earthquake every three minutes
+#   docker compose up -d --build            start
+#   docker compose --profile '*' stop       stop, including the optional parts
 #
+# COMPOSE_PROFILES=demo adds a simulated fleet and an earthquake every three minutes.
 # HTTPS_DOMAIN publishes everything on that host name, with TLS. Ports without TLS are published on 127.0.0.1 only, because API
 # keys could be intercepted.
 # Put variables in the .env file in this folder, so that every command uses the same values; .env.example lists them.
@@ -34,6 +35,10 @@ x-console-url: &console-url ${CONSOLE_URL:-${HTTPS_DOMAIN:+https://}${HTTPS_DOMA
 x-trusted-proxies: &trusted-proxies ${HTTPS_DOMAIN:+172.31.240.2${TRUSTED_PROXIES:+,}}${TRUSTED_PROXIES:-}
 # 01 or 0. A profile would need a second setting.
 x-https-replicas: &https-replicas 0${HTTPS_DOMAIN:+1}
+
+# For the services that hold many connections.
+x-open-files: &open-files
+  nofile: ${NOFILE:-65536}
 
 x-service: &service
   <<: *telltale
@@ -89,6 +94,7 @@ services:
       - --redis-mode=${REDIS_MODE:-redis}
       - --profiles=${COMPOSE_PROFILES:-}
       - --https-domain=${HTTPS_DOMAIN:-}
+      - --mounted=/deploy
       - --own
       - caddy:/volumes/caddy
       - redis:/volumes/redis
@@ -111,6 +117,17 @@ services:
       - fleet:/volumes/fleet
       - caddy:/volumes/caddy
       - ${BACKUP_DIR:-backups}:/volumes/backups
+      # What the other containers mount from the clone. init fails if they could not read it.
+      - ./deploy/docker/Caddyfile:/deploy/docker/Caddyfile:ro
+      - ./deploy/docker/create-cluster.sh:/deploy/docker/create-cluster.sh:ro
+      - ./deploy/docker/mosquitto.conf:/deploy/docker/mosquitto.conf:ro
+      - ./deploy/docker/postgres-roles.sh:/deploy/docker/postgres-roles.sh:ro
+      - ./deploy/docker/redis-health.sh:/deploy/docker/redis-health.sh:ro
+      - ./deploy/docker/redis.conf:/deploy/docker/redis.conf:ro
+      - ./deploy/docker/run-mosquitto.sh:/deploy/docker/run-mosquitto.sh:ro
+      - ./deploy/grafana/dashboards:/deploy/grafana/dashboards:ro
+      - ./deploy/grafana/provisioning:/deploy/grafana/provisioning:ro
+      - ./deploy/prometheus:/deploy/prometheus:ro
     deploy:
       resources:
         limits: { cpus: '1', memory: 256m, pids: 100 }
@@ -213,7 +230,7 @@ services:
       migrate: { condition: service_completed_successfully }
       redis: { condition: service_healthy }
     healthcheck:
-      test: ['CMD', 'node', '-e', "fetch('http://127.0.0.1:9104/readyz').then((r) => process.exit(r.ok ? 0 : 1))"]
+      test: ['CMD', 'bash', 'deploy/docker/ready.sh', '9104']
       interval: 10s
       timeout: 5s
       retries: 3
@@ -253,7 +270,7 @@ services:
       migrate: { condition: service_completed_successfully }
       redis: { condition: service_healthy }
     healthcheck:
-      test: ['CMD', 'node', '-e', "fetch('http://127.0.0.1:9102/readyz').then((r) => process.exit(r.ok ? 0 : 1))"]
+      test: ['CMD', 'bash', 'deploy/docker/ready.sh', '9102']
       interval: 10s
       timeout: 5s
       retries: 3
@@ -278,7 +295,7 @@ services:
       REDIS_URL_FILE: /secrets/ingest/${REDIS_MODE:-redis}-url
     volumes: ['secrets:/secrets:ro']
     networks: [edge, backend]
-    ulimits: { nofile: 65536 }
+    ulimits: *open-files
     deploy:
       resources:
         limits: { memory: 1g, pids: 100 }
@@ -286,7 +303,7 @@ services:
       mosquitto: { condition: service_healthy }
       redis: { condition: service_healthy }
     healthcheck:
-      test: ['CMD', 'node', '-e', "fetch('http://127.0.0.1:9101/readyz').then((r) => process.exit(r.ok ? 0 : 1))"]
+      test: ['CMD', 'bash', 'deploy/docker/ready.sh', '9101']
       interval: 10s
       timeout: 5s
       retries: 3
@@ -308,14 +325,14 @@ services:
       REDIS_URL_FILE: /secrets/broadcaster/${REDIS_MODE:-redis}-url
     volumes: ['secrets:/secrets:ro']
     networks: [edge, backend]
-    ulimits: { nofile: 65536 }
+    ulimits: *open-files
     deploy:
       resources:
         limits: { cpus: '1', memory: 1g, pids: 100 }
     depends_on:
       redis: { condition: service_healthy }
     healthcheck:
-      test: ['CMD', 'node', '-e', "fetch('http://127.0.0.1:9103/readyz').then((r) => process.exit(r.ok ? 0 : 1))"]
+      test: ['CMD', 'bash', 'deploy/docker/ready.sh', '9103']
       interval: 10s
       timeout: 5s
       retries: 3
@@ -353,7 +370,7 @@ services:
       migrate: { condition: service_completed_successfully }
       redis: { condition: service_healthy }
     healthcheck:
-      test: ['CMD', 'node', '-e', "fetch('http://127.0.0.1:9105/readyz').then((r) => process.exit(r.ok ? 0 : 1))"]
+      test: ['CMD', 'bash', 'deploy/docker/ready.sh', '9105']
       interval: 10s
       timeout: 5s
       retries: 3
@@ -384,7 +401,7 @@ services:
       migrate: { condition: service_completed_successfully }
       redis: { condition: service_healthy }
     healthcheck:
-      test: ['CMD', 'node', '-e', "fetch('http://127.0.0.1:9107/readyz').then((r) => process.exit(r.ok ? 0 : 1))"]
+      test: ['CMD', 'bash', 'deploy/docker/ready.sh', '9107']
       interval: 10s
       timeout: 5s
       retries: 3
@@ -419,7 +436,7 @@ services:
       migrate: { condition: service_completed_successfully }
       redis: { condition: service_healthy }
     healthcheck:
-      test: ['CMD', 'node', '-e', "fetch('http://127.0.0.1:9106/readyz').then((r) => process.exit(r.ok ? 0 : 1))"]
+      test: ['CMD', 'bash', 'deploy/docker/ready.sh', '9106']
       interval: 10s
       timeout: 5s
       retries: 3
@@ -446,7 +463,7 @@ services:
       public:
       # The address in x-trusted-proxies.
       backend: { ipv4_address: 172.31.240.2 }
-    ulimits: { nofile: 65536 }
+    ulimits: *open-files
     deploy:
       replicas: *https-replicas
       resources:
@@ -474,7 +491,7 @@ services:
     ports: ['0.0.0.0:8883:8883']
     volumes: ['caddy:/caddy:ro']
     networks: [public, backend]
-    ulimits: { nofile: 65536 }
+    ulimits: *open-files
     deploy:
       replicas: *https-replicas
       resources:
@@ -482,7 +499,7 @@ services:
     depends_on:
       mosquitto: { condition: service_healthy }
     healthcheck:
-      test: ['CMD', 'node', '-e', "net.connect(8883, '127.0.0.1', () => process.exit(0))"]
+      test: ['CMD', 'bash', '-c', ': < /dev/tcp/127.0.0.1/8883']
       interval: 10s
       timeout: 5s
       retries: 3
@@ -564,7 +581,7 @@ services:
       resources:
         limits: { cpus: '1', memory: 256m, pids: 100 }
     healthcheck:
-      test: ['CMD', 'node', '-e', "fetch('http://127.0.0.1:9108/readyz').then((r) => process.exit(r.ok ? 0 : 1))"]
+      test: ['CMD', 'bash', 'deploy/docker/ready.sh', '9108']
       interval: 30s
       timeout: 5s
       retries: 3

@@ -14,7 +14,8 @@ RUN npm run build
 ARG UWS_ARCHIVE=
 RUN if [ -n "$UWS_ARCHIVE" ]; then \
   npm install --no-save --ignore-scripts --allow-remote=all "uWebSockets.js@$UWS_ARCHIVE" && node -e "require('uWebSockets.js')"; fi
-RUN node scripts/image/build-tree.mjs /app
+# Copied files keep the modes of the clone, and no service runs as their owner.
+RUN node scripts/image/build-tree.mjs /app && chmod -R a+rX /app
 
 FROM node:24-trixie-slim
 # Remove the package managers: the container's file system is read-only. The gateway's volume takes its owner from its mount point.

@@ -23,8 +23,15 @@ const TOOLS = [
 ];
 /** The console's static files, which the API serves. */
 const SITE = 'dist/site';
-/** Non-program files in the image: the console, the migrations, the demo rules and the licence. */
-const OTHER_FILES = [SITE, 'dist/sql/functions', 'dist/sql/migrations', 'deploy/demo/rules.json', 'LICENSE'];
+/** Non-program files in the image: the console, the migrations, the demo rules, the health check and the licence. */
+const OTHER_FILES = [
+  SITE,
+  'dist/sql/functions',
+  'dist/sql/migrations',
+  'deploy/demo/rules.json',
+  'deploy/docker/ready.sh',
+  'LICENSE',
+];
 /**
  * Comments and whitespace are removed, and local variables get short names. Functions, classes and a module's own names
  * keep theirs, for stack traces. Lines stay short, so that a line number locates the code and Node can quote it in an uncaught error.

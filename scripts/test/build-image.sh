@@ -43,11 +43,17 @@ echo "cafile=/opt/node/ca-certificates.crt" > "$tree/root/.npmrc"
 buildah config --env PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin "$container"
 buildah commit --quiet --rm "$container" "$base" > /dev/null
 
+# As in a clone made with umask 027, other users cannot read the sources. The image must work nevertheless.
+context="$out/context"
+mkdir "$context"
+sed -n 's/^!//p' .dockerignore | tar -c --mode=o= --exclude=node_modules .dockerignore --files-from=- | tar -xp -C "$context"
+
 echo 'Building deploy/docker/Dockerfile with Buildah...' >&2
-if ! buildah build --pull-never --file deploy/docker/Dockerfile --tag telltale . > "$out/build.log" 2>&1; then
+if ! buildah build --pull-never --file deploy/docker/Dockerfile --tag telltale "$context" > "$out/build.log" 2>&1; then
   tail -n 40 "$out/build.log" >&2
   exit 1
 fi
+rm -rf "$context"
 buildah inspect --type image telltale > "$out/image.json"
 container="$(buildah from --pull-never telltale)"
 cp -a "$(buildah mount "$container")" "$out/rootfs"

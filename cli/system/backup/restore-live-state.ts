@@ -12,14 +12,20 @@ import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { scanTelltaleKeys } from '../../../platform/redis/scan-keys.ts';
 import type { BackupRecord } from './records.ts';
 
+/** Without its name, "docker compose stop" skips a demo that was started with --profile. */
+const STOP_THE_DEMO = ', including the demo. With Docker Compose, run "docker compose stop demo"';
+
 /** Services name their connections. The command line's own are `telltale-telltale`. */
 export async function requireStoppedServices(redis: Redis): Promise<void> {
   for (const node of redis instanceof Cluster ? redis.nodes('master') : [redis]) {
     const clients = String(await node.client('LIST')).split('\n');
     const own = clients.filter((client) => client.includes(` db=${node.options.db ?? 0} `));
     const name = /name=(telltale-(?!telltale )\S+)/.exec(own.join('\n'))?.[1];
-    if (name !== undefined)
-      throw new CommandFailure(`Telltale is running on this Redis (connection ${name}): stop all its services first`);
+    if (name === undefined) continue;
+    const advice = own.some((client) => client.includes(' name=telltale-demo')) ? STOP_THE_DEMO : '';
+    throw new CommandFailure(
+      `Telltale is running on this Redis (connection ${name}): stop all its services first${advice}`,
+    );
   }
 }
 

@@ -5,6 +5,7 @@ import { Command } from 'commander';
 import { hashForMosquitto } from '../../../platform/crypto/mosquitto-password.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { PASSWORD_FILE, writeBrokerLoginFiles } from '../../../services/broker-logins/write-logins.ts';
+import { requireReadableMounts } from './mounted-files.ts';
 import { chownIfRoot, createMissingSecretFiles, CONTAINER_UIDS } from './secret-files.ts';
 
 const STANDALONE = 'redis';
@@ -77,6 +78,7 @@ interface InitOptions {
   readonly redisMode: string;
   readonly profiles: string;
   readonly httpsDomain: string;
+  readonly mounted?: string;
 }
 
 async function createPrivateFolder(path: string, reader: keyof typeof VOLUME_OWNERS): Promise<void> {
@@ -90,7 +92,7 @@ async function createPrivateFolder(path: string, reader: keyof typeof VOLUME_OWN
  * services run.
  */
 export async function initComposeInstallation(args: readonly string[]): Promise<string> {
-  const { secrets, logins, own, redisMode, profiles, httpsDomain } = new Command('init')
+  const { secrets, logins, own, redisMode, profiles, httpsDomain, mounted } = new Command('init')
     .description('Creates the missing secrets of a Docker Compose installation; existing ones are not changed.')
     .requiredOption('--secrets <folder>', 'root folder of the per-service secrets')
     .requiredOption('--logins <folder>', 'folder where Mosquitto reads its files "passwords" and "acl"')
@@ -98,6 +100,10 @@ export async function initComposeInstallation(args: readonly string[]): Promise<
     .option('--redis-mode <mode>', 'REDIS_MODE: redis or redis-cluster', 'redis')
     .option('--profiles <profiles>', 'COMPOSE_PROFILES: the enabled Compose profiles', '')
     .option('--https-domain <name>', 'HTTPS_DOMAIN: the public host name', '')
+    .option(
+      '--mounted <folder>',
+      'the files of deploy that the containers mount, which every user must be able to read',
+    )
     .parse(args, { from: 'user' })
     .opts<InitOptions>();
   if (httpsDomain !== '' && !HOST_NAME.test(httpsDomain)) {
@@ -105,6 +111,7 @@ export async function initComposeInstallation(args: readonly string[]): Promise<
       `HTTPS_DOMAIN is "${httpsDomain}". Write one lowercase DNS name into .env, without https:// or a port, such as telltale.example.org.`,
     );
   }
+  if (mounted !== undefined) await requireReadableMounts(mounted);
   const created = await createMissingSecretFiles(secrets);
   await enforceRedisMode(secrets, { mode: redisMode, profiles });
   for (const each of own) {

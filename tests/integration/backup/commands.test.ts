@@ -12,6 +12,7 @@ import { HealthMonitor } from '../../../control/system/health/monitor.ts';
 import { describeFinding } from '../../../core/health/describe-finding.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { initOrVerifyShardCount } from '../../../platform/redis/check-redis.ts';
+import { connectionNameOf } from '../../../platform/redis/connection-name.ts';
 import { openRedis } from '../../../platform/redis/open-redis.ts';
 import { compiledProgramPath } from '../../../runtime/settings/compiled.ts';
 import { findPlatformPorts } from '../../support/platform-ports.ts';
@@ -63,6 +64,13 @@ async function openInstallation() {
     },
   };
 }
+
+test('a restore names the demo if that still runs', async () => {
+  await using site = await openInstallation();
+  const archive = await site.backUp();
+  await site.redis.client('SETNAME', connectionNameOf('demo-requests'));
+  await fails(site.telltale('restore', archive, '--yes'), /including the demo.*docker compose stop demo/);
+});
 
 test('a restore changes nothing until the archive is sound and the user agrees, and can be repeated after a failure', async () => {
   await using site = await openInstallation();

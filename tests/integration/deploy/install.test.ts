@@ -1,12 +1,14 @@
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
-import { chown, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { execFile, spawnSync } from 'node:child_process';
+import { chown, cp, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { promisify } from 'node:util';
 import { Redis } from 'ioredis';
 import pg from 'pg';
+import { Registry } from 'prom-client';
+import { AdminServer } from '../../../platform/http/admin-server.ts';
 import { migrate } from '../../../platform/postgres/migrate.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis, waitForRedis } from '../../../platform/redis/open-redis.ts';
@@ -23,6 +25,7 @@ import { configurations } from '../../../services/configurations.ts';
 import { loadComposeFile, loadOverriddenComposeFile } from '../../support/compose-file.ts';
 import { endWithTests } from '../../support/end-with-tests.ts';
 import { eventually } from '../../support/eventually.ts';
+import { findProgram } from '../../support/other-programs.ts';
 
 const run = promisify(execFile);
 const START_MS = 10_000;
@@ -33,20 +36,37 @@ const IMAGE_EXTENSIONS = ['postgis', 'postgis_topology', 'fuzzystrmatch', 'postg
 
 let folder: string;
 let secrets: string;
+let clone: string;
 
 before(async () => {
   folder = await mkdtemp(join(tmpdir(), 'telltale-install-'));
   secrets = join(folder, 'secrets');
+  clone = await mkdtemp(join(tmpdir(), 'telltale-clone-'));
+  await cloneDeploy(clone, 'o+rX');
   // Once as the container does it, which is a process; the rest is the same without one.
   const { stdout } = await run(process.execPath, commandOf({}, folder));
   assert.match(stdout, /^Created redis\/password, .*\.\n$/);
 });
-after(() => rm(folder, { recursive: true, force: true }));
+after(async () => {
+  for (const each of [folder, clone]) await rm(each, { recursive: true, force: true });
+});
+
+/** Copies what init mounts from deploy, and sets its modes. */
+async function cloneDeploy(to: string, modes: string): Promise<void> {
+  for (const mount of loadComposeFile().services['init']?.volumes ?? []) {
+    const [source = '', target = ''] = mount.split(':');
+    if (source.startsWith('./')) await cp(source, join(to, target), { recursive: true });
+  }
+  await run('chmod', ['-R', modes, join(to, 'deploy')]);
+}
 
 /** Of the service, with the folders that it mounts in ours. */
 function commandOf(variables: Readonly<Record<string, string>>, at: string): readonly string[] {
   const command = loadComposeFile(variables).services['init']?.command ?? [];
-  return command.slice(1).map((each) => each.replace(/(^|[=:])\/(secrets|logins|volumes)/, `$1${at}/$2`));
+  return command
+    .slice(1)
+    .map((each) => each.replace(/(^|[=:])\/(secrets|logins|volumes)/, `$1${at}/$2`))
+    .map((each) => each.replace('=/deploy', `=${clone}/deploy`));
 }
 
 function init(variables: Readonly<Record<string, string>> = {}, at = folder): Promise<string> {
@@ -136,6 +156,31 @@ test('init refuses an HTTPS_DOMAIN that is not one host name', async () => {
     await assert.rejects(init({ HTTPS_DOMAIN: name }), /HTTPS_DOMAIN is ".+"\. Write one lowercase DNS name/, name);
   await init({ HTTPS_DOMAIN: 'alerts.xn--mxico-bsa.example' });
 });
+
+test('init refuses a clone whose files the containers cannot read, and the command that it names repairs that', async () => {
+  for (const [modes, path] of [
+    ['o-r', 'docker/postgres-roles.sh'],
+    ['o-x', 'prometheus/rules'],
+    ['-R o=', 'docker'],
+  ] as const) {
+    await run('sh', ['-c', `chmod ${modes} deploy/${path}`], { cwd: clone });
+    const message = await init().catch(String);
+    assert.match(message, new RegExp(`cannot read deploy/${path}, `));
+    await run('sh', ['-c', /"(chmod .+)"/.exec(message)?.[1] ?? 'false'], { cwd: clone });
+    await init();
+  }
+});
+
+test(
+  'init accepts a password that only Prometheus can read',
+  { skip: process.getuid?.() !== 0 && 'needs root' },
+  async () => {
+    const path = join(clone, 'deploy/prometheus/password');
+    await writeFile(path, 'secret', { mode: 0o600 });
+    await chown(path, 65534, 0);
+    await init();
+  },
+);
 
 test('no start leaves the Redis that has the data, and none is without the nodes that it needs', async () => {
   const at = join(folder, 'other');
@@ -298,6 +343,29 @@ test('the health check of Redis tells one that loads its file from one that does
   } finally {
     await again.stop(STOP_MS);
   }
+});
+
+test('the health check of a service passes only while it is ready, and says why it fails', async () => {
+  const port = await findFreePort();
+  const [, program = '', script = ''] = loadComposeFile().services['worker']?.healthcheck?.test ?? [];
+  // Without a PATH, the script can start no other program.
+  const args = (env = {}) => [[script, String(port)], { env: { PATH: '', ...env } }] as const;
+  const path = findProgram(program) ?? assert.fail(`${program} is not installed`);
+  let reasons: string[] = [];
+  const server = new AdminServer({ host: '127.0.0.1', port, registry: new Registry(), unready: () => reasons });
+  await server.listen();
+  try {
+    assert.equal((await run(path, ...args())).stdout, 'ready\n');
+    reasons = ['redis', 'postgres'];
+    await assert.rejects(run(path, ...args()), { code: 1, stdout: 'redis\npostgres\n' });
+    // The server hangs while this process waits, but the kernel still accepts the connection.
+    reasons = [];
+    const { status, stdout } = spawnSync(path, ...args({ PATIENCE_S: '0.1' }));
+    assert.deepEqual([status, String(stdout)], [1, 'no answer within 0.1 s\n']);
+  } finally {
+    await server.close();
+  }
+  await assert.rejects(run(path, ...args()), { code: 1, stderr: /refused/ });
 });
 
 test('six nodes become a cluster with a replica for each master, once', async () => {

@@ -1,9 +1,12 @@
 import assert from 'node:assert/strict';
 import { constants, readdir, readFile, readlink, stat } from 'node:fs/promises';
-import { join, resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { connectAsync } from 'mqtt';
 import { z } from 'zod';
+import { createProgram } from '../../../cli/program.ts';
+import { runCommandLine } from '../../../cli/run-command-line.ts';
+import { openBackupStores } from '../../../runtime/backup-stores.ts';
 import { VERSION } from '../../../platform/version.ts';
 import { KEY_ROTATION_PATH } from '../../../contracts/protocol/http-signature.ts';
 import { ENROLMENT_PATH } from '../../../contracts/protocol/possession.ts';
@@ -13,6 +16,9 @@ import { SERVICE_NAMES, SERVICES, type ServiceName } from '../../../contracts/se
 import { sumMetric } from '../../../runtime/terminal/read-metrics.ts';
 import { says } from '../../../testbed/browser/console-browser.ts';
 import { Authenticator } from '../../support/authenticator.ts';
+import { archiveOf, createScratchFolder } from '../../support/backups.ts';
+import { runHere } from '../../support/command-line.ts';
+import { ApiClient } from '../../support/compat/api-client.ts';
 import { press, textOf, type } from '../../support/console-browser.ts';
 import { openComposeProject, type ComposeProject } from '../../support/containers/compose-project.ts';
 import { BUILT_IMAGE, loadTelltaleImage } from '../../support/containers/images.ts';
@@ -20,7 +26,9 @@ import { DEADLINE_MS } from '../../support/containers/networks.ts';
 import { PublishedPorts } from '../../support/containers/published-ports.ts';
 import { withExtraField, withField } from '../../support/edit-request.ts';
 import { eventually } from '../../support/eventually.ts';
+import { npmStart } from '../../support/npm-start.ts';
 import { findProgram } from '../../support/other-programs.ts';
+import { findPlatformPorts } from '../../support/platform-ports.ts';
 import { encodeRequest, openConnection, RawConnection, type RawRequest } from '../../../testbed/protocol/raw-http.ts';
 import { ENVELOPE_KINDS, partsOf } from '../../support/sealed-envelopes.ts';
 import { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
@@ -34,6 +42,8 @@ const LARGEST_DIST_BYTES = 5 * MIB;
 /** Caddy issues certificates for this top-level domain itself, and never asks an ACME server. */
 const DOMAIN = 'telltale.internal';
 const ORIGIN = `https://${DOMAIN}`;
+const PASSPHRASE = 'kept in another building';
+const ADMIN = { email: 'ana@example.org', password: 'a long walk by the sea' };
 
 const skip =
   (BUILT_IMAGE === undefined || ['docker-compose', 'caddy'].some((name) => findProgram(name) === undefined)) &&
@@ -218,7 +228,7 @@ describe('the image under Docker Compose', { skip }, () => {
 
   test('HTTPS_DOMAIN adds TLS to the running installation, which keeps its ports and its data', async () => {
     await assert.rejects(project.published(443));
-    await project.up({ HTTPS_DOMAIN: DOMAIN, BACKUP_PASSPHRASE: 'kept in another building' });
+    await project.up({ HTTPS_DOMAIN: DOMAIN, BACKUP_PASSPHRASE: PASSPHRASE });
     await outside.trustLocalCa();
     const { signer, apiKey } = stations[0]!;
     await eventually(async () => {
@@ -371,19 +381,80 @@ describe('the image under Docker Compose', { skip }, () => {
     const [token, data] = [await issueToken(), await describeData()];
     await project.destroy('backups');
 
-    const archive = await project.run('backup', ['ls', '/backups']);
-    const manual = (await readFile('docs/backup.md', 'utf8')).replaceAll('<archive>', archive);
-    const commands = [...manual.matchAll(/^docker compose run --rm (\w+) (.+ restore .+)$/gm)];
-    assert.equal(commands.length, 2);
-    for (const [, name = '', command = ''] of commands) {
-      for (const dependency of Object.keys(project.model.services[name]!.depends_on)) await project.start(dependency);
-      await project.run(name, command.split(' '));
-    }
-    await project.up();
+    await restoreAsInManual();
     assert.equal(await describeData(), data);
     using _subscriber = await outside.subscribe(`ws://127.0.0.1:${SERVICES.broadcaster.port}/ws/alerts`, token);
   });
+
+  test('an installation of npm start moves in with its password, second factor, token and device key', async () => {
+    await project.destroy();
+    await using scratch = await createScratchFolder();
+    const [station] = stations;
+    const old = await backUpEmbedded(scratch.path, station!.signer);
+    const mount = { type: 'bind', source: old.archive, target: '/archive', read_only: true } as const;
+    const target = `/volumes/backups/${basename(old.archive)}`;
+    await project.run('init', ['install', '-o', '10005', '-m', '600', '/archive', target], [mount]);
+    await restoreAsInManual();
+
+    const post = (url: string, body: object) =>
+      outside.fetch(url, {
+        method: 'POST',
+        headers: { 'content-type': 'application/json' },
+        body: JSON.stringify(body),
+      });
+    const sessions = `http://127.0.0.1:${SERVICES.api.port}/v1/sessions`;
+    const half = await post(sessions, { method: 'password', ...ADMIN });
+    const { challenge } = z.object({ challenge: z.string() }).parse(await half.json());
+    const session = await post(sessions, { method: 'code', challenge, code: old.authenticator.nextCode() });
+    assert.ok(session.ok, await session.text());
+    using _subscriber = await outside.subscribe(`ws://127.0.0.1:${SERVICES.broadcaster.port}/ws/alerts`, old.token);
+    // A restore refuses the nonces that the old installation might have accepted, which follow the device's clock.
+    await eventually(async () => {
+      const nonce = Math.floor(Date.now() / 1000) * 2 ** 20;
+      const { body, fields } = station!.signer.request({ apiKey: old.apiKey, nonce });
+      const init = { method: 'POST', headers: Object.fromEntries(fields), body };
+      const response = await outside.fetch('http://127.0.0.1:8080/v1/telemetry', init);
+      assert.equal(response.status, 202, await response.text());
+    }, DEADLINE_MS);
+  });
 });
+
+/** Sets up an installation of `npm start`, stops it, and backs it up. */
+async function backUpEmbedded(folder: string, device: SignedDevice) {
+  const ports = await findPlatformPorts();
+  const settings = { ...ports, TELLTALE_DEV_DIR: join(folder, 'data'), TELLTALE_BACKUP_PASSPHRASE: PASSPHRASE };
+  await using started = await npmStart(['--no-sim', '--small'], settings);
+  const first = await new ApiClient(`http://127.0.0.1:${ports['TELLTALE_API_PORT']}`).signInByLink(started.output());
+  await first.call('POST', '/accounts', { handle: 'ana', name: 'Ana', email: ADMIN.email, role: 'admin', zones: null });
+  const { code } = await first.call('POST', '/accounts/ana/links');
+  const admin = await first.signIn({ method: 'link', code });
+  await admin.call('PUT', '/me/password', { password: ADMIN.password });
+  const { secret } = await admin.call<{ secret: string }>('POST', '/me/second-factor');
+  const authenticator = new Authenticator(secret);
+  await admin.call('PUT', '/me/second-factor', { code: authenticator.code() });
+  const { token } = await admin.call<{ token: string }>('POST', '/sessions/alerts-token');
+  const { api_key: apiKey } = await admin.call<{ api_key: string }>('POST', '/devices', {
+    id: device.id,
+    public_key: Buffer.from(device.key().publicKey).toString('base64url'),
+  });
+  await started.stop();
+  const args = ['backup', join(folder, 'move'), '--json'];
+  const archive = await archiveOf(runHere((io) => runCommandLine(args, io, createProgram(openBackupStores)), settings));
+  return { archive, authenticator, token, apiKey };
+}
+
+/** Restores the only archive of the backup folder into empty volumes, and starts. */
+async function restoreAsInManual(): Promise<void> {
+  const archive = await project.run('backup', ['ls', '/backups']);
+  const manual = (await readFile('docs/backup.md', 'utf8')).replaceAll('<archive>', archive);
+  const commands = [...manual.matchAll(/^docker compose run --rm (\w+) (.+ restore .+)$/gm)];
+  assert.equal(commands.length, 2);
+  for (const [, name = '', command = ''] of commands) {
+    for (const dependency of Object.keys(project.model.services[name]!.depends_on)) await project.start(dependency);
+    await project.run(name, command.split(' '));
+  }
+  await project.up({ BACKUP_PASSPHRASE: PASSPHRASE });
+}
 
 /** Each station posts on one TLS connection: 20 s of quiet ground at once, then an M6.5 in real time. */
 async function shakeUntil(isWarned: () => boolean): Promise<void> {

@@ -85,7 +85,7 @@ export class ComposeProject implements AsyncDisposable {
   }
 
   /** Like `docker compose down -v`, except for one volume that stands in for a folder of the host. */
-  async destroy(keptVolume: string): Promise<void> {
+  async destroy(keptVolume?: string): Promise<void> {
     for (const name of [...this.running.keys()].reverse()) await this.stop(name);
     this.#started.clear();
     const volumes = join(this.#folder, 'volumes');
@@ -140,10 +140,6 @@ export class ComposeProject implements AsyncDisposable {
   }
 
   async #isHealthy(name: string, check: readonly string[]): Promise<boolean> {
-    // Polling with the check itself would start Node for every attempt.
-    const port = /:(\d+)\/readyz/.exec(check.join(' '))?.[1];
-    const url = port && `http://127.0.0.1:${await this.networks.forward(name, Number(port))}/readyz`;
-    if (url && !(await fetch(url)).ok) return false;
     await this.exec(name, check);
     return true;
   }

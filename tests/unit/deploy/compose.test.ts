@@ -44,9 +44,11 @@ test('docker-compose.yml is a compose file', () => {
   const ajv = new Ajv2019({ strict: false, validateFormats: false });
   const validate = ajv.compile(withoutNames(composeSchema) as object);
   // The name of the project and limits of processes are younger than this edition of the schema.
-  const text = JSON.stringify(readComposeFile(), (key, value: unknown) =>
-    key === 'pids' ? undefined : key === 'replicas' ? Number(value) : value,
-  );
+  const text = JSON.stringify(readComposeFile(), (key, value: unknown) => {
+    if (key === 'pids') return undefined;
+    // Compose converts these after it has filled in the variables.
+    return ['replicas', 'nofile'].includes(key) ? Number(value) : value;
+  });
   const { name, ...file } = z.looseObject({ name: z.literal('telltale') }).parse(JSON.parse(text));
   assert.ok(validate(file), `${name}: ${JSON.stringify(validate.errors)}`);
   assert.ok(!validate({ services: { ingest: { imagee: 'x' } } }), 'it takes anything');
@@ -172,6 +174,15 @@ test('what lasts is started again and says how it is; what ends is not started f
   );
 });
 
+test('no health check starts Node, which takes too long on a busy machine', () => {
+  assertEach(lasting, ({ healthcheck }) => !/\bnode\b/.test(healthcheck?.test.join(' ') ?? ''));
+});
+
+test('NOFILE sets every limit on open files', () => {
+  const limits = Object.values(loadComposeFile({ NOFILE: '20000' }).services).flatMap(({ ulimits }) => ulimits ?? []);
+  assert.deepEqual(limits, Array(4).fill({ nofile: '20000' }));
+});
+
 test('the order of starting has no circle, and waits for what can come', () => {
   const ready = new Set<string>();
   for (let before = -1; ready.size > before;) {
@@ -246,6 +257,13 @@ test('every file that is mounted is there, and every volume is named', () => {
   );
 });
 
+test('init checks exactly the files that other containers mount from the clone', () => {
+  const fromClone = ({ volumes }: ComposeService) => volumes.filter((mount) => mount.startsWith('./'));
+  const others = services.flatMap(([name, service]) => (name === 'init' ? [] : fromClone(service)));
+  const expected = new Set(others.map((mount) => mount.replace(/^\.([^:]+):.*/, '.$1:$1:ro')));
+  assert.deepEqual(new Set(fromClone(compose.services['init']!)), expected);
+});
+
 test('every program that a container starts is in the image', () => {
   const builder = readFileSync('scripts/image/build-tree.mjs', 'utf8');
   const programs = services.flatMap(([, { command = [] }]) => command.join(' ').match(/dist\/[\w/-]+\.js/g) ?? []);
@@ -306,10 +324,7 @@ test('Prometheus scrapes the admin port of everything of ours that lasts', () =>
   const ours = lasting.filter(
     ([name, { image }]) => image.startsWith('telltale:') && !['backup', 'demo', 'gateway', 'mqtt-tls'].includes(name),
   );
-  const ports = ours.map(([name, { healthcheck }]) => {
-    const [, port = ''] = /127\.0\.0\.1:(\d+)\/readyz/.exec(healthcheck?.test.join(' ') ?? '') ?? [];
-    return `${name}:${port}`;
-  });
+  const ports = ours.map(([name, { healthcheck }]) => `${name}:${healthcheck?.test.at(-1) ?? ''}`);
   assert.deepEqual(targets.sort(), [...ports, 'localhost:9090'].sort());
 });
 
