@@ -77,6 +77,7 @@ bool Telltale::begin(const String &url, const String &device, const String &toke
     return refuse("an http URL needs a WiFiClient, not a WiFiClientSecure. Change the client or the URL.");
   }
   board.network = &network;
+  board.stopsItself = security == Security::Tls;
   board.client = &client;
   board.device = device;
   enrolmentToken = token;

@@ -3,6 +3,7 @@
 
 WiFiClient network;
 Telltale telltale(network);
+unsigned long wifiWaitStartMs = 0;
 
 void setup() {
   Serial.begin(115200);
@@ -11,6 +12,13 @@ void setup() {
 }
 
 void loop() {
+  // After some Wi-Fi errors, the ESP32 stops reconnecting.
+  if (WiFi.isConnected()) wifiWaitStartMs = millis();
+  if (millis() - wifiWaitStartMs >= 60000) {
+    WiFi.reconnect();
+    wifiWaitStartMs = millis();
+  }
+
   float reading = 21.5; // Read your sensor here.
   telltale.add("temperature", reading, "Cel");
   delay(10000);

@@ -1,4 +1,4 @@
-// Every kind of argument, in temporary strings, with a Client of unknown type, and with begin before the radio is on.
+// Every kind of argument, in temporary strings, with a Client of unknown type, and with begin and add before the radio is on.
 #include <Telltale.h>
 #include <WiFi.h>
 
@@ -7,6 +7,7 @@ WiFiClient network;
 void setup() {
   Telltale telltale(static_cast<Client &>(network));
   telltale.begin(String("http://192.168.1.5:8080"), String("kitchen"), String("te_..."));
+  telltale.add("early", 1);
   WiFi.begin("my-network", "my-password");
 
   char name[16];

@@ -13,7 +13,7 @@ const ARDUINO = '/usr/share/arduino/hardware/arduino/avr/cores/arduino';
 const SHIMS = {
   'esp32.h': [
     ...['avr/eeprom', 'avr/interrupt', 'avr/io', 'avr/pgmspace', 'util/delay'],
-    ...['bootloader_random', 'esp_attr', 'esp_random', 'esp_sleep', 'esp_timer', 'esp_wifi'],
+    ...['bootloader_random', 'esp_attr', 'esp_netif', 'esp_random', 'esp_sleep', 'esp_timer', 'esp_wifi'],
   ],
   // Arduino.h includes pins_arduino.h last.
   'peripherals.h': ['pins_arduino', 'Preferences', 'WiFi', 'WiFiClientSecure'],

@@ -24,6 +24,7 @@ alignas(4096) uint8_t stack[1 << 20];
 uint8_t *stackTop;
 uint64_t rtcUs;
 uint64_t bootRtcUs;
+bool isNetworkStackOn;
 bool isWifiOn;
 bool isNoiseOn;
 
@@ -114,6 +115,11 @@ void bootloader_random_enable() {
 
 void bootloader_random_disable() { isNoiseOn = false; }
 
+int esp_netif_init() {
+  isNetworkStackOn = true;
+  return ESP_OK;
+}
+
 int esp_wifi_get_mode(wifi_mode_t *mode) {
   *mode = isWifiOn ? WIFI_MODE_STA : WIFI_MODE_NULL;
   return ESP_OK;
@@ -123,12 +129,18 @@ size_t SerialPort::write(uint8_t character) { return putchar(character) != EOF; 
 
 void WiFiClass::begin(const char *, const char *) {
   if (isNoiseOn) abort();
+  esp_netif_init();
   isWifiOn = true;
 }
 
+bool WiFiClass::isConnected() { return isAllowed("wifi"); }
+bool WiFiClass::reconnect() { return isAllowed("reconnect"); }
+
 int WiFiClient::connect(const char *, uint16_t port) {
-  stop();
-  if (!isAllowed("connect")) return 0;
+  // lwIP aborts with "Invalid mbox".
+  if (!isNetworkStackOn) abort();
+  WiFiClient::stop();
+  if (!isWifiOn || !isAllowed("connect")) return 0;
   const sockaddr_in address = {AF_INET, htons(port), {htonl(INADDR_LOOPBACK)}, {}};
   const int isOn = 1;
   socket.fd = ::socket(AF_INET, SOCK_STREAM, 0);
@@ -177,7 +189,15 @@ void WiFiClient::stop() {
   isSilent = false;
 }
 
+// In core 2, a second call closes descriptor 0, whatever file that is. Here it is the line to the test, so the sketch ends.
+void WiFiClientSecure::stop() {
+  if (isStopped) close(0);
+  isStopped = true;
+  WiFiClient::stop();
+}
+
 int WiFiClientSecure::connect(const char *host, uint16_t port) {
+  isStopped = false;
   if (!WiFiClient::connect(host, port)) return 0;
   mbedtls_ssl_free(&tls);
   mbedtls_ssl_config_free(&config);

@@ -29,6 +29,7 @@ int64_t esp_timer_get_time();
 void esp_fill_random(void *output, size_t length);
 void bootloader_random_enable();
 void bootloader_random_disable();
+int esp_netif_init();
 int esp_wifi_get_mode(wifi_mode_t *mode);
 void esp_deep_sleep(uint64_t durationUs);
 }

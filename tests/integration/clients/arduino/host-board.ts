@@ -27,6 +27,10 @@ const ANSWERS = { delivered: 'y', lost: 'n', silent: 's' };
 export class HostBoard implements AsyncDisposable {
   settings: SketchSettings;
   canConnect: () => boolean = () => true;
+  /** Wi-Fi that is lost stays so until the sketch reconnects, as after an error that the core does not retry. */
+  wifi: 'connected' | 'lost' | 'out-of-range' = 'connected';
+  /** When the sketch called WiFi.reconnect. */
+  readonly reconnectsMs: number[] = [];
   fateOf: (path: string) => ReplyFate = () => 'delivered';
   /** Every value that the sketch has read, with the true time. */
   readonly measured: { readonly timeMs: number; readonly value: number }[] = [];
@@ -116,7 +120,13 @@ export class HostBoard implements AsyncDisposable {
 
   /** Returns the answer, or undefined to reset the board. */
   #handle(event: string, argument: string, value: number): string | undefined {
-    if (event === 'connect') return this.canConnect() ? 'y' : 'n';
+    if (event === 'connect') return this.wifi === 'connected' && this.canConnect() ? 'y' : 'n';
+    if (event === 'wifi') return this.wifi === 'connected' ? 'y' : 'n';
+    if (event === 'reconnect') {
+      this.reconnectsMs.push(Date.now());
+      if (this.wifi === 'lost') this.wifi = 'connected';
+      return 'y';
+    }
     if (event === 'sensor') {
       this.measured.push({ timeMs: Date.now(), value });
       return String(value);

@@ -16,6 +16,8 @@ extern SerialPort Serial;
 
 struct WiFiClass {
   void begin(const char *name, const char *password);
+  bool isConnected();
+  bool reconnect();
 };
 extern WiFiClass WiFi;
 
@@ -53,12 +55,14 @@ class WiFiClientSecure : public WiFiClient {
 public:
   void setCACert(const char *pem) { authority = pem; }
   int connect(const char *host, uint16_t port) override;
+  void stop() override;
 
 private:
   int transmit(const uint8_t *data, size_t length) override { return mbedtls_ssl_write(&tls, data, length); }
   int receive(uint8_t *data, size_t capacity) override { return mbedtls_ssl_read(&tls, data, capacity); }
 
   const char *authority = "";
+  bool isStopped = false;
   mbedtls_ssl_context tls = {};
   mbedtls_ssl_config config = {};
   mbedtls_x509_crt certificate = {};

@@ -146,6 +146,23 @@ for (const sketch of ['thermometer', 'secureThermometer'] as const) {
     await board.measure(8);
     await assertStored(board);
   });
+
+  test(`${sketch} reconnects to Wi-Fi after the core has given up, at most once a minute`, async () => {
+    await using board = await openBoard(sketch);
+    await board.measure(...count(8));
+    board.wifi = 'out-of-range';
+    const lostMs = Date.now() - LOOP_MS;
+    await board.measure(...count(14));
+    board.wifi = 'lost';
+    await board.measure(...count(14));
+    await assertStored(board);
+    const timesMs = [lostMs, ...board.reconnectsMs];
+    const gapsMs = board.reconnectsMs.map((timeMs, index) => timeMs - timesMs[index]!);
+    assert.deepEqual(
+      gapsMs.map((ms) => Math.floor(ms / 60_000)),
+      [1, 1, 1],
+    );
+  });
 }
 
 test('an outage takes a tenth of the time at most, and is printed once', async () => {
@@ -238,6 +255,7 @@ test('every kind of value and temporary strings arrive intact, and each bad read
   const rows = await stored(board);
   const values = new Map(rows.map(({ metric, unit, valueBits }) => [metric, [valueOf(valueBits), unit]]));
   const expected = {
+    early: [1, null],
     probe0: [0, 'Cel'],
     probe1: [1, 'Cel'],
     float: [21.3, 'Cel'],

@@ -2,6 +2,7 @@
 
 #include <Preferences.h>
 #include <bootloader_random.h>
+#include <esp_netif.h>
 #include <esp_random.h>
 #include <esp_wifi.h>
 
@@ -76,13 +77,21 @@ int readStream(void *context, uint8_t *data, size_t capacity, uint32_t timeoutMs
   return network.read(data, capacity);
 }
 
-void closeStream(void *context) { boardOf(context).network->stop(); }
+void closeStream(void *context) {
+  Board &board = boardOf(context);
+  // WiFiClientSecure stops itself after an error. In core 2, a second stop closes descriptor 0, which can be a file of the sketch.
+  if (board.stopsItself && !board.network->connected()) return;
+  board.network->stop();
+}
 
 void logMessage(void *, const char *message) { logFromCore(message); }
 
 } // namespace
 
 bool startClient(Board &board, const char *token) {
+  // Opening a socket aborts until the network stack runs, and a sketch may start Wi-Fi later or not at all.
+  esp_netif_init();
+
   Preferences storage;
   const bool hasKey = storage.begin(STORAGE) && storage.isKey(IDENTITY_KEY);
   const String owner = hasKey ? storage.getString(DEVICE_KEY) : String();

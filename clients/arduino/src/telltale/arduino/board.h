@@ -12,6 +12,7 @@ namespace telltale_arduino {
 struct Board {
   telltale_client *client;
   Client *network;
+  bool stopsItself; // whether `network` has already released a connection that is broken
   telltale_server server;
   String device;
   bool hasConnected; // whether the last attempt to connect succeeded
