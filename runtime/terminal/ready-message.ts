@@ -19,7 +19,8 @@ export function formatReadyMessage(
   const onLan = (url: string): string => url.replace('//127.0.0.1:', `//${lanHost ?? '127.0.0.1'}:`);
   const broker = settings.MQTT_URL === undefined && mqttUrl !== undefined ? onLan(mqttUrl) : mqttUrl;
   const admin = Object.values(settings.services).map(({ adminPort }) => `http://127.0.0.1:${adminPort}/metrics`);
-  const shownFolder = relative(process.cwd(), folder).startsWith('..') ? folder : relative(process.cwd(), folder);
+  const fromHere = relative(process.cwd(), folder);
+  const shownFolder = fromHere === '' || fromHere.startsWith('..') ? folder : fromHere;
   const { anonymous, tokens } = run.access;
   const residents = {
     on: run.publicPage.url,

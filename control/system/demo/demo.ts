@@ -65,6 +65,6 @@ async function commandSimulator(
   if (listeners > 0 || (redis.isCluster && (await redis.exists(redisKeys.demo)) === 1)) return successResult(undefined);
   return errorOutcome(
     'not-found',
-    'the demo is not running: start it with "telltale start --demo" or "docker compose --profile demo up -d"',
+    'the demo is not running: start it with "telltale start --demo", or with COMPOSE_PROFILES=demo in the .env of Docker Compose',
   );
 }
