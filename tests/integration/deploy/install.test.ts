@@ -352,7 +352,13 @@ test('the health check of a service passes only while it is ready, and says why 
   const args = (env = {}) => [[script, String(port)], { env: { PATH: '', ...env } }] as const;
   const path = findProgram(program) ?? assert.fail(`${program} is not installed`);
   let reasons: string[] = [];
-  const server = new AdminServer({ host: '127.0.0.1', port, registry: new Registry(), unready: () => reasons });
+  const server = new AdminServer({
+    host: '127.0.0.1',
+    port,
+    setting: 'TELLTALE_WORKER_ADMIN_PORT',
+    registry: new Registry(),
+    unready: () => reasons,
+  });
   await server.listen();
   try {
     assert.equal((await run(path, ...args())).stdout, 'ready\n');

@@ -1,4 +1,5 @@
-// Every kind of argument, in temporary strings, with a Client of unknown type, and with begin and add before the radio is on.
+// Every kind of argument, in temporary strings, with a Client of unknown type, and with begin and add before the radio
+// is on.
 #include <Telltale.h>
 #include <WiFi.h>
 

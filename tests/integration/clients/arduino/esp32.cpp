@@ -189,7 +189,8 @@ void WiFiClient::stop() {
   isSilent = false;
 }
 
-// In core 2, a second call closes descriptor 0, whatever file that is. Here it is the line to the test, so the sketch ends.
+// In core 2, a second call closes descriptor 0, whatever file that is. Here it is the line to the test, so the sketch
+// ends.
 void WiFiClientSecure::stop() {
   if (isStopped) close(0);
   isStopped = true;

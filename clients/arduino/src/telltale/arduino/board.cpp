@@ -79,7 +79,8 @@ int readStream(void *context, uint8_t *data, size_t capacity, uint32_t timeoutMs
 
 void closeStream(void *context) {
   Board &board = boardOf(context);
-  // WiFiClientSecure stops itself after an error. In core 2, a second stop closes descriptor 0, which can be a file of the sketch.
+  // WiFiClientSecure stops itself after an error. In core 2, a second stop closes descriptor 0, which can be a file of
+  // the sketch.
   if (board.stopsItself && !board.network->connected()) return;
   board.network->stop();
 }
