@@ -342,7 +342,9 @@ test('a schedule with a site reports only on it, needs a finished upgrade, and b
 });
 
 test('a report that was built before an edit is built again', async () => {
-  await using site = await openSchedule();
+  // Early on a Monday, last week's report is not due yet, so the schedule is in a zone where it is daytime now.
+  const daytimeZones = ['Asia/Tokyo', 'Europe/London', 'America/Chicago'];
+  await using site = await openSchedule({ time_zone: daytimeZones[Math.floor(new Date().getUTCHours() / 8)] });
   const connect = site.database.connect.bind(site.database);
   // The build's first transaction is the one that queues its emails.
   let edit: Promise<unknown> | undefined;
