@@ -1244,6 +1244,7 @@ class Device:
                 causes = {index: errors[0]["detail"] for index in range(len(readings))}
             for index, cause in causes.items():
                 name = readings[index][2].split('"')[3]
-                self._warn(f"dropped a reading of {name}: {cause}", name)
+                reason = cause[len(name) + 2 :] if cause.startswith(name + ": ") else cause
+                self._warn(f"dropped a reading of {name}: {reason}", name)
             readings = [each for index, each in enumerate(readings) if index not in causes]
         return is_complete

@@ -262,7 +262,7 @@ for n in range(2, 40):
     );
     const [, nan, none, unknownUnit, otherUnit, ...others] = device.log;
     assert.match(`${nan} ${none}`, /b: nan is not a value.+b: None is not a value/);
-    assert.match(unknownUnit ?? '', /dropped a reading of c: .*Cel\b/);
+    assert.match(unknownUnit ?? '', /dropped a reading of c: "[^"]+" is not .*Cel\b/);
     assert.match(otherUnit ?? '', /dropped a reading of a: a is stored in m but was sent in s/);
     assert.deepEqual(others, []);
     for (const [call, error] of [
