@@ -6,7 +6,7 @@ import { MIN_WARNING_INTENSITY } from '../seismology/intensity.ts';
 import { MIN_SHAKING_S, shakingEndsMs } from '../seismology/shaking-duration.ts';
 import { expectedFootprints, maxIntensityInArea, type WarningHistory } from '../seismology/shaking.ts';
 import type { Earthquake } from './earthquake.ts';
-import { EMPTY_HISTORY, extendHistory, MAGNITUDE_JUMP, MAX_REACHED } from './history.ts';
+import { EMPTY_HISTORY, extendHistory, MAGNITUDE_JUMP, MAX_REACHED, SETTLING_MS } from './history.ts';
 
 /** A point, a cell or a zone. It gets the highest intensity, earliest arrival and latest end of any of its points. */
 export interface WarnedArea {
@@ -55,7 +55,7 @@ export interface Exposure {
   readonly isMissed: boolean;
   /** Undefined without an origin or a place. */
   readonly countdown: Countdown | undefined;
-  /** When the main shaking should be over: the end without its margin. Once it has passed, it never moves. */
+  /** When the main shaking should be over, and the estimate has stopped growing. Once it has passed, it never moves. */
   readonly fadesMs: number;
   /** Until when the place may be shaking. */
   readonly endsMs: number;
@@ -186,11 +186,12 @@ function followEnds(
     const { at_us: atUs, time_us: timeUs, magnitude } = origin;
     const isJump = highest > 0 && (magnitude ?? 0) >= highest + MAGNITUDE_JUMP;
     if (index > first && !isJump && atUs / 1000 >= endsMs) continue;
+    const settlesMs = (magnitude ?? 0) > highest ? atUs / 1000 + SETTLING_MS : 0;
     highest = Math.max(highest, magnitude ?? 0);
     if (index < first) continue;
     const shakingMs = shakingEndsMs(timeUs / 1000, arrivalMs(origin), magnitude);
     endsMs = Math.max(endsMs, shakingMs, isJump ? atUs / 1000 + MIN_WARNING_MS : 0);
-    if (atUs / 1000 < fadesMs) fadesMs = Math.max(fadesMs, shakingMs - MIN_SHAKING_S * 1000);
+    if (atUs / 1000 < fadesMs) fadesMs = Math.max(fadesMs, shakingMs - MIN_SHAKING_S * 1000, settlesMs);
   }
   return { fadesMs, endsMs };
 }

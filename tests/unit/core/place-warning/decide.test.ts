@@ -4,6 +4,7 @@ import type { Transition } from '../../../../contracts/alerts/alert-transition.t
 import { toPublicEarthquakeView } from '../../../../core/alerts/public-view.ts';
 import { pointAtBearing } from '../../../../core/geo/position.ts';
 import { assess, atPoint } from '../../../../core/place-warning/assess.ts';
+import { selectWarnings } from '../../../../core/place-warning/briefing.ts';
 import {
   decide,
   DEFAULT_PREFERENCES,
@@ -194,4 +195,19 @@ test('the closing gives a lower final estimate beside the warning, and the magni
   assert.equal(closing({ low: 5.5, high: 6.1 }), `There was an earthquake (estimated M5.8) / ${estimate}`);
   for (const range of [{ low: 5.5, high: 6.2 }, undefined])
     assert.equal(closing(range), `There was an earthquake / ${estimate}`);
+});
+
+test('after strong shaking, an aftershock keeps people under cover until its estimate has stopped growing', () => {
+  const main = publish(undefined, -595, estimateOf(7, 10, -600), { alert_id: 'main' });
+  const isCoveredAt = (seconds: number, aftershock: Transition): boolean => {
+    const all = [main, aftershock].map((each) => ({ ...warningAt(seconds, each), exposure: exposureOf(each) }));
+    return selectWarnings(all, at(seconds)).length > 0;
+  };
+  const steady = sequence([3, 4.3, 10], [12, 4.3, 10]);
+  const growing = sequence([3, 4.3, 10], [12, 4.5, 10]);
+  const strong = publish(growing, 27, estimateOf(5.2, 10));
+  assert.deepEqual([warningAt(26, growing).level, warningAt(27, strong).level], [4, 5]);
+  for (let seconds = 12; seconds < 27; seconds += 1) assert.ok(isCoveredAt(seconds, growing), `after ${seconds} s`);
+  assert.ok(isCoveredAt(27, strong));
+  assert.deepEqual([warningAt(26, steady).phase, isCoveredAt(26, steady)], ['shaking', false]);
 });
