@@ -53,7 +53,7 @@ export interface PlaceWarning {
   readonly deadlineMs: number | undefined;
   /** The S wave had arrived before the warning. */
   readonly isLate: boolean;
-  /** Late and under V, so it is told without a sound or an order to take cover. Never for a routed recipient. */
+  /** Late and under V, so it is told without an order to take cover. Unless it is routed, it is also silent. */
   readonly isNews: boolean;
   /** When the warning ends or ended. */
   readonly endsMs: number;
@@ -127,8 +127,8 @@ export function decide(
   }
   const isGentle =
     announce === 'first' || announce === 'renewed' || (announce === 'withdrawal' && publishedMs < exposure.endsMs);
-  const isNews = preferences !== 'routed' && exposure.isSurelyLate && intensity < STRONG_CLASS;
-  const signal = isGentle && !isNews ? 'aware' : 'silent';
+  const isNews = exposure.isSurelyLate && intensity < STRONG_CLASS;
+  const signal = isGentle && (!isNews || preferences === 'routed') ? 'aware' : 'silent';
   const estimatedLevel = estimate && intensityClass(estimate);
   const isFinal = stage === 'over' && (end !== undefined || nowMs - publishedMs >= FINAL_MS);
   return {

@@ -160,6 +160,9 @@ export const nameOfficial = ({ magnitude, region }: OfficialListing): string =>
 export const wordOfficial = (official: OfficialListing, language: ResidentLanguage): string =>
   `${TEXTS[language].official} ${nameOfficial(official)}.`;
 
+/** What stands in for the order to take cover in a warning that is only news. */
+export const wordNewsAdvice = (language: ResidentLanguage): string => TEXTS[language].arrived;
+
 interface WarningText {
   readonly title: string;
   readonly body: string;

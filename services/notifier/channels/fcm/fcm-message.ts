@@ -58,9 +58,8 @@ export function earthquakeMessage(
   const loudChannel = isWarning ? settings.android_channel : undefined;
   // The end of a drill may have been published by a server whose clock is ahead.
   const wordedMs = isWarning ? Math.min(Date.now(), endsMs - 1) : Infinity;
-  const isNews = settings.graded_loudness && warning.isNews;
   const { title, body } = wordWarning(
-    { ...toLocalWarning(warning, undefined, official), isNews, arrivalMs, endsMs },
+    { ...toLocalWarning(warning, undefined, official), arrivalMs, endsMs },
     language,
     wordedMs,
   );

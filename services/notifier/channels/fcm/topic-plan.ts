@@ -85,8 +85,8 @@ export function batchTopics(topics: readonly TopicWarning[]): readonly TopicBatc
   const batches: TopicBatch[] = [];
   const openByText = new Map<string, TopicBatch>();
   for (const each of topics) {
-    const { announce, isResumed, loudness, level, summaryLevel, isLate, deadlineMs = 0 } = each.warning;
-    const text = [announce, isResumed, loudness, level, announce === 'closing' ? summaryLevel : isLate].join();
+    const { announce, isResumed, loudness, level, summaryLevel, isLate, isNews, deadlineMs = 0 } = each.warning;
+    const text = [announce, isResumed, isNews, loudness, level, announce === 'closing' ? summaryLevel : isLate].join();
     const open = openByText.get(text);
     const spreadMs = deadlineMs - (open?.[0].arrivalMs ?? Infinity);
     if (open !== undefined && open.length < TOPICS_PER_REQUEST && spreadMs <= MAX_ARRIVAL_SPREAD_MS) open.push(each);

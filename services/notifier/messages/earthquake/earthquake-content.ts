@@ -1,7 +1,7 @@
 /** What an earthquake's message says: a warning, a warning that came too late, or the end of the alert. */
 import { isOngoing, mayBeSentQuietly, type Loudness } from '../../../../core/place-warning/decide.ts';
 import { PUBLIC_DRILL_RULE } from '../../../../core/residents/audience.ts';
-import { wordWarning } from '../../../../core/residents/wording.ts';
+import { wordNewsAdvice, wordWarning } from '../../../../core/residents/wording.ts';
 import { MIN_WARNING_INTENSITY } from '../../../../core/seismology/intensity.ts';
 import { describeLateDetection, describeLateMessage, type AlertMessageContent } from '../alert-content.ts';
 import { ALERT_TEXTS } from '../alert-texts.ts';
@@ -185,9 +185,10 @@ const isUpdate = ({ state, shaking }: RecipientAlert, { reason }: EarthquakeCont
 const describeReason = (alert: RecipientAlert, facts: NotificationDetails, context: EarthquakeContext) =>
   isUpdate(alert, context) ? EARTHQUAKE_TEXTS[context.language].worsened : describeState(alert, facts, context);
 
-/** Taking cover is advised from intensity III at the recipient's location or, without one, anywhere. */
+/** Taking cover is advised from intensity III at the recipient's location or, without one, anywhere, unless it is news. */
 function adviceOf({ warning, places: [first] }: EarthquakeDetails, language: Language): string | undefined {
   if (!isOngoing(warning)) return undefined;
+  if (warning.isNews) return wordNewsAdvice(language);
   const { advice, beReady } = EARTHQUAKE_TEXTS[language];
   if ((warning.level ?? warning.estimatedLevel ?? Infinity) >= MIN_WARNING_INTENSITY) return advice;
   return first?.isOwn === true ? beReady : undefined;

@@ -1,5 +1,5 @@
 import { isOngoing } from '../../../../core/place-warning/decide.ts';
-import { markPurpose, toLocalWarning, wordWarning } from '../../../../core/residents/wording.ts';
+import { markPurpose, toLocalWarning, wordNewsAdvice, wordWarning } from '../../../../core/residents/wording.ts';
 import { MIN_WARNING_INTENSITY } from '../../../../core/seismology/intensity.ts';
 import type { ShortMessage, ShortWarning } from '../content-slots.ts';
 import { describeOutcome, describeWarning, isPast, type SendTime } from './describe-shaking.ts';
@@ -51,7 +51,7 @@ export function wordShortWarning(
   /** With a clock time, because the message may be read after its countdown has run out. */
   const wordLine = (place: AffectedPlace | undefined, name: string | undefined): string => {
     const { warning = overall } = place ?? {};
-    const hasRisen = isRise && place?.isOwn === true && place === earthquake.places[0];
+    const hasRisen = isRise && !warning.isNews && place?.isOwn === true && place === earthquake.places[0];
     const isDated = isPast(warning, timing);
     if (place && place !== first && !isOngoing(warning)) return describeOutcome(place, earthquake, timing) ?? '';
     if (place && isOngoing(warning) && (place === first ? warning.isLate && !hasRisen : isDated))
@@ -66,7 +66,8 @@ export function wordShortWarning(
   const wordLead = (name: string | undefined): string => wordLine(first, name);
   const lines = others.map((place) => wordLine(place, place.name));
   const footer = `${title}. ${overall.purpose === 'actual' ? disclaimer : NOTIFICATION_TEXTS[language].notRealAlert}`;
-  const advice = isOngoing(overall) ? instruction : undefined;
+  const newsAdvice = overall.isNews ? wordNewsAdvice(language) : undefined;
+  const advice = isOngoing(overall) ? (instruction ?? newsAdvice) : undefined;
   return {
     title: word(first, undefined, isRise).title,
     text: joinNonEmpty([wordLead(first?.name), advice, remark, ...lines, footer], '\n'),

@@ -73,7 +73,10 @@ export function buildEarthquakeDetails(
     )
     .map(({ name, position }) => ({ name, isOwn: false, ...warn(atPoint(position)) }));
   const ownArea = home ? atPoint(home) : inZones(zones.map(({ outline }) => outline));
-  const { warning } = warn(ownArea);
+  const whole = warn(ownArea).warning;
+  // A message has one instruction, so it is news only if it is for every place that its recipient may be in.
+  const isNews = whole.isNews && !hasMoreZones;
+  const warning = { ...whole, isNews };
   return {
     raisedMs: earthquake.raisedMs ?? earthquake.publishedMs,
     magnitude: shaking?.magnitude,
@@ -84,7 +87,9 @@ export function buildEarthquakeDetails(
     warning,
     lastEndsMs: Math.max(warning.endsMs, warn(undefined).warning.endsMs),
     surelyOverMs: Math.max(warning.endsMs, latestPossibleEndMs(earthquake, hasMoreZones ? undefined : ownArea)),
-    places: [...own, ...others].slice(0, MAX_PLACES_IN_MESSAGE),
+    places: [...own, ...others]
+      .slice(0, MAX_PLACES_IN_MESSAGE)
+      .map((place) => ({ ...place, warning: { ...place.warning, isNews: isNews && place.isOwn } })),
   };
 }
 

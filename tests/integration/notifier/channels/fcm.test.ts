@@ -95,6 +95,18 @@ test('only a channel that opts in sends warnings without a level, gentle ones, a
   assert.deepEqual([shown(plain, near), shown(plain, fcmTopic(FAR))], [[loud], [loud]]);
 });
 
+test('a weak warning that follows its shaking gives no order, and is as loud as any without graded loudness', async () => {
+  await using fcm = await open({ language: 'en' });
+  const view = quake(4.3);
+  const history = extendHistory(EMPTY_HISTORY, view.evidence, EPICENTRE, view.at_us + 25e6);
+  await fcm.send({ ...view, evidence: { ...view.evidence, warning_history: history } });
+  const [message] = fcm.model.receivedBy(fcmTopic(EPICENTRE));
+  assert.deepEqual(
+    [message?.notification?.title, message?.data['state'], message?.android.notification?.channel_id],
+    ['Earthquake detected', 'active', 'earthquake'],
+  );
+});
+
 test('only a false alarm takes a warning back', async () => {
   await using fcm = await open();
   const view = quake(4.5);

@@ -81,7 +81,7 @@ test('a place is timed from its own warning, and one that is reached after its s
   );
 });
 
-test('a late warning is quiet news until it rises to V, except for a route that asks for it', () => {
+test('a late warning is quiet news until it rises to V, and a route gives it a signal but no order', () => {
   const wordsOf = (warning: PlaceWarning) => [
     warning.loudness,
     wordWarning(toLocalWarning(warning), 'en', at(21)).title,
@@ -92,7 +92,7 @@ test('a late warning is quiet news until it rises to V, except for a route that 
   const risen = warningAt(21, publish(late, 21, estimateOf(6, 20)), news.told);
   assert.deepEqual(wordsOf(risen), ['act', 'Update: stronger shaking. Take cover']);
   const routed = decide(exposureOf(late), NOT_TOLD, 'routed', at(20));
-  assert.deepEqual(wordsOf(routed), ['aware', 'Earthquake! Drop, cover and hold on']);
+  assert.deepEqual(wordsOf(routed), ['aware', 'Earthquake detected']);
 });
 
 test('a place that is reached after the history has filled gets a steady countdown, and no claim about its warning time', () => {

@@ -105,6 +105,38 @@ test('a warning that follows the shaking says so in every format, and counts dow
   assert.match(update.content.text, /en Ometepec desde las 23:39:22 UTC\.\nActualización/);
 });
 
+test('a weak warning that follows its shaking orders nobody under cover, unless they may have other places', async () => {
+  const warned_zones = [{ zone: 'puebla', intensity: 4.4 }];
+  const late = (magnitude: number, zones = warned_zones) => track(quake({ ...narrow(magnitude), warned_zones: zones }, 100));
+  const ORDER = /Drop, cover|Agáchate/;
+  const wordsOf = async (alert: ReturnType<typeof late>, setting: Setting) => {
+    const { message, content, mail } = await compose(alert, setting);
+    const short = Object.values(toShortMessageText(message)).join();
+    return [content.text, mail.text, mail.html, short, JSON.stringify(buildWebPushPayload(message))];
+  };
+  for (const [setting, advice] of [
+    [TOWN, /Take cover if the shaking gets stronger/],
+    [{ ...TOWN, reason: 'worsened' }, /Take cover if the shaking gets stronger/],
+    [{ rule: earthquake, home: PUEBLA, language: 'es' }, /Protégete si tiembla más fuerte/],
+  ] as const) {
+    for (const words of await wordsOf(late(7.1), setting)) {
+      assert.match(words, advice);
+      assert.doesNotMatch(words, ORDER);
+    }
+  }
+  const { message, content } = await compose(late(7.1), TOWN);
+  assert.match(renderSms(message), /^Earthquake detected\nLight shaking estimated in Puebla from /);
+  assert.equal(content.urgency, 'emergency');
+
+  const withUnknownZone = late(7.1, [...warned_zones, { zone: 'far', intensity: 4 }]);
+  for (const words of [
+    ...(await wordsOf(late(8), TOWN)),
+    ...(await wordsOf(withUnknownZone, { ...TOWN, route: { zones: ['puebla', 'far'] } })),
+    ...(await wordsOf(track(quake(4.6, 20)), { rule: earthquake, route: {} })),
+  ])
+    assert.match(words, ORDER);
+});
+
 test('a past earthquake gives its magnitude, and neither advice nor a countdown', async () => {
   const alert = { ...track(quake(7.1, 600), quake(7.1, 600, { kind: 'cleared' })), isPast: true };
   const { content, mail } = await compose(alert, { rule, reason: 'missed' });
