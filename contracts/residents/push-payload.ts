@@ -15,4 +15,6 @@ export interface ResidentPushPayload {
   readonly warning: LocalWarning;
   /** What the town asks people to do afterwards. Only in the closing of a real earthquake. */
   readonly instructions?: string | undefined;
+  /** The `url` of each second alert that this closing also ends. */
+  readonly closes?: readonly string[] | undefined;
 }

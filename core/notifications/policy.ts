@@ -79,6 +79,10 @@ export interface NotificationPolicy {
   aftermathEndsMs(alert: TrackedAlert): number | undefined;
   /** Those of a siren's zones whose outlines `toSirenAlert` needs. */
   selectSirenZones(alert: TrackedAlert, zones: readonly string[] | null): readonly string[];
-  /** Undefined once the alert no longer sounds there. */
-  toSirenAlert(alert: TrackedAlert, outlines: ZoneOutlines, nowMs: number): SirenAlert | undefined;
+  /**
+   * Undefined once the alert no longer sounds there.
+   *
+   * @param active all active alerts, including those that no route has sent to the siren
+   */
+  toSirenAlert(alert: TrackedAlert, outlines: ZoneOutlines, nowMs: number, active: readonly TrackedAlert[]): SirenAlert | undefined;
 }

@@ -12,7 +12,9 @@ import {
   rankOfWarning,
   STRONG_CLASS,
   type PlaceWarning,
+  TOLD_LEVEL,
 } from './decide.ts';
+import { isSecondAlertOf } from './second-alert.ts';
 
 /** An earthquake, seen from one place. */
 export interface LocalEarthquake extends PlaceWarning {
@@ -175,9 +177,24 @@ function rankOfNews(each: LocalEarthquake): Rank {
 /**
  * Whether the end of a warning must not be announced now. "Over" and "cancelled" would be taken for the end of a real
  * warning that goes on. News has no order to take back, and needs no closing if another one gives the advice.
+ * A second alert needs none while the first one's is due.
  */
 export function isEndWithheld(ended: LocalEarthquake, earthquakes: readonly LocalEarthquake[], nowMs: number): boolean {
   const warned = earthquakes.filter((each) => isReal(each) && each.phase !== 'none');
   const isNeedless = ended.isNews && ended.announce === 'closing' && warned.some(({ isNews }) => !isNews);
-  return isNeedless || isOvertaken(ended, warned) || selectOrders(earthquakes, nowMs).some(isReal);
+  const isShared = warned.some((first) => sharesClosing(ended, first));
+  return isNeedless || isShared || isOvertaken(ended, warned) || selectOrders(earthquakes, nowMs).some(isReal);
+}
+
+/**
+ * Whether the closing that is due for `first` also closes a second alert, whose own would read as another earthquake.
+ * One that brought stronger shaking keeps its own. One that is still running is closed only as news, because a closing
+ * waits for every order.
+ */
+export function sharesClosing(second: LocalEarthquake, first: LocalEarthquake): boolean {
+  if (first.announce !== 'closing' || first.isNews || !isReal(second)) return false;
+  if (!isSecondAlertOf(second.exposure, first.exposure) || (second.level ?? 0) > (first.level ?? 0)) return false;
+  const { announce, told } = second;
+  const isRunningAndTold = announce === undefined && told.level > TOLD_LEVEL.nothing && told.end === undefined;
+  return announce === 'closing' || isRunningAndTold;
 }

@@ -45,7 +45,8 @@ export function handlePushEvents(worker: EventTarget): void {
     const own = await show(registration, payload, () => shown).finally(() => (unshown -= 1));
     await listing;
     if (unshown === 0 && (hasOverlap || isSuperseded(own, shown))) shown = await list();
-    for (const each of shown) if (isSuperseded(each, [own, ...shown])) each.close();
+    const closings = (payload.closes ?? []).map((url) => ({ ...own, data: url }));
+    for (const each of shown) if (isSuperseded(each, [own, ...closings, ...shown])) each.close();
   });
 
   on('notificationclick', async ({ notification }) => {

@@ -1,5 +1,6 @@
 import { assess, intensityOf } from '../../place-warning/assess.ts';
 import { decide, isOngoing, NOT_TOLD, rankOfWarning } from '../../place-warning/decide.ts';
+import { holdForSecondAlerts } from '../../place-warning/second-alert.ts';
 import { PAGE_EXERCISE_RULE } from '../../residents/audience.ts';
 import { MIN_WARNING_INTENSITY } from '../../seismology/intensity.ts';
 import { shakingAt } from '../../seismology/shaking.ts';
@@ -111,10 +112,12 @@ function nextForMachine(machine: RoutedMachine): RequiredNotification | undefine
   return nowMs > deadlineMs ? undefined : need;
 }
 
-function toSirenAlert(alert: TrackedAlert, outlines: ZoneOutlines, nowMs: number): SirenAlert | undefined {
-  if (!carriesWarning(alert)) return GENERAL_POLICY.toSirenAlert(alert, outlines, nowMs);
+function toSirenAlert(alert: TrackedAlert, outlines: ZoneOutlines, nowMs: number, active: readonly TrackedAlert[]): SirenAlert | undefined {
+  if (!carriesWarning(alert)) return GENERAL_POLICY.toSirenAlert(alert, outlines, nowMs, active);
   const { status, severity, evidence } = alert.latest;
-  const exposure = assess(earthquakeOfTracked(alert), inZones(outlines));
+  const assessHere = (each: TrackedAlert) => assess(earthquakeOfTracked(each), inZones(outlines));
+  const unlocated = active.filter((each) => carriesWarning(each) && each.latest.evidence.origin === undefined);
+  const exposure = holdForSecondAlerts(assessHere(alert), unlocated.map(assessHere));
   const warning = decide(exposure, NOT_TOLD, 'routed', nowMs);
   if (!isOngoing(warning)) return undefined;
   return {

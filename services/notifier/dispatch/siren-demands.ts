@@ -32,9 +32,10 @@ export async function findSirenDemands(
   );
   if (channels.length === 0) return [];
   const started = findStartedAlerts(directory, logs, new Set(channels.map(({ id }) => id)), nowMs);
+  const active = [...logs.series].flatMap(({ alerts }) => alerts.filter(({ end }) => end === null));
   const routeOf = async (channel: StoredChannel, route: StoredRoute) => {
     const alerts = route.disabled ? [] : [...(started.get(`${channel.id}|${route.id}`) ?? [])];
-    const sounding = await Promise.all(alerts.map((alert) => toSirenAlert(registry, alert, channel, route, nowMs)));
+    const sounding = await Promise.all(alerts.map((alert) => toSirenAlert(registry, alert, channel, route, nowMs, active)));
     return { id: route.id, name: route.route.name, alerts: sounding.flatMap((alert) => alert ?? []) };
   };
   return await Promise.all(
@@ -85,11 +86,12 @@ async function toSirenAlert(
   channel: StoredChannel,
   { route, reach }: StoredRoute,
   nowMs: number,
+  active: readonly TrackedAlert[],
 ): Promise<SirenAlert | undefined> {
   const policy = policyOf(alert);
   const own = recipientLocationZones(intersectZones(reach, channel.zones), route.zones ?? reach);
   const zones = policy.selectSirenZones(alert, own);
   const shapes = await registry.readZoneShapes(zones);
   const outlines = zones.map((zone) => shapes.get(zone)?.outline);
-  return policy.toSirenAlert(alert, outlines, nowMs);
+  return policy.toSirenAlert(alert, outlines, nowMs, active);
 }

@@ -6,6 +6,7 @@ import type { ResidentSettings } from '../../../contracts/residents/settings.ts'
 import {
   isAfterDrill,
   isEndWithheld,
+  sharesClosing,
   yieldToAdvice,
   type LocalEarthquake,
 } from '../../../core/place-warning/briefing.ts';
@@ -55,6 +56,8 @@ interface PushedEarthquake {
 
 interface Job {
   readonly due: PlaceWarning;
+  /** The second alerts that a closing also ends. */
+  readonly closes: readonly PlaceWarning[];
   readonly order: number;
   readonly earthquake: PushedEarthquake;
   readonly subscriber: PushSubscriber;
@@ -69,6 +72,7 @@ const MAX_INSTRUCTIONS_BYTES = 1800;
 const FIRST_RETRY_MS = 500;
 const MAX_RETRY_MS = 15_000;
 const TEST_LASTS_MS = 60_000;
+const NONE: readonly PlaceWarning[] = [];
 
 /** Compares what each subscriber should know with what they were sent, and sends the difference. */
 export class PushDispatcher {
@@ -136,7 +140,9 @@ export class PushDispatcher {
           if (alone === undefined || isRefused(alone, hold)) continue;
           const due = yieldToAdvice(alone, () => warningsFor(subscriber), nowMs);
           const isAllowed = isOngoing(due) ? mayWarn : !isEndWithheld(due, warningsFor(subscriber), nowMs);
-          if (isAllowed) jobs.push({ due, order: sendOrderOf(due, nowMs), earthquake, subscriber });
+          if (!isAllowed) continue;
+          const closes = isOngoing(due) ? NONE : warningsFor(subscriber).filter((each) => sharesClosing(each, due));
+          jobs.push({ due, closes, order: sendOrderOf(due, nowMs), earthquake, subscriber });
         }
       }
     }
@@ -173,8 +179,8 @@ export class PushDispatcher {
     await this.#send(subscriber, warning, 'test', endsMs);
   }
 
-  async #run({ earthquake: { ledger, holds }, subscriber, due }: Job): Promise<void> {
-    const { now, onLevel } = this.#options;
+  async #run({ earthquake: { holds }, subscriber, due, closes }: Job): Promise<void> {
+    const { now } = this.#options;
     if (now() >= due.expiresMs) return;
     const failures = holds.get(subscriber.id)?.failures ?? 0;
     holds.set(subscriber.id, { untilMs: Infinity, failures });
@@ -182,12 +188,12 @@ export class PushDispatcher {
     const warning = toLocalWarning(due, subscriber.place, this.listings.get(due.id));
     const drills = this.#drills.map(({ pushes }) => pushes.warningFor(subscriber, NOT_TOLD, sentMs));
     const worded = isAfterDrill(drills, sentMs) ? { ...warning, isAfterDrill: true } : warning;
-    const sent = await this.#send(subscriber, worded, due.id, due.expiresMs);
+    const sent = await this.#send(subscriber, worded, due.id, due.expiresMs, closes);
     this.#count(due, subscriber, sentMs, sent.ok);
-    if (sent.ok || sent.mayHaveArrived === true) {
-      const [hash, level] = toLedgerEntry(sent.ok ? due.told : { level: TOLD_LEVEL.maybe });
-      if (ledger.raise(hash, subscriber.id, level)) onLevel(hash, due.id, subscriber.id, level);
-    }
+    if (sent.ok) {
+      this.#record(due.id, subscriber, due.told);
+      for (const { id, told } of closes) this.#record(id, subscriber, { ...told, end: 'closed' });
+    } else if (sent.mayHaveArrived === true) this.#record(due.id, subscriber, { level: TOLD_LEVEL.maybe });
     if (sent.ok) holds.delete(subscriber.id);
     else if (sent.isGone === true) return;
     else if (sent.isFinal === true) holds.set(subscriber.id, { untilMs: 0, failures, refused: due.told });
@@ -198,6 +204,12 @@ export class PushDispatcher {
     }
   }
 
+  #record(alertId: string, { id }: PushSubscriber, told: Told): void {
+    const [hash, level] = toLedgerEntry(told);
+    const hasRisen = this.#earthquakes.get(alertId)?.ledger.raise(hash, id, level);
+    if (hasRisen === true) this.#options.onLevel(hash, alertId, id, level);
+  }
+
   #count({ id, announce }: PlaceWarning, { position }: PushSubscriber, sentMs: number, isAccepted: boolean): void {
     const { tallies } = this.#options;
     if (!isAccepted) return tallies?.add(id, 'push-failures');
@@ -206,20 +218,23 @@ export class PushDispatcher {
     tallies?.setOnce(id, 'first-push', sentMs);
   }
 
-  #send(subscriber: PushSubscriber, given: LocalWarning, tag: string, expiresMs: number): Promise<Sent> {
+  #send(subscriber: PushSubscriber, given: LocalWarning, tag: string, expiresMs: number, closed = NONE): Promise<Sent> {
     const { language } = subscriber;
     const sentMs = this.#options.now();
     // Service workers word a closing by its `endsMs`, which may come from a server whose clock is ahead.
     const warning = given.announce === 'closing' ? { ...given, endsMs: Math.min(given.endsMs, sentMs - 1) } : given;
-    const url = warning.purpose === 'test' ? '/public' : `/public/earthquakes/${tag}`;
+    const url = warning.purpose === 'test' ? '/public' : pathOf(tag);
+    const closes = closed.length === 0 ? undefined : closed.map(({ id }) => pathOf(id));
     const text = wordWarning(warning, language, sentMs);
     const instructions =
       (warning.announce === 'closing' && warning.purpose === 'actual' && this.#instructions) || undefined;
-    const payload: ResidentPushPayload = { tag, ...text, url, language, sentMs, warning, instructions };
+    const payload: ResidentPushPayload = { tag, ...text, url, language, sentMs, warning, instructions, closes };
     const ttlS = Math.floor((expiresMs - sentMs) / 1000);
     return this.#options.send(subscriber, { payload, ttlS, topic: tag.replaceAll('-', '') });
   }
 }
+
+const pathOf = (alertId: string): string => `/public/earthquakes/${alertId}`;
 
 const isRefused = ({ told }: PlaceWarning, hold: Hold | undefined): boolean =>
   hold?.refused?.level === told.level && hold.refused.end === told.end;

@@ -46,9 +46,9 @@ function openWorker(list = <T>(all: T) => Promise.resolve(all)) {
   screen.add({ tag: 'a', data: PAYLOAD.url }).add({ tag: 'b@1', data: '/public/earthquakes/b' });
   const worker = Object.assign(new EventTarget(), { registration });
   handlePushEvents(worker);
-  const push = (sentMs: number) =>
+  const push = (sentMs: number, more: Partial<ResidentPushPayload> = {}) =>
     new Promise((waitUntil) => {
-      const data = { json: () => ({ ...PAYLOAD, sentMs }) };
+      const data = { json: () => ({ ...PAYLOAD, sentMs, ...more }) };
       worker.dispatchEvent(Object.assign(new Event('push'), { data, waitUntil }));
     });
   return { push, sounded, tags: () => [...screen].map(({ tag }) => tag) };
@@ -62,6 +62,17 @@ test('only the latest notification of an alert stays, in whichever order its pus
   assert.deepEqual([tags(), sounded], [['b@1', 'a@20'], ['a@20']]);
   await Promise.all([push(40), push(30)]);
   assert.deepEqual(tags(), ['b@1', 'a@40']);
+});
+
+test("a closing takes a second alert's order off the screen, unless that is newer", async (t) => {
+  t.mock.timers.enable({ apis: ['Date', 'setTimeout'] });
+  const { push, tags } = openWorker();
+  const second = { tag: 'b', url: '/public/earthquakes/b' };
+  await push(10, { closes: [second.url] });
+  assert.deepEqual(tags(), ['a@10']);
+  await push(30, second);
+  await push(20, { closes: [second.url] });
+  assert.deepEqual(tags(), ['b@30', 'a@20']);
 });
 
 test('a real earthquake takes an earlier drill off the screen, but no drill takes a real one off', () => {

@@ -21,6 +21,7 @@ import { PushOutages } from '../../../../services/notifier/residents/push-outage
 import { earthquakeFields } from '../../../../testbed/load/earthquake.ts';
 import { PushKeys } from '../../../../testbed/load/push-keys.ts';
 import { createTransition } from '../../../support/create-transition.ts';
+import { shakingOfSites } from '../../../support/shaking-of-sites.ts';
 
 const ORIGIN_MS = 1_795_250_000_000;
 
@@ -64,6 +65,21 @@ class Town {
     const next = { ...transition, ...earthquakeFields({ lat: 0, lon: 0 }, magnitude, ORIGIN_MS), ...more };
     this.#evidence = accumulateEvidence(next, this.#evidence, this.nowMs * 1000);
     this.dispatcher.receive({ ...next, decided_us: this.nowMs * 1000, evidence: this.#evidence });
+    return this;
+  }
+
+  /** Raises another alert, without a source, for shaking that was measured at the epicentre. */
+  receiveSecond(intensity: number): this {
+    const position = { lat: 0, lon: 0 };
+    const atUs = this.nowMs * 1000;
+    const evidence = { rule_version: 1, readings: [], shaking: shakingOfSites([position], intensity) };
+    this.dispatcher.receive({
+      ...createTransition('raised', { rule: '', alert: 2, version: 1, atUs }),
+      ...earthquakeFields(position, 5, this.nowMs),
+      alert_id: 'second',
+      decided_us: atUs,
+      evidence: accumulateEvidence({ evidence, position }, undefined, atUs),
+    });
     return this;
   }
 
@@ -127,6 +143,27 @@ test('a cleared earthquake runs to its end, and only those who were warned get o
   const next = new Town(...subscribers).receive('raised', 5.5).receive('cleared', 7).takeOver(town);
   next.mode = 'off';
   assert.deepEqual([await next.after(300_000), await next.after(1000)], [['300 km'], []]);
+});
+
+test("a second alert during the shaking gives its order, and shares the first one's closing unless it is stronger", async () => {
+  const shared = [['/public/earthquakes/second']];
+  const separate = [undefined, undefined];
+  for (const [afterS, intensity, closes] of [
+    [40, 5.5, shared],
+    [40, 4.5, shared],
+    [40, 9.5, separate],
+    [90, 5.5, separate],
+  ] as const) {
+    const town = new Town(at(20));
+    await town.receive('raised', 7).after();
+    await town.after(afterS * 1000);
+    await town.receiveSecond(intensity).after();
+    assert.match(town.pushes.at(-1)?.title ?? '', /Drop, cover/);
+    for (let step = 0; step < 4; step += 1) await town.after(45_000);
+    const closings = town.pushes.filter(({ warning }) => warning.announce === 'closing');
+    assert.deepEqual(closings.map((push) => push.closes), closes, `intensity ${intensity} after ${afterS} s`);
+    assert.notEqual(closings[0]?.tag, 'second');
+  }
 });
 
 test('a closing gives the official magnitude once that is known', async () => {

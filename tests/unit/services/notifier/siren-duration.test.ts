@@ -7,6 +7,7 @@ import type { AlertChange } from '../../../../core/notifications/tracked-alert.t
 import { writeAttributes } from '../../../../services/notifier/sirens/mqtt-messages.ts';
 import { PUEBLA_ZONE } from '../../../support/earthquakes.ts';
 import { NotificationWorld, ORIGIN } from '../../../support/notification-world.ts';
+import { shakingOfSites } from '../../../support/shaking-of-sites.ts';
 import { shakingOfMagnitude } from '../../../../testbed/alerts/shaking.ts';
 
 /** The S wave of an M7.5 reaches the siren's zone after 60 s, and the shaking there ends after about 150 s. */
@@ -75,4 +76,25 @@ test("a lower or more distant estimate changes neither a siren's intensity nor i
   const first = JSON.parse(writeAttributes(await after(1))) as object;
   estimate({ magnitude: 6.5, lat: 16.8 });
   assert.deepEqual(JSON.parse(writeAttributes(await after(1))), { ...first, magnitude: 6.5 });
+});
+
+test('a siren does not stop while a second alert may still reach it, and later shaking starts it again', async () => {
+  const { world, estimate, after } = open();
+  const position = { lat: 19.04, lon: -98.2 };
+  let evidence: Evidence | undefined;
+  const measure = (intensity: number): string => {
+    const shaking = { ...shakingOfSites([position], intensity), warned_zones: [{ zone: 'puebla', intensity }] };
+    const next = { rule_version: 1, shaking, readings: [] };
+    evidence = accumulateEvidence({ evidence: next, position }, evidence, world.nowMs * 1000);
+    return world.report('Severe', 'second', { rule: 'earthquake', rule_kind: 'quorum', position, evidence });
+  };
+  const first = estimate();
+  const endsMs = (await after(1))?.untilMs ?? NaN;
+  await after((endsMs - world.nowMs) / 1000 - 10);
+  estimate({}, { kind: 'cleared' });
+  measure(3.5);
+  assert.equal((await after(29))?.lead.id, first);
+  assert.equal(await after(2), undefined);
+  const second = measure(5.3);
+  assert.equal((await after(1))?.lead.id, second);
 });
