@@ -27,13 +27,18 @@ export function Embed({ log, status }: { readonly log: EarthquakeLog; readonly s
   const missed = unwarned.find((each) => nowMs - beganMs(each) < HEADLINE_MS);
   const isDown = network !== 'working' && network !== 'loading';
   const isUrgent = quake?.purpose === 'actual' && isOngoing(quake);
-  const tone = isUrgent ? 'strong' : quake && quake.purpose !== 'actual' ? 'rehearsal' : isDown ? 'light' : '';
+  const outage = quake && OUTAGES.includes(network) && <b class="outage">{t.network[network][0]}</b>;
+  const chooseTone = (): string => {
+    if (isUrgent) return 'strong';
+    if (quake && quake.purpose !== 'actual') return 'rehearsal';
+    return isDown ? 'light' : '';
+  };
   return (
     <main id="main">
       <h1 class="sr">{t.title}</h1>
       <div role="status">
-        <a class={`embed ${tone}`} href={quake ? earthquakePath(quake.id) : '/public'} target="_top">
-          {quake && !isUrgent && OUTAGES.includes(network) && <b class="outage">{t.network[network][0]}</b>}
+        <a class={`embed ${chooseTone()}`} href={quake ? earthquakePath(quake.id) : '/public'} target="_top">
+          {!isUrgent && outage}
           <b>
             {quake
               ? nameEarthquake(quake, status.detailsOf(quake.id))
@@ -48,6 +53,7 @@ export function Embed({ log, status }: { readonly log: EarthquakeLog; readonly s
               {network === 'unavailable' ? t.noUpdates : describeTime(quake.exposure.earthquake.beganMs, nowMs)}
             </span>
           )}
+          {isUrgent && outage}
         </a>
       </div>
     </main>
