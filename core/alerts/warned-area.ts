@@ -149,7 +149,9 @@ export function accumulateEvidence(
   const history = before?.warning_history ?? evidence.warning_history ?? (evidence.shaking && EMPTY_HISTORY);
   if (history === undefined) return evidence;
   const extended = extendHistory(history, evidence, position, atUs);
-  return { ...evidence, warning_history: { ...extended, ...(replaces && { replaces }) } };
+  const silentUs = given.warning_history?.silent_us;
+  const facts = { ...(replaces && { replaces }), ...(silentUs !== undefined && { silent_us: silentUs }) };
+  return { ...evidence, warning_history: { ...extended, ...facts } };
 }
 
 /** The zones in which a footprint predicts intensity III or more. */

@@ -84,5 +84,10 @@ export interface NotificationPolicy {
    *
    * @param active all active alerts, including those that no route has sent to the siren
    */
-  toSirenAlert(alert: TrackedAlert, outlines: ZoneOutlines, nowMs: number, active: readonly TrackedAlert[]): SirenAlert | undefined;
+  toSirenAlert(
+    alert: TrackedAlert,
+    outlines: ZoneOutlines,
+    nowMs: number,
+    active: readonly TrackedAlert[],
+  ): SirenAlert | undefined;
 }

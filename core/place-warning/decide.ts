@@ -3,6 +3,7 @@ import { compareRanks, type Rank } from '../compare-ranks.ts';
 import { intensityClass, MIN_WARNING_INTENSITY } from '../seismology/intensity.ts';
 import type { ShakingEstimate } from '../seismology/shaking.ts';
 import { remainingMs, type Exposure } from './assess.ts';
+import { wasCutShort } from './cut-short.ts';
 import type { Earthquake, WarningPurpose } from './earthquake.ts';
 
 export interface Preferences {
@@ -45,6 +46,8 @@ export interface PlaceWarning {
   readonly summaryLevel: number | undefined;
   /** The shaking is over, and no further estimate is expected. */
   readonly isFinal: boolean;
+  /** The stations fell silent while the estimate was growing, so it may be too low, and never becomes final. */
+  readonly isCutShort: boolean;
   /** Only if the estimate is final and narrow. Before that, it would appear, change and vanish. */
   readonly magnitude: number | undefined;
   /** Whole seconds, rounded down so that the time left is never overstated. Only while the phase is `coming`. */
@@ -104,12 +107,12 @@ export function decide(
   const { id, purpose, end, publishedMs } = earthquake;
   // Real waves keep travelling after their alert has ended, but no longer matter where it has not warned.
   const isSpared = !exposure.isReached && preferences !== 'routed';
-  const isCutShort = end !== undefined && (end === 'false-alarm' || purpose !== 'actual' || isSpared);
-  const endsMs = isCutShort ? Math.min(exposure.endsMs, publishedMs) : exposure.endsMs;
+  const endsEarly = end !== undefined && (end === 'false-alarm' || purpose !== 'actual' || isSpared);
+  const endsMs = endsEarly ? Math.min(exposure.endsMs, publishedMs) : exposure.endsMs;
   const withdrawnMs = end === 'false-alarm' && purpose !== 'drill' ? publishedMs : undefined;
   const seconds = countdown && Math.floor(remainingMs(countdown, nowMs) / 1000);
-  const stage =
-    withdrawnMs !== undefined ? 'withdrawn' : isCutShort || nowMs >= endsMs ? 'over' : stageOf(exposure, nowMs);
+  const stageUnlessWithdrawn = endsEarly || nowMs >= endsMs ? 'over' : stageOf(exposure, nowMs);
+  const stage = withdrawnMs === undefined ? stageUnlessWithdrawn : 'withdrawn';
   // The end of a drill would contradict the real warning that caused it.
   const isInterrupted = purpose === 'drill' && end === 'unwatched';
   const phase = isWarned(exposure, preferences) && !isInterrupted ? stage : 'none';
@@ -130,7 +133,8 @@ export function decide(
   const isNews = exposure.isSurelyLate && intensity < STRONG_CLASS;
   const signal = isGentle && (!isNews || preferences === 'routed') ? 'aware' : 'silent';
   const estimatedLevel = estimate && intensityClass(estimate);
-  const isFinal = stage === 'over' && (end !== undefined || nowMs - publishedMs >= FINAL_MS);
+  const isCutShort = wasCutShort(earthquake.warning_history);
+  const isFinal = stage === 'over' && !isCutShort && (end !== undefined || nowMs - publishedMs >= FINAL_MS);
   return {
     id,
     purpose,
@@ -139,6 +143,7 @@ export function decide(
     estimatedLevel,
     summaryLevel: isFinal ? estimatedLevel : (level ?? estimatedLevel),
     isFinal,
+    isCutShort,
     magnitude: isFinal && purpose !== 'drill' ? reliableMagnitude(earthquake.shaking) : undefined,
     seconds: phase === 'coming' ? seconds : undefined,
     deadlineMs: countdown?.deadlineMs,

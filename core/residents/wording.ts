@@ -23,6 +23,8 @@ export interface LocalWarning {
   readonly warnedIntensity?: number | undefined;
   /** After `endsMs`: `intensity` is only the highest estimate so far. */
   readonly isProvisional?: boolean | undefined;
+  /** After `endsMs`: the stations fell silent while the estimate was growing. */
+  readonly isCutShort?: boolean | undefined;
   /** Worded only after `endsMs`. */
   readonly magnitude?: number | undefined;
   /** Takes the place of `magnitude`. */
@@ -65,7 +67,8 @@ export function toLocalWarning(warning: PlaceWarning, place?: string, official?:
   if (official !== undefined) return { ...message, warnedIntensity: level, official, endsMs };
   const warnedIntensity = (level ?? 0) > (summaryLevel ?? Infinity) ? level : undefined;
   const isProvisional = !warning.isFinal || undefined;
-  return { ...message, intensity: summaryLevel, warnedIntensity, isProvisional, magnitude, endsMs };
+  const isCutShort = warning.isCutShort || undefined;
+  return { ...message, intensity: summaryLevel, warnedIntensity, isProvisional, isCutShort, magnitude, endsMs };
 }
 
 /** The class from which people are told to take cover. */
@@ -103,6 +106,7 @@ const en = {
   now: ' now',
   estimated: (level: string, where: string) => `Estimated${where}: ${level} shaking.`,
   highest: (level: string, where: string) => `Highest estimate${where}: ${level} shaking.`,
+  cutShort: 'The sensors stopped reporting during the earthquake, so it may have been stronger.',
   aftershocks: 'Aftershocks may follow.',
   nothingToDo: 'No action is needed.',
 };
@@ -138,6 +142,7 @@ const es: typeof en = {
   now: ' ahora',
   estimated: (level, where) => `Se estima una sacudida ${level}${where}.`,
   highest: (level, where) => `Estimación más alta${where}: sacudida ${level}.`,
+  cutShort: 'Los sensores dejaron de transmitir durante el sismo, así que pudo ser más fuerte.',
   aftershocks: 'Puede haber réplicas.',
   nothingToDo: 'No hace falta hacer nada.',
 };
@@ -162,6 +167,8 @@ export const wordOfficial = (official: OfficialListing, language: ResidentLangua
 
 /** What stands in for the order to take cover in a warning that is only news. */
 export const wordNewsAdvice = (language: ResidentLanguage): string => TEXTS[language].arrived;
+
+export const wordCutShort = (language: ResidentLanguage): string => TEXTS[language].cutShort;
 
 interface WarningText {
   readonly title: string;
@@ -253,6 +260,7 @@ function wordSummary(warning: LocalWarning, { language, texts, where, level }: W
     title: magnitude === undefined ? texts.past : `${texts.past} (${texts.magnitude(magnitude.toFixed(1))})`,
     body: joinSentences(
       level && estimate(level, where),
+      warning.isCutShort === true && texts.cutShort,
       warnedIntensity && texts.warnedOf(intensityWord(warnedIntensity, language)),
       official && wordOfficial(official, language),
       texts.aftershocks,

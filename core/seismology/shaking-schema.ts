@@ -43,6 +43,7 @@ export const warningHistorySchema = z
       .array(historyEntrySchema.extend({ radius_m: z.number() }))
       .describe('The first 96 additions to the warned area, oldest first'),
     replaces: z.string().optional().describe('The cancelled alert that this one raises again'),
+    silent_us: z.int().optional().describe('Since when most of its stations had been silent, if they were at its end'),
   })
   .describe('What the countdown and the end of a warning need from earlier versions');
 export type WarningHistory = z.infer<typeof warningHistorySchema>;

@@ -68,6 +68,8 @@ export interface WarningHistory {
   readonly reached: readonly (HistoryEntry & { readonly radius_m: number })[];
   /** The cancelled alert that this one raises again. */
   readonly replaces?: string | undefined;
+  /** Since when most of its stations had been silent, if they were at its end. Unix microseconds. */
+  readonly silent_us?: number | undefined;
 }
 
 export interface Evidence {

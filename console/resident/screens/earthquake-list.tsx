@@ -8,6 +8,7 @@ import type { Status } from '../state/watch-status.ts';
 import {
   describeInProgress,
   describeOfficialAt,
+  describeProvisional,
   describeShaking,
   describeTime,
   nameEarthquake,
@@ -76,5 +77,5 @@ function describeOutcome(earthquake: LocalEarthquake, details: PublicAlert | und
   const { level, basis, isProvisional } = summarisePlace(earthquake, place.value, details);
   if (level === undefined) return '';
   const shaking = describeShaking(level, basis);
-  return isProvisional ? `${shaking} ${t.quake.highest}` : shaking;
+  return isProvisional ? `${shaking} ${describeProvisional(earthquake)}` : shaking;
 }

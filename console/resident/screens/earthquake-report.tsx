@@ -15,6 +15,7 @@ import {
   describeInProgress,
   describeLevel,
   describeOfficialAt,
+  describeProvisional,
   describeShaking,
   describeTime,
   formatDate,
@@ -126,7 +127,7 @@ function LocalEffect({ earthquake, details, status }: Props) {
   const wasWarned = phase === 'over' && !exposure.isMissed;
   return (
     <p>
-      <b>{describeShaking(level, basis)}</b> {isProvisional && t.highest}{' '}
+      <b>{describeShaking(level, basis)}</b> {isProvisional && describeProvisional(earthquake)}{' '}
       {wasWarned && warned > level && t.warnedOf(describeLevel(warned), intensityToRomanNumeral(warned))}{' '}
       {wasWarned && isFirst && warningS !== undefined && describeWarningTime(warningS)}
       {phase === 'over' && exposure.isMissed && t.missed}

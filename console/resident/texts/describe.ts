@@ -1,6 +1,6 @@
 import type { PublicAlert } from '../../../contracts/api/public.ts';
 import type { LocalEarthquake } from '../../../core/place-warning/briefing.ts';
-import { intensityWord, markPurpose, nameOfficial } from '../../../core/residents/wording.ts';
+import { intensityWord, markPurpose, nameOfficial, wordCutShort } from '../../../core/residents/wording.ts';
 import { intensityToRomanNumeral, MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import type { OfficialEarthquake } from '../../../core/track-record/entry.ts';
 import type { PlaceSummary } from '../../../core/track-record/place-summary.ts';
@@ -18,6 +18,10 @@ export function describeShaking(level: number, basis: PlaceSummary['basis']): st
   const t = texts.value.quake;
   return t[basis](withNumeral(t.shaking(describeLevel(level)), level), place.value?.name);
 }
+
+/** Why a summary is not final. */
+export const describeProvisional = ({ isCutShort }: LocalEarthquake): string =>
+  isCutShort ? wordCutShort(language.value) : texts.value.quake.highest;
 
 /** The shaking and the advice for an earthquake that is still under way, but does not fill the screen. */
 export function describeInProgress({

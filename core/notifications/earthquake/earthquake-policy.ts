@@ -112,7 +112,12 @@ function nextForMachine(machine: RoutedMachine): RequiredNotification | undefine
   return nowMs > deadlineMs ? undefined : need;
 }
 
-function toSirenAlert(alert: TrackedAlert, outlines: ZoneOutlines, nowMs: number, active: readonly TrackedAlert[]): SirenAlert | undefined {
+function toSirenAlert(
+  alert: TrackedAlert,
+  outlines: ZoneOutlines,
+  nowMs: number,
+  active: readonly TrackedAlert[],
+): SirenAlert | undefined {
   if (!carriesWarning(alert)) return GENERAL_POLICY.toSirenAlert(alert, outlines, nowMs, active);
   const { status, severity, evidence } = alert.latest;
   const assessHere = (each: TrackedAlert) => assess(earthquakeOfTracked(each), inZones(outlines));

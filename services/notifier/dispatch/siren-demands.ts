@@ -35,7 +35,9 @@ export async function findSirenDemands(
   const active = [...logs.series].flatMap(({ alerts }) => alerts.filter(({ end }) => end === null));
   const routeOf = async (channel: StoredChannel, route: StoredRoute) => {
     const alerts = route.disabled ? [] : [...(started.get(`${channel.id}|${route.id}`) ?? [])];
-    const sounding = await Promise.all(alerts.map((alert) => toSirenAlert(registry, alert, channel, route, nowMs, active)));
+    const sounding = await Promise.all(
+      alerts.map((alert) => toSirenAlert(registry, alert, channel, route, nowMs, active)),
+    );
     return { id: route.id, name: route.route.name, alerts: sounding.flatMap((alert) => alert ?? []) };
   };
   return await Promise.all(

@@ -92,7 +92,7 @@ export class TriggerAssociationLoop {
       import.meta.url,
     );
     this.#presence = new PresenceCache(options.redis, options.shardCount);
-    this.publisher = new QuorumPublisher(options);
+    this.publisher = new QuorumPublisher(options, this.#presence);
   }
 
   /** Seconds since the stream was last read to its end; undefined while no state is loaded. */

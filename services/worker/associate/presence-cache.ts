@@ -1,6 +1,6 @@
 import { PresenceHashParser, ruleOfPresenceField } from '../../../contracts/redis/presence.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import type { DevicePresence } from '../../../core/detection/quorum/presence.ts';
+import { isPresent, type DevicePresence } from '../../../core/detection/quorum/presence.ts';
 import type { PresenceByRule } from '../../../core/detection/quorum/quorum-engine.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 
@@ -41,6 +41,13 @@ export class PresenceCache {
     this.isMoved = false;
     await Promise.allSettled(this.#shards.map((shard, number) => this.#readShard(shard, number, nowUs)));
     return this.#byRule;
+  }
+
+  /** When any of these trigger rules last heard a device that is now offline; undefined if it is online or unknown. */
+  silentSinceUs(device: string, rules: readonly string[], nowUs: number): number | undefined {
+    const records = rules.flatMap((rule) => this.#byRule.get(rule)?.get(device) ?? []);
+    if (records.length === 0 || records.some((record) => isPresent(record, nowUs))) return undefined;
+    return Math.max(...records.map(({ atUs }) => atUs));
   }
 
   async #readShard(shard: Shard, number: number, nowUs: number): Promise<void> {

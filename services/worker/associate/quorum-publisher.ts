@@ -6,7 +6,9 @@ import { isEarthquake } from '../../../core/alerts/is-earthquake.ts';
 import { associatorOf } from '../../../core/detection/quorum/associator.ts';
 import type { QuorumDecision } from '../../../core/detection/quorum/quorum-engine.ts';
 import type { QuorumRule } from '../../../core/detection/rules/rule.ts';
+import { findSilenceUs } from '../../../core/place-warning/cut-short.ts';
 import { EMPTY_HISTORY } from '../../../core/place-warning/history.ts';
+import type { WarningHistory } from '../../../core/seismology/shaking.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { AlertLog, LeaseFence, TransitionRequest } from '../../../platform/redis/alert-log/alert-log.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
@@ -15,6 +17,7 @@ import { PublicDrillTimer } from '../alerts/public-drill-timer.ts';
 import { transitionCauseOf } from '../alerts/transition-cause.ts';
 import type { DetectionRegistryCache } from '../detect/registry-cache.ts';
 import { observeTransition, type TransitionMetrics } from '../metrics.ts';
+import type { PresenceCache } from './presence-cache.ts';
 import { readReportedEvents } from './reported-events.ts';
 import { WarnedZoneResolver } from './warned-zone-resolver.ts';
 
@@ -32,11 +35,13 @@ export class QuorumPublisher {
   readonly drill: PublicDrillTimer;
   readonly #options: QuorumPublisherOptions;
   readonly #pastAlerts: PastAlertLog;
+  readonly #presence: PresenceCache;
   #lastIndex = 0;
   #lastPast: Promise<void> = Promise.resolve();
 
-  constructor(options: QuorumPublisherOptions) {
+  constructor(options: QuorumPublisherOptions, presence: PresenceCache) {
     this.#options = options;
+    this.#presence = presence;
     this.zones = new WarnedZoneResolver(options.redis, options.registry, options.log);
     this.drill = new PublicDrillTimer(options.redis);
     this.#pastAlerts = new PastAlertLog(options.redis);
@@ -52,7 +57,7 @@ export class QuorumPublisher {
       const found = await this.#toAlertTransition(decision);
       const isQuake = isEarthquake(found, decision.rule);
       const transition = isQuake
-        ? { ...found, evidence: { ...found.evidence, warning_history: EMPTY_HISTORY } }
+        ? { ...found, evidence: { ...found.evidence, warning_history: this.#historyOf(decision) } }
         : found;
       // The drill ends first, so that its end does not follow a siren's real start. The timer retries a failure. It also
       // handles updates, because those of a cancelled alert are never published, and must not end a drill.
@@ -117,6 +122,14 @@ export class QuorumPublisher {
       const cause = { entryMs, entrySeq: 0, index: this.#nextIndex() };
       await this.#append(fence, cause, cancellationOf(rule, alert.slice(rule.id.length + 1)), undefined);
     }
+  }
+
+  /** The alert log extends the history, but cannot know whether the alert has ended for want of stations. */
+  #historyOf({ rule, transition: { kind, evidence } }: QuorumDecision): WarningHistory {
+    if (kind !== 'cleared') return EMPTY_HISTORY;
+    const nowUs = Date.now() * 1000;
+    const silences = evidence.readings.map(({ device }) => this.#presence.silentSinceUs(device, rule.triggers, nowUs));
+    return { ...EMPTY_HISTORY, silent_us: findSilenceUs(silences) };
   }
 
   /** A cause index that sorts after all earlier ones at the same stream position, also those of a previous worker. */

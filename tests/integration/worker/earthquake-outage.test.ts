@@ -4,6 +4,8 @@ import { parsePastAlert } from '../../../contracts/redis/past-alert.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
 import type { Evidence } from '../../../core/alerts/alert.ts';
+import { wasCutShort } from '../../../core/place-warning/cut-short.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
 import { createAssociating } from '../../support/associating.ts';
 import { eventually } from '../../support/eventually.ts';
 import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
@@ -91,6 +93,28 @@ test('an earthquake whose waves are still travelling after an outage is one warn
   assertFullMagnitude(raised?.evidence);
   assert.ok(later.every(({ kind }) => kind === 'updated'));
   assert.deepEqual(await readPast(stores), []);
+});
+
+test('an alert ends as cut short if its stations lost their power while its estimate was growing', async () => {
+  await using stores = await openWorkerStores();
+  await projectNetwork(stores, SPARSE_NETWORK);
+  const beforeFailure = PACKS.filter(({ arrivedUs }) => arrivedUs < START_US + (ORIGIN_S + 14) * 1e6);
+  await append(stores, shiftToEndAgoUs(ORIGIN_S + 14 - UNTIL_S), beforeFailure);
+  await detect(stores);
+  const associate = startAssociating(stores);
+  const { subject } = await eventually(async () => {
+    await associate.pass(1);
+    return (await readLive(stores))[0] ?? assert.fail('no alert');
+  });
+  // The worker's own timer follows the time of Redis, so the replay supplies the end.
+  const end = alertsOf(RECORDING, earthquakeRules(), beforeFailure)[0]?.at(-1) ?? assert.fail();
+  const rule = earthquakeRules().find((each) => each.kind === 'quorum') ?? assert.fail();
+  using clock = new ManualClock('Date.now');
+  clock.advance(60_000);
+  const decision = { rule, transition: { ...end, subject } };
+  await associate.publisher.publish({ lease: 'triggers', token: 1 }, [decision], `${Date.now()}-0`);
+  const { kind, evidence } = (await readLive(stores)).at(-1) ?? assert.fail();
+  assert.deepEqual([kind, wasCutShort(evidence.warning_history)], ['cleared', true]);
 });
 
 test('a live earthquake does not wait for a shard with a backlog, which later completes it and adds a past one', async () => {

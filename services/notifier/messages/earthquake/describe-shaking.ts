@@ -1,5 +1,5 @@
 import { isOngoing, stageAfterArrival, type PlaceWarning } from '../../../../core/place-warning/decide.ts';
-import { intensityWord, wordOfficial } from '../../../../core/residents/wording.ts';
+import { intensityWord, wordCutShort, wordOfficial } from '../../../../core/residents/wording.ts';
 import { intensityClass, intensityToRomanNumeral } from '../../../../core/seismology/intensity.ts';
 import type { EarthquakeDetails, AffectedPlace } from './details.ts';
 import { EARTHQUAKE_TEXTS } from './earthquake-texts.ts';
@@ -37,7 +37,8 @@ export function formatOutcomeLines(earthquake: EarthquakeDetails, timing: Messag
   const [first, ...others] = earthquake.places.flatMap((place) => describeOutcome(place, earthquake, timing) ?? []);
   const official = earthquake.isForResidents === true ? earthquake.official : undefined;
   const source = official === undefined ? [earthquake.source, size] : [wordOfficial(official, timing.language)];
-  return [joinNonEmpty([...source, first], ' '), ...others];
+  const doubt = earthquake.warning.isCutShort && official === undefined ? wordCutShort(timing.language) : undefined;
+  return [joinNonEmpty([...source, first, doubt], ' '), ...others];
 }
 
 /**
@@ -88,7 +89,8 @@ export function describeOutcome(
   timing: MessageTimeContext,
 ): string | undefined {
   const { name, warning } = place;
-  const { level = 0, estimatedLevel } = warning;
+  const { level = 0 } = warning;
+  const estimatedLevel = warning.isCutShort ? warning.summaryLevel : warning.estimatedLevel;
   if (isOngoing(warning)) return toSentence(claimOf(place, timing));
   if (estimatedLevel === undefined) return undefined;
   const { language } = timing;

@@ -89,7 +89,7 @@ export function wordClosing(
   const where = own?.name === undefined ? undefined : texts.inPlace(stripControlCharacters(own.name));
   // An alert can end while its waves still travel.
   if (isOngoing(warning)) return { title: joinNonEmpty([texts.stillPossible, where], ' '), nextSteps: [] };
-  const isFelt = (own?.warning.estimatedLevel ?? Infinity) >= MIN_WARNING_INTENSITY;
+  const isFelt = warning.isCutShort || (own?.warning.estimatedLevel ?? Infinity) >= MIN_WARNING_INTENSITY;
   const nextSteps = [...instructions, ...(isFelt ? texts.nextSteps : [texts.aftershocks])];
   return otherActive === undefined
     ? { title: joinNonEmpty([texts.passed, where], ' '), nextSteps }

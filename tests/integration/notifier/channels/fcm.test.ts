@@ -97,7 +97,7 @@ test('only a channel that opts in sends warnings without a level, gentle ones, a
 
 test('a weak warning that follows its shaking gives no order, and is as loud as any without graded loudness', async () => {
   await using fcm = await open({ language: 'en' });
-  const view = quake(4.3);
+  const view = quake(3.5);
   const history = extendHistory(EMPTY_HISTORY, view.evidence, EPICENTRE, view.at_us + 25e6);
   await fcm.send({ ...view, evidence: { ...view.evidence, warning_history: history } });
   const [message] = fcm.model.receivedBy(fcmTopic(EPICENTRE));

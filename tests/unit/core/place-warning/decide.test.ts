@@ -5,6 +5,7 @@ import { toPublicEarthquakeView } from '../../../../core/alerts/public-view.ts';
 import { pointAtBearing } from '../../../../core/geo/position.ts';
 import { assess, atPoint } from '../../../../core/place-warning/assess.ts';
 import { selectWarnings } from '../../../../core/place-warning/briefing.ts';
+import { findSilenceUs } from '../../../../core/place-warning/cut-short.ts';
 import {
   decide,
   DEFAULT_PREFERENCES,
@@ -210,4 +211,26 @@ test('after strong shaking, an aftershock keeps people under cover until its est
   for (let seconds = 12; seconds < 27; seconds += 1) assert.ok(isCoveredAt(seconds, growing), `after ${seconds} s`);
   assert.ok(isCoveredAt(27, strong));
   assert.deepEqual([warningAt(26, steady).phase, isCoveredAt(26, steady)], ['shaking', false]);
+});
+
+test('an estimate stays open if its stations fell silent while it was growing, but not if they did later', () => {
+  const summaryIfSilentAt = (silentS: number, language: 'en' | 'es') => {
+    const final = estimateOf(5.8, 100);
+    const shaking = { ...final.shaking!, magnitude_range: { low: 5.6, high: 6 } };
+    const warning_history = { origins: [], reached: [], silent_us: at(silentS) * 1000 };
+    const last = sequence([5, 5.5, 100], [9, 7, 100]);
+    const ended = publish(last, 70, { ...final, shaking, warning_history }, { kind: 'cleared' });
+    return Object.values(wordWarning(toLocalWarning(warningAt(600, ended)), language, at(600))).join(' / ');
+  };
+  assert.match(
+    summaryIfSilentAt(28, 'en'),
+    /^There was an earthquake \/ Highest estimate: moderate shaking\. The sensors stopped/,
+  );
+  assert.match(summaryIfSilentAt(28, 'es'), /Los sensores dejaron de transmitir/);
+  assert.match(summaryIfSilentAt(30, 'en'), /\(estimated M5\.8\) \/ Estimated: weak shaking\. The warning was/);
+});
+
+test('the stations are silent from when most of them were', () => {
+  assert.equal(findSilenceUs([30, undefined, 10, 20]), 30);
+  assert.equal(findSilenceUs([undefined, undefined, 10, 20]), undefined);
 });

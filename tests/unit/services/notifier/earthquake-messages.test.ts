@@ -107,7 +107,8 @@ test('a warning that follows the shaking says so in every format, and counts dow
 
 test('a weak warning that follows its shaking orders nobody under cover, unless they may have other places', async () => {
   const warned_zones = [{ zone: 'puebla', intensity: 4.4 }];
-  const late = (magnitude: number, zones = warned_zones) => track(quake({ ...narrow(magnitude), warned_zones: zones }, 100));
+  const late = (magnitude: number, zones = warned_zones) =>
+    track(quake({ ...narrow(magnitude), warned_zones: zones }, 100));
   const ORDER = /Drop, cover|Agáchate/;
   const wordsOf = async (alert: ReturnType<typeof late>, setting: Setting) => {
     const { message, content, mail } = await compose(alert, setting);
@@ -543,6 +544,22 @@ test('a closing gives a lower final estimate beside the warning, and a magnitude
   const { message, mail } = await compose(doubtful, { ...TOWN, reason: 'resolved' });
   assert.doesNotMatch(renderSms(message), /M6\.5/);
   assert.match(mail.text, /M6\.5 \(estimated, 5\.9 to 7\.1\)/);
+});
+
+test('a closing says that an estimate was cut short, and gives residents no magnitude', async () => {
+  const { evidence, ...change } = quake(narrow(6.5), 300, { agoS: 295 });
+  const warning_history = { origins: [], reached: [], silent_us: (Date.now() - 294_000) * 1000 };
+  const ended = accumulateEvidence(
+    { evidence: { ...evidence, warning_history }, position: EPICENTRE },
+    undefined,
+    (Date.now() - 295_000) * 1000,
+  );
+  const alert = track({ ...change, evidence }, { kind: 'cleared', evidence: ended });
+  const { message, content } = await compose(alert, { ...TOWN, reason: 'resolved' });
+  const { mail } = await compose(alert, { rule, home: PUEBLA, reason: 'resolved' });
+  const forResidents = [toShortMessageText(message).text, mail.text, mail.html];
+  for (const words of [content.text, ...forResidents]) assert.match(words, /so it may have been stronger/);
+  assert.doesNotMatch(forResidents.join(), /M6\.5/);
 });
 
 test('after the shaking, phones and subscribers get only a settled, narrow magnitude, marked as an estimate', async () => {

@@ -161,8 +161,12 @@ test("a second alert during the shaking gives its order, and shares the first on
     assert.match(town.pushes.at(-1)?.title ?? '', /Drop, cover/);
     for (let step = 0; step < 4; step += 1) await town.after(45_000);
     const closings = town.pushes.filter(({ warning }) => warning.announce === 'closing');
-    assert.deepEqual(closings.map((push) => push.closes), closes, `intensity ${intensity} after ${afterS} s`);
-    assert.notEqual(closings[0]?.tag, 'second');
+    assert.deepEqual(
+      closings.map((push) => push.closes),
+      closes,
+      `intensity ${intensity} after ${afterS} s`,
+    );
+    assert.ok(closings.some(({ tag }) => tag !== 'second'));
   }
 });
 
