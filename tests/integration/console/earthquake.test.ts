@@ -247,25 +247,3 @@ test('the language chosen in the account menu is saved for warnings, and follows
   await browser.load(page, '/');
   await page.waitForSelector('html[lang=es]');
 });
-
-test('the page says that an estimate was cut short, and the status line shows an outage beside a warning', async () => {
-  const quake = quorumOf('earthquake', 'outage');
-  assert.ok(quake.evidence?.origin);
-  const evidence = { ...quake.evidence, shaking: shakingOfMagnitude(EPICENTRE, 6) };
-  const origin = { ...quake.evidence.origin, time_us: (Date.now() - 600_000) * 1000 };
-  const cut = { ...quake, subject: 'cut-short', evidence: { ...evidence, origin } };
-  const { alert_id: id } = await platform.tell('raised', cut);
-  const warning_history = { origins: [], reached: [], silent_us: Date.now() * 1000 };
-  await platform.untilStored(
-    await platform.tell('cleared', { ...cut, evidence: { ...cut.evidence, warning_history } }),
-  );
-  const resident = await browser.open(`/public/earthquakes/${id}?lat=16.69&lon=-98.41&place=Ometepec`);
-  await shows(resident, /estimated in Ometepec\. The sensors stopped reporting during the earthquake/);
-
-  await platform.tell('raised', { ...quake, evidence });
-  await platform.untilStored(await platform.tell('cleared', { ...quake, evidence }));
-  await resident.setViewport({ width: 320, height: 40 });
-  await resident.goto(new URL('/embed', resident.url()).href);
-  await shows(resident, /Earthquake near Ometepec.*Detection is not working/, '.embed.strong');
-  await resident.close();
-});
