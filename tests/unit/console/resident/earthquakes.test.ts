@@ -57,9 +57,10 @@ test('an aftershock is warned of and listed second, but never replaces the main 
 
 test('after strong shaking, a light warning gives the screen back early, but not while its waves can still come', () => {
   const shownAt = (seconds: number, later: Transition) => view(seconds, quake('main', 7, 20), later).shown;
-  assert.deepEqual(shownAt(316, quake('near', 4.5, 20, 300)), []);
-  const grown = publish(quake('near', 4.5, 20, 300), 317, estimateOf(5.4, 50, 300));
-  assert.deepEqual(shownAt(318, grown), [], 'a later estimate under V does not take the screen again');
+  const near = quake('near', 4.5, 20, 300);
+  assert.deepEqual([shownAt(324, near), shownAt(326, near)], [['near shaking'], []]);
+  const grown = publish(near, 327, estimateOf(5.4, 50, 300));
+  assert.deepEqual(shownAt(328, grown), [], 'a later estimate under V does not take the screen again');
   const farther = publish(quake('far', 6.7, 180, 300), 320, estimateOf(7, 256, 300));
   assert.deepEqual(shownAt(365, farther), ['far shaking']);
   const evidence = { rule_version: 1, readings: [], shaking: shakingOfSites([HOME], 4.5) };
