@@ -1,6 +1,8 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { withRedis } from '../cli/stores/with-stores.ts';
+import { awaitWithTimeout } from '../platform/lifecycle/await-with-timeout.ts';
 import { signalBrokerReload } from '../services/broker-logins/signal-broker.ts';
 import type { CommandFailure } from './process/failure.ts';
 import { loadOrCreateSigningKeys } from '../platform/crypto/signing-keys.ts';
@@ -25,9 +27,11 @@ import { startRedis } from './servers/start-redis.ts';
 import { shouldStartBroker } from './servers/starts-broker.ts';
 import { waitForService } from './services/wait-for-service.ts';
 import { planSeparateProcesses, planSharedProcess, type ServiceProcessPlan } from './services/plan-processes.ts';
+import { sayWhileWaiting } from './process/while-waiting.ts';
 import { withoutCredentials } from './settings/urls.ts';
 
 const STOP_DEADLINE_MS = 10_000;
+const REDIS_NOTICE_MS = 3000;
 const DATABASE_RETRY_MS = 1000;
 
 export class LocalStack {
@@ -70,6 +74,7 @@ export class LocalStack {
     const folder = this.settings.TELLTALE_DEV_DIR;
     await requireFreePorts(this.settings);
     const { redisUrl, databaseUrl } = await this.startStores();
+    if (this.settings.REDIS_URL !== undefined) await this.#warnOfSilentRedis(redisUrl);
     const isMigrationDeferred = await this.#migrateOrDefer({ redisUrl, databaseUrl });
     const people = {
       keyRing: await loadOrCreateKeyRing(folder, process.env),
@@ -133,6 +138,15 @@ export class LocalStack {
     return this.#uncleanStops;
   }
 
+  /** Only warns, because the services wait for Redis themselves, and it may be starting too. */
+  async #warnOfSilentRedis(url: string): Promise<void> {
+    const connecting = withRedis(url, () => Promise.resolve(true)).catch(() => false);
+    if ((await awaitWithTimeout(REDIS_NOTICE_MS, connecting)) === true) return;
+    this.#print(
+      `Redis at REDIS_URL has not answered within ${REDIS_NOTICE_MS / 1000} s. The services cannot start without it.`,
+    );
+  }
+
   /** Returns true if the database is down or locked and the services start first: alerts and notifications do not need it. */
   async #migrateOrDefer(stores: StackConnections): Promise<boolean> {
     const { DATABASE_URL: url, TELLTALE_DEV_DIR: folder } = this.settings;
@@ -194,7 +208,7 @@ export class LocalStack {
 
   async #startDatabase(): Promise<string> {
     this.#print('Opening the embedded database...');
-    const pglite = await startPglite(
+    const starting = startPglite(
       {
         port: this.settings.TELLTALE_DEV_POSTGRES_PORT,
         folder: join(this.settings.TELLTALE_DEV_DIR, 'pglite'),
@@ -203,6 +217,8 @@ export class LocalStack {
       },
       this.#openGuard(),
     );
+    const describe = (): string => `the embedded database to open; see ${this.logPath('pglite')}`;
+    const pglite = await sayWhileWaiting(starting, describe, this.#print);
     this.#supervise(pglite.process);
     return pglite.url;
   }

@@ -1,8 +1,8 @@
 import { fetchText } from '../../platform/http/request-service.ts';
 import type { RunningProcess } from '../process/running-process.ts';
 import { waitUntilReady } from '../process/wait-until-ready.ts';
+import { sayWhileWaiting } from '../process/while-waiting.ts';
 
-const SLOW_START_NOTICE_MS = 30_000;
 const PROBE_TIMEOUT_MS = 2000;
 
 export interface StartedService {
@@ -28,11 +28,6 @@ export async function waitForService(
     reason = text.trim().replaceAll('\n', '; ');
     return status === 200;
   };
-  const printNotice = (): void => print(`Still waiting for the ${name} to become ready (${reason}); see ${logPath}.`);
-  const notice = setInterval(printNotice, SLOW_START_NOTICE_MS);
-  try {
-    await waitUntilReady(running, isReady, Infinity);
-  } finally {
-    clearInterval(notice);
-  }
+  const describe = (): string => `the ${name} to become ready (${reason}); see ${logPath}`;
+  await sayWhileWaiting(waitUntilReady(running, isReady, Infinity), describe, print);
 }

@@ -52,6 +52,8 @@ test('a server that is not ready in time is named, with the reason', async (cont
     waitUntilReady(service.running, refuse, 0),
     /worker is not ready after 0 s \(connect ECONNREFUSED 127.0.0.1:6379\)/,
   );
+  const hang = () => new Promise<boolean>(() => undefined);
+  await assert.rejects(waitUntilReady(service.running, hang, 1), /is not ready after 0.001 s \(it does not answer\)/);
 });
 
 test('the start fails if the service exits meanwhile', async (context) => {
