@@ -48,9 +48,12 @@ _BASE62 = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
 _REFUSAL_WAIT_S = 60
 _START_AGAIN = "Check the address. If the device was deleted or replaced, or its key revoked, pass a new token"
 _PENDING = "the server has not finished the enrolment yet. If this lasts, run telltale doctor there"
+_FIND_STATE = ". If this device has sent before, pass its state file instead: {state} has no enrolled key"
+_TOKEN_INVALID = "The token is unknown, used, expired or for another device: create a new one"
+_ID_TAKEN = "Choose another id, or replace the device's hardware in the console to get a token for it"
 _FIXES = {
-    "enrolment-token-invalid": "The token is unknown, used, expired or for another device: create a new one",
-    "device-exists": "Choose another id, or replace the device's hardware in the console to get a token for it",
+    "enrolment-token-invalid": _TOKEN_INVALID + _FIND_STATE,
+    "device-exists": _ID_TAKEN + _FIND_STATE,
     "key-exists": "Another device has this key: delete {state}",
     "device-disabled": "Enable the device in the console",
     "unauthorized": _START_AGAIN,
@@ -198,6 +201,8 @@ def _derive_api_key(token: str, device_id: str, secret: str) -> str:
 # --- Files
 
 _ENOENT = 2
+_ENOSPC = 28
+_EROFS = 30
 _MEMORY_BYTES = 5_000 if _MICROPYTHON else sys.maxsize
 _SPARE_BYTES = 8192  # A file system needs a block or two besides a file's content.
 _OWNER_LABEL = b"device\t"
@@ -232,6 +237,13 @@ def _free_bytes(path: str) -> int:
     except (AttributeError, OSError):
         return sys.maxsize
     return block_bytes * available if blocks else sys.maxsize
+
+
+def _explain_write_error(error: OSError) -> str:
+    """MicroPython's errors have only a number."""
+    if error.errno == _ENOSPC:
+        return "the disk is full: free some space"
+    return "the disk is read-only: check it" if error.errno == _EROFS else f"{error}: check the disk"
 
 
 def _discard_file(path: str) -> None:
@@ -269,7 +281,9 @@ class _Lock:
             self.hold()
         except OSError as error:
             # A full or read-only disk is no reason to stop, but a missing folder or another program is.
-            if error.errno in (None, _ENOENT):
+            if error.errno == _ENOENT:
+                raise OSError(_ENOENT, "create the folder of the state file", path) from None
+            if error.errno is None:
                 raise
 
     def hold(self) -> None:
@@ -470,7 +484,7 @@ class _Queue:
             if not self._is_failing:
                 self._is_failing = True
                 effect = "New readings wait in memory, where a restart loses them"
-                self.log(f"cannot write {self._path} ({error}). {effect}. Free some space, or check the disk.")
+                self.log(f"cannot write {self._path} ({_explain_write_error(error)}). {effect}.")
             return
         if is_adding and self._is_failing:
             self._is_failing = False
@@ -856,7 +870,7 @@ class _Store:
     def __init__(self, name: str, path: str, device_id: str, queue_bytes: int, log: "_Log") -> None:
         self.device_id = device_id
         self._name = name
-        self._path = path
+        self.path = path
         self._lock = _Lock(path)
         self.load()
         self.queue = _Queue(path + ".queue", device_id, self._lock, queue_bytes, log)
@@ -868,10 +882,10 @@ class _Store:
 
     def load(self) -> None:
         self.state: dict[str, str] = {}
-        if not _file_size(self._path):
+        if not _file_size(self.path):
             return
         try:
-            with open(self._path) as file:
+            with open(self.path) as file:
                 state = json.load(file)
             is_intact = 0 < int(state["key"], 16) < _N and "device" in state
         except (ValueError, KeyError, TypeError):
@@ -911,10 +925,10 @@ class _Store:
     def write(self, state: "dict[str, str]", suffix: str = "") -> None:
         try:
             self._lock.hold()
-            _replace_file(self._path + suffix, [json.dumps(state).encode()])
+            _replace_file(self.path + suffix, [json.dumps(state).encode()])
         except OSError as error:
-            fix = "Free some space, or check the disk"
-            raise _FlushError(f"cannot enrol, because the key cannot be saved in {self._name} ({error}). {fix}")
+            cause = _explain_write_error(error)
+            raise _FlushError(f"cannot enrol, because the key cannot be saved in {self._name} ({cause})")
 
     def _state_of(self, key: str, credentials: "dict[str, str]") -> "dict[str, str]":
         state = {"device": self.device_id, "key": key}
@@ -1104,12 +1118,14 @@ class Device:
         pause_s = int(retry_after) if retry_after.isdigit() else 0
         if code in _FIXES:
             pause_s = _REFUSAL_WAIT_S
-            text = f"refused ({code}). " + _FIXES[code].format(state=self._path)
+            text = f"refused ({code}). " + _FIXES[code].format(state=self._store.path)
         elif reply.status >= 500 or reply.status in (408, 429):
             text = f"{self._server.url} is busy or down (HTTP {reply.status})"
         elif 300 <= reply.status < 400 and "//" in reply.headers.get("location", ""):
             address = reply.headers["location"].split("/v1/")[0]
             text = f"{self._server.url} redirects to {address}. If that is your Telltale, pass it as the address"
+        elif code == "nonce-too-old":
+            text = "refused (nonce-too-old), as just after a restore of the server. Keep calling flush"
         elif code in (None, "not-found"):
             text = f"{self._server.url} is not Telltale's address for telemetry (HTTP {reply.status}). Check the port"
         else:
@@ -1245,6 +1261,6 @@ class Device:
             for index, cause in causes.items():
                 name = readings[index][2].split('"')[3]
                 reason = cause[len(name) + 2 :] if cause.startswith(name + ": ") else cause
-                self._warn(f"dropped a reading of {name}: {reason}", name)
+                self._warn(f"dropped a reading of {name}: {reason}", readings[index][2])
             readings = [each for index, each in enumerate(readings) if index not in causes]
         return is_complete

@@ -265,6 +265,8 @@ for n in range(2, 40):
     assert.match(unknownUnit ?? '', /dropped a reading of c: "[^"]+" is not .*Cel\b/);
     assert.match(otherUnit ?? '', /dropped a reading of a: a is stored in m but was sent in s/);
     assert.deepEqual(others, []);
+    await device.run('d.add("c", 70, "degF"); d.flush()');
+    assert.match(device.log.at(-1) ?? '', /dropped a reading of c: "degF" is not .+ subtract 32/);
     for (const [call, error] of [
       ['d.add("room temperature", 1)', /ValueError: the metric "room temperature" is not valid: use/],
       ['d.add("a", [1])', /TypeError: the value of a is a list/],
@@ -332,7 +334,10 @@ for n in range(2, 40):
         return device.log.join('\n');
       };
       assert.match(await refusal('te_...'), /^telltale: an enrolment token is needed/);
-      assert.match(await refusal(`te_${'A'.repeat(43)}`), /expired or for another device: create a new one/);
+      assert.match(
+        await refusal(`te_${'A'.repeat(43)}`),
+        /another device: create a new one.+ \/\S*telltale.json has no enrolled key/,
+      );
       const flush = async (): Promise<void> => {
         await using device = await board.boot();
         assert.equal(await device.evaluate('d.flush()'), true, device.log.join('\n'));
