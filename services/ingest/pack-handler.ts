@@ -3,6 +3,7 @@ import type { DeviceRecord } from '../../contracts/redis/registry.ts';
 import { MAX_METRICS_PER_DEVICE } from '../../core/telemetry/reading.ts';
 import { nameMetric } from '../../core/telemetry/senml/errors/name-metric.ts';
 import { MAX_REPORTED_PACK_ERRORS, type PackValidationError } from '../../core/telemetry/senml/resolver.ts';
+import { isSameScale } from '../../core/telemetry/unit-conversion.ts';
 import type { Logger } from '../../platform/log/logger.ts';
 import type { AdmissionOutcome, AdmissionQueue } from './admit/admission-queue.ts';
 import type { SenderValidator, StaleRegistryResult } from './sender-validator.ts';
@@ -134,12 +135,17 @@ function newMetricsOf(
     const known = device.metrics.get(name);
     if (known === undefined) added.set(name, unit);
     else if (known !== unit) {
-      return invalidPack(
-        `${name} is stored in ${known ?? 'no unit'} but was sent in ${unit ?? 'no unit'}: convert it, or run "telltale devices correct-unit"`,
-      );
+      const conflict = `${name} is stored in ${known ?? 'no unit'} but was sent in ${unit ?? 'no unit'}`;
+      return invalidPack(`${conflict}: ${adviseOnUnit(known, unit)}, or run "telltale devices correct-unit"`);
     }
   }
   return added;
+}
+
+function adviseOnUnit(stored: string | null, sent: string | null): string {
+  if (stored === null) return 'omit the unit';
+  if (sent === null) return `send a number with the unit ${stored}`;
+  return isSameScale(stored, sent) ? `write ${stored}` : 'convert it';
 }
 
 function toValidationError({ pointer, metric, detail }: MetricWarning): PackValidationError {

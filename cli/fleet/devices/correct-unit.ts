@@ -41,8 +41,11 @@ function parseUnit(text: string): string | null {
   const unit = primaryUnitOf(text)?.unit;
   if (unit !== undefined) return unit;
   const converted = storedUnitOf(text)?.unit;
-  if (converted !== undefined)
-    throw new UsageFailure(`readings in ${text} are stored in ${converted}: use ${converted}`);
+  if (converted !== undefined) {
+    throw new UsageFailure(
+      `a gateway's readings in ${text} are stored in ${converted}: use ${converted}, or the SenML unit that the device itself sends`,
+    );
+  }
   const suggestion = suggestUnit(text);
   throw new UsageFailure(
     `${text} is not a SenML unit: use ${suggestion ?? `one such as Cel, hPa or %RH, or "${NO_UNIT}"`}`,

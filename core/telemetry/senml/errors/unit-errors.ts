@@ -51,6 +51,15 @@ const UNITS_TO_SEND: ReadonlyMap<string, string> = new Map([
   ['l/h', 'l/s'],
   ['m3/h', 'l/s'],
 ]);
+/** Units of common sensors that Telltale has nowhere else, in lower case. */
+const OTHER_CONVERSIONS: ReadonlyMap<string, string> = new Map([
+  ['ms/cm', 'divide the value by 10, and write S/m'],
+  ['us/cm', 'divide the value by 10000, and write S/m'],
+  ['inhg', 'multiply the value by 33.86389, and write hPa'],
+  ['ml', 'divide the value by 1000, and write l'],
+  ['gal', 'for US gallons, multiply the value by 3.785412, and write l'],
+  ['gpm', 'for US gallons, divide the value by 15.85032, and write l/s'],
+]);
 const FACTOR_DIGITS = 7;
 const MAX_QUOTED_LENGTH = 24;
 const CHARGE = 'C';
@@ -78,6 +87,8 @@ export function explainUnknownUnit(unit: string): string {
 /** How to send a value whose unit only limits and rules accept. */
 function explainConversion(text: string): string | undefined {
   if (FAHRENHEIT.test(text)) return 'subtract 32 from the value, divide it by 1.8, and write Cel';
+  const other = OTHER_CONVERSIONS.get(text.toLowerCase().replace(/^[µμ]/u, 'u'));
+  if (other !== undefined) return other;
   const unit = suggestUnit(text) ?? '';
   const target = UNITS_TO_SEND.get(unit);
   if (target === undefined) return undefined;

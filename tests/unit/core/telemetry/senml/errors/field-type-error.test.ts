@@ -85,6 +85,7 @@ test('a sender of a unit that only limits accept is told how to convert its valu
   assert.match(explainUnknownUnit('L/min'), /: divide the value by 60, and write l\/s$/);
   assert.match(explainUnknownUnit('psi'), /: multiply the value by 68.94757, and write hPa$/);
   assert.match(explainUnknownUnit('knots'), /: multiply the value by 1.852, and write km\/h$/);
+  assert.match(explainUnknownUnit('µS/cm'), /: divide the value by 10000, and write S\/m$/);
   const others = SENML_UNITS.flatMap(compatibleUnits).filter((unit) => !SENML_UNITS.includes(unit));
   assert.ok(others.includes('m3/h'));
   for (const unit of new Set(others)) assert.match(explainUnknownUnit(unit), /write \S+$/);
