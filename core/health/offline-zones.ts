@@ -41,14 +41,17 @@ export function findZonesWithOfflineDevices({
       if (isOffline) group.offline.push(device);
     }
   }
+  const stationIds = new Set(quorums.flatMap(({ stations }) => stations.map(({ device }) => device)));
   return [...groups]
     .filter(([zone, { offline }]) => offline.length > 0 && (zones === null || zones.includes(zone ?? '')))
     .sort(([, a], [, b]) => b.offline.length - a.offline.length)
     .slice(0, MAX_ZONES)
     .map(([zone, { total, offline }]) => {
-      const placed = offline.flatMap(({ position }) => (position === null ? [] : [{ position }]));
-      const times =
-        placed.length === 0 || quorums.length === 0 ? undefined : detectionTimes(centroidOf(placed), quorums, states);
+      // A silent fridge does not delay the detection of an earthquake.
+      const placed = offline.flatMap(({ id, position }) =>
+        position !== null && stationIds.has(id) ? [{ position }] : [],
+      );
+      const times = placed.length === 0 ? undefined : detectionTimes(centroidOf(placed), quorums, states);
       const sinceMs = offline.reduce((least, { id }) => Math.min(least, states.lastSeenMs(id) ?? Infinity), Infinity);
       const facts = {
         zone: zone === null ? null : { id: zone, name: nameOfZone(zone) },

@@ -58,6 +58,16 @@ test('a silent zone says what it costs: how much later an earthquake there is no
   assert.deepEqual(await troublesOf(api, []), []);
 });
 
+test('a silent device that detects no earthquakes does not delay their detection', async () => {
+  await using api = await openApi();
+  const shaken = thresholdRule({ id: 'shaken', emits: 'trigger', scope: { devices: ['north-1'], metrics: ['x'] } });
+  const region = await ObservedRegion.open(api.stores, [shaken, quorumRule({ k: 2 })]);
+  await region.send(pack('north-1', 0), pack('nowhere-1', 0), pack('south-1', 3_600_000));
+  const [south] = await troublesOf(api, ['south']);
+  assert.ok(south?.kind === 'silent-devices');
+  assert.deepEqual([south.silent, south.unnoticed, south.delay_s], [1, false, null]);
+});
+
 test('storing and detection that are behind are the worst, also when there is no worker that could say so', async () => {
   await using api = await openApi();
   await ObservedRegion.open(api.stores);
