@@ -1,3 +1,4 @@
+import type { Notice } from '../../../contracts/api/alert-notices.ts';
 import { formatDateTime, formatShortDate, formatTimeOfDay, formatTimeZone } from '../../format/times.ts';
 import { describeEnd, formatAlertTitleWithSite, summariseAlertEvidence } from '../alert-text.ts';
 import {
@@ -61,20 +62,25 @@ function describeNotified(incident: Incident, wording: Wording): string | undefi
   const { notices } = incident;
   if (notices === undefined) return words.noticesUnknown;
   const arrived = notices.filter(hasArrived);
-  const escalated = arrived.filter(({ occasion }) => occasion === 'escalation');
-  const first = arrived.filter(({ occasion }) => occasion === 'start' || occasion === 'missed');
-  const told = first.length + escalated.length > 0 ? first : arrived;
-  const failed = notices.filter(
-    ({ outcome, occasion }) =>
-      (outcome === 'failed' || outcome === 'retrying') && (occasion === 'start' || occasion === 'escalation'),
-  );
+  const failed = notices.filter(({ outcome }) => outcome === 'failed' || outcome === 'retrying');
+  const first = withOccasion(arrived, 'start');
+  const late = withOccasion(arrived, 'missed');
+  const escalated = withOccasion(arrived, 'escalation');
+  const told = first.length + late.length + escalated.length > 0 ? first : arrived;
+  const sentence = (group: readonly Notice[], word: (whoBy: string) => string): string | false =>
+    group.length > 0 && `${word(describeWhoAndHow(group, wording))}.`;
   return joinParts([
     arrived.length === 0 && `${describeNobody(incident, wording)}.`,
     told.length > 0 && words.notifiedList(describeWhoAndHow(told, wording)),
-    escalated.length > 0 && `${words.escalated(describeWhoAndHow(escalated, wording))}.`,
-    failed.length > 0 && `${words.notReached.failed(describeWhoAndHow(failed, wording))}.`,
+    sentence(escalated, words.escalated),
+    sentence(withOccasion(failed, 'start'), words.notReached.failed),
+    sentence(withOccasion(failed, 'escalation'), words.notEscalated),
+    sentence(late, words.notifiedListAfterEnd),
   ]);
 }
+
+const withOccasion = (notices: readonly Notice[], wanted: Notice['occasion']): readonly Notice[] =>
+  notices.filter(({ occasion }) => occasion === wanted);
 
 /** The last acknowledgement, unless it was withdrawn. The public view of an earthquake does not say. */
 function describeAnswer(incident: Incident, { words, settings }: Wording): string | undefined {

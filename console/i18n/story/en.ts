@@ -48,6 +48,8 @@ export const en = {
   },
   to: (whoBy: string) => `To ${whoBy}`,
   notifiedList: (whoBy: string) => `Notified ${whoBy}.`,
+  notifiedListAfterEnd: (whoBy: string) => `Only after the end, notified ${whoBy}`,
+  notEscalated: (whoBy: string) => `Could not escalate to ${whoBy}`,
   notReached: {
     failed: (who: string) => `Could not reach ${who}`,
     retrying: (who: string, isEnd: boolean) =>

@@ -47,6 +47,8 @@ export const es: StoryTexts = {
   },
   to: (whoBy) => `A ${whoBy}`,
   notifiedList: (whoBy) => `Se notificó a ${whoBy}.`,
+  notifiedListAfterEnd: (whoBy) => `Solo tras el fin se notificó a ${whoBy}`,
+  notEscalated: (whoBy) => `No se pudo escalar a ${whoBy}`,
   notReached: {
     failed: (who) => `No se pudo notificar a ${who}`,
     retrying: (who, isEnd) => `Se sigue intentando avisar a ${who} ${isEnd ? 'del fin de la alerta' : 'de la alerta'}`,

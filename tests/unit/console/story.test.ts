@@ -178,6 +178,19 @@ test('the summary counts each recipient of several rounds once, and a retry says
   assert.match(read(incident).at(-1) ?? '', /Still trying to tell On-call phone that the alert has ended/);
 });
 
+test('the summary tells a failed escalation, and a message that came only after the end, from the others', () => {
+  const incident = incidentOf({}, [
+    notice('start', '02:25', { outcome: 'failed' }),
+    notice('escalation', '02:40', { outcome: 'failed', names: ['Owner'] }),
+    notice('missed', '03:30'),
+  ]);
+  assert.equal(
+    summarise(incident)[2],
+    'Could not reach On-call phone by ntfy. Could not escalate to Owner by ntfy. ' +
+      'Only after the end, notified On-call phone by ntfy. Not acknowledged.',
+  );
+});
+
 test('deliveries have arrived only if all have, and have failed if one has', () => {
   const withOneDelivered = (state: 'delivered' | 'waiting' | 'failed', attempts: object[] = []) =>
     progressOf([
