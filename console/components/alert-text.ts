@@ -84,7 +84,7 @@ export function describePeakReading(
 
 /** A one-line summary of the alert's magnitude and evidence. */
 export function summariseAlertEvidence(
-  alert: AlertSummary & Pick<Alert, 'wave' | 'shaking'>,
+  alert: AlertSummary & Pick<Alert, 'wave' | 'shaking' | 'warning_history'>,
   t: Texts,
   locale: string,
   nowMs?: number,

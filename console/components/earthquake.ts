@@ -3,6 +3,7 @@ import { earthquakeOfAlert, type EarthquakeAlert as AssessedAlert } from '../../
 import type { Alert, WarnedPlace } from '../../contracts/api/alerts.ts';
 import { severitySchema } from '../../core/alerts/alert.ts';
 import { assess, atPoint, type Exposure } from '../../core/place-warning/assess.ts';
+import { wasCutShort } from '../../core/place-warning/cut-short.ts';
 import { compareWarnings, decide, isOngoing, NOT_TOLD, type PlaceWarning } from '../../core/place-warning/decide.ts';
 import { purposeOf } from '../../core/place-warning/earthquake.ts';
 import { MIN_WARNING_INTENSITY } from '../../core/seismology/intensity.ts';
@@ -50,12 +51,13 @@ export const lowerEstimateOf = ({ level = 0, estimatedLevel = level }: PlaceWarn
 
 /** Describes the magnitude: undefined for an alert without an estimate, and for a false alarm. */
 export function describeMagnitude(
-  { state, wave, shaking }: Pick<Alert, 'state' | 'wave' | 'shaking'>,
+  { state, wave, shaking, warning_history: history }: Pick<Alert, 'state' | 'wave' | 'shaking' | 'warning_history'>,
   t: Texts,
   locale: string,
 ): string | undefined {
   if (shaking === undefined || state === 'cancelled') return undefined;
-  return `${formatEstimate(shaking, t, locale) ?? t.earthquake[wave === null ? 'noOrigin' : 'noMagnitude']}.`;
+  const estimate = formatEstimate(shaking, t, locale) ?? t.earthquake[wave === null ? 'noOrigin' : 'noMagnitude'];
+  return wasCutShort(history) ? `${estimate}. ${t.earthquake.cutShort}` : `${estimate}.`;
 }
 
 /** Describes the shaking at one place: `Light shaking expected in Puebla in 40 s.` */

@@ -67,6 +67,13 @@ const countdown = (alert: EarthquakeAlert, atS: number) =>
 const summary = (alert: EarthquakeAlert, atS: number, t = en, locale = 'en-GB'): string =>
   summariseEarthquake(alert, atS * 1000, t, locale, alert.places?.[0]).replaceAll('\u00a0', ' ');
 
+test('an estimate that was cut short is not presented as the size of the earthquake', () => {
+  const alert = { ...earthquake(6), state: 'cleared' } as const;
+  assert.doesNotMatch(summary(alert, 300), /too low/);
+  const history = { ...alert.warning_history!, silent_us: 8e6 };
+  assert.match(summary({ ...alert, warning_history: history }, 300), /\)\. Most stations fell silent .+ too low\./);
+});
+
 test('a place counts down, stays "now" while it may still shake, and only then is past', () => {
   const alert = earthquake(6.8);
   assert.match(summary(alert, 9), /^M6\.8 \(estimated\)\. (Light|Moderate) shaking expected in Ometepec in 9 s\.$/);
