@@ -99,6 +99,7 @@ test('a limit gets the unit that devices send, and bad input is refused with its
   const { limit } = await set({ metric: 'co2', above: 1000 });
   assert.deepEqual([limit.unit, limit.headline, limit.duration_s], ['ppm', 'CO2 too high', 0]);
   assert.equal((await set({ metric: 'leak', state: 'on' })).limit.state, 'on');
+  assert.equal((await set({ metric: 'pump_running', state: 'off' })).limit.headline, 'Pump alarm');
   assert.equal((await set({ metric: 'level', site: 'cellar', below: 10 })).limit.unit, '%');
   assert.match(
     (await set({ metric: 'co2', site: 'barn', below: 300 })).warnings.join(),
