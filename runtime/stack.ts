@@ -143,7 +143,7 @@ export class LocalStack {
     const connecting = withRedis(url, () => Promise.resolve(true)).catch(() => false);
     if ((await awaitWithTimeout(REDIS_NOTICE_MS, connecting)) === true) return;
     this.#print(
-      `Redis at REDIS_URL has not answered within ${REDIS_NOTICE_MS / 1000} s. The services cannot start without it.`,
+      `Redis at REDIS_URL has not answered within ${REDIS_NOTICE_MS / 1000} s. Check that address, and that the server runs. The services will wait for it briefly.`,
     );
   }
 

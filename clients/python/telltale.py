@@ -203,6 +203,11 @@ def _derive_api_key(token: str, device_id: str, secret: str) -> str:
 _ENOENT = 2
 _ENOSPC = 28
 _EROFS = 30
+_WRITE_ERRORS = {
+    _ENOENT: "its folder is missing: create it",
+    _ENOSPC: "the disk is full: free some space",
+    _EROFS: "the disk is read-only: check it",
+}
 _MEMORY_BYTES = 5_000 if _MICROPYTHON else sys.maxsize
 _SPARE_BYTES = 8192  # A file system needs a block or two besides a file's content.
 _OWNER_LABEL = b"device\t"
@@ -241,9 +246,7 @@ def _free_bytes(path: str) -> int:
 
 def _explain_write_error(error: OSError) -> str:
     """MicroPython's errors have only a number."""
-    if error.errno == _ENOSPC:
-        return "the disk is full: free some space"
-    return "the disk is read-only: check it" if error.errno == _EROFS else f"{error}: check the disk"
+    return _WRITE_ERRORS.get(error.errno or 0) or f"{error}: check the disk"
 
 
 def _discard_file(path: str) -> None:

@@ -26,7 +26,10 @@ export async function waitUntilReady(
       await running.exited;
       throw running.failure('exited before it was ready');
     }
-    if (performance.now() > deadline) throw running.failure(`is not ready after ${deadlineMs / 1000} s${reason}`);
+    if (performance.now() > deadline) {
+      const advice = 'check that the machine is not overloaded, and try again';
+      throw running.failure(`is not ready after ${deadlineMs / 1000} s${reason}: ${advice}`);
+    }
     await delay(POLL_MS);
   }
 }

@@ -43,7 +43,7 @@ function parseUnit(text: string): string | null {
   const converted = storedUnitOf(text)?.unit;
   if (converted !== undefined) {
     throw new UsageFailure(
-      `a gateway's readings in ${text} are stored in ${converted}: use ${converted}, or the SenML unit that the device itself sends`,
+      `${text} is not a SenML unit: use the unit that the device converts it to. Only if a gateway converts it, use ${converted}`,
     );
   }
   const suggestion = suggestUnit(text);
