@@ -316,6 +316,6 @@ test('more events than the limit get 413, and can be fetched in pages', async ()
   const refused = await query('end=2021-01-01');
   assert.equal(refused.status, 413);
   assert.match(refused.text, /limit of 10000 events/);
-  const times = valuesOf((await query('end=2021-01-01&format=text&offset=9752')).text, /\|(2020[^|]+)/g);
+  const times = valuesOf((await query('end=2021-01-01&format=text&offset=9752')).text, /\|(2020-[^|]+)/g);
   assert.deepEqual([new Set(times).size, times], [250, times.toSorted().reverse()]);
 });
