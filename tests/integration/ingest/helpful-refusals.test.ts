@@ -28,7 +28,7 @@ test('a number in another spelling is refused with the right one, and texts go o
   const device = await platform.addDevice();
   assert.equal(
     await refusal(device, [{ n: 'temp', u: 'Cel', vs: '45,5' }]),
-    '/0/vs 45,5 is not a number: write 45.5, as "v"',
+    '/0/vs temp: 45,5 is not a number: write 45.5, as "v"',
   );
   assert.match(await refusal(device, [{ n: 'temp', vs: '\u22125' }]), /write -5, as "v"/);
   assert.match(await refusal(device, [{ n: 'temp', vs: '21.5°C' }]), /write 21\.5 with the unit Cel/);
@@ -69,7 +69,7 @@ test('a temperature that begins in coulomb or farad is asked back, and one that 
   await platform.registry.addMetric(device, 1, 'old-temp', 'C');
   assert.equal(
     await refusal(device, [{ n: 'temp', u: 'C', v: 21 }]),
-    '/0/u C is coulomb, a charge: write Cel for degrees Celsius',
+    '/0/u temp: C is coulomb, a charge: write Cel for degrees Celsius',
   );
   assert.match(
     await refusal(device, [{ n: 'temp', u: 'F', v: 70 }]),
