@@ -60,7 +60,7 @@ describe('the units under systemd', { skip: explainNoSystemd() }, () => {
       umask 077; mkdir /etc/telltale; cd /etc/telltale
       ${fromManual('install', 'telltale token --dir')}
       ${files.join('\n')}`);
-    await machine.run(fromManual('install', 'systemctl enable'));
+    await machine.run(fromManual('install', 'systemctl enable --now telltale@'));
   });
   after(() => machine[Symbol.asyncDispose]());
 
