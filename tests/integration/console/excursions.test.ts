@@ -222,7 +222,9 @@ test('Home leads to the timeline, whose bar tells its story and whose period car
   await clickOn(page, '.lane-name[href^="/devices/north-1"]');
   assert.equal(new URL((await readings).url()).searchParams.get('to'), zoomed);
 
+  await untilLoaded(page);
   await press(page, 'Custom…');
+  await page.waitForSelector('dialog[open] input');
   const setStart = async (value: string) => {
     await page.evaluate(`Object.assign(document.querySelector('dialog[open] input'), { value: '${value}' })
       .dispatchEvent(new Event('input'))`);
