@@ -15,7 +15,7 @@ const UNKNOWN_SIZE_RADIUS_M = 100_000;
 const ORIGIN_SPACING = { minUs: 900_000, shareOfAge: 0.12 };
 /** A magnitude that exceeds all earlier ones by this much is a growing rupture or a main shock, not noise. */
 export const MAGNITUDE_JUMP = 0.5;
-/** An estimate counts as growing for this long after its highest magnitude so far. That covers the gaps between origins. */
+/** An estimate counts as still growing until its magnitude has not risen for this long. */
 export const SETTLING_MS = 20_000;
 
 export const EMPTY_HISTORY: WarningHistory = { origins: [], reached: [] };

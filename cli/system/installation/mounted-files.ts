@@ -2,7 +2,7 @@ import { constants, readdir, stat } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 
-/** Not all of deploy, which can hold the secrets of a Kubernetes overlay. */
+/** Names only the mounted folders, because the rest of `deploy` can hold Kubernetes secrets. */
 const FIX = 'chmod -R o+rX deploy/docker deploy/grafana deploy/prometheus';
 const OPEN_FILE = constants.S_IROTH;
 const OPEN_FOLDER = constants.S_IROTH | constants.S_IXOTH;

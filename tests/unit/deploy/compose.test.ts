@@ -46,7 +46,7 @@ test('docker-compose.yml is a compose file', () => {
   // The name of the project and limits of processes are younger than this edition of the schema.
   const text = JSON.stringify(readComposeFile(), (key, value: unknown) => {
     if (key === 'pids') return undefined;
-    // Compose converts these after it has filled in the variables.
+    // These are strings with variables in the file, which Compose turns into numbers.
     return ['replicas', 'nofile'].includes(key) ? Number(value) : value;
   });
   const { name, ...file } = z.looseObject({ name: z.literal('telltale') }).parse(JSON.parse(text));

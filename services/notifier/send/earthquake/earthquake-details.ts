@@ -74,7 +74,7 @@ export function buildEarthquakeDetails(
     .map(({ name, position }) => ({ name, isOwn: false, ...warn(atPoint(position)) }));
   const ownArea = home ? atPoint(home) : inZones(zones.map(({ outline }) => outline));
   const whole = warn(ownArea).warning;
-  // A message has one instruction, so it is news only if it is for every place that its recipient may be in.
+  // One instruction serves all of a recipient's zones, so keep the order to take cover if some were not assessed.
   const isNews = whole.isNews && !hasMoreZones;
   const warning = { ...whole, isNews };
   return {
