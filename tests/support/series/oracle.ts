@@ -1,4 +1,4 @@
-/** The rules of "Time" in docs/rules.md, written without the engine's code. Workers do not appear in them. */
+/** The rules of docs/timing.md, written without the engine's code. Workers do not appear in them. */
 import { LATE_S, type HistoryEvent, type Registry, type RuleVersion, type Sample } from './histories.ts';
 import {
   exceeds,

@@ -1,4 +1,4 @@
-/** One rule's view of one series or result, by the rules of "Time" in docs/rules.md and without the engine's code. */
+/** One rule's view of one series or result, by the rules of docs/timing.md and without the engine's code. */
 import type { EndReason } from '../../../core/alerts/alert.ts';
 import { LOWER_LIMIT, type Registry, type RuleVersion } from './histories.ts';
 
