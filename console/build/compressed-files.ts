@@ -18,7 +18,9 @@ export function precompressPlugin(): Plugin {
         const content = await readFile(path);
         if (content.length >= MIN_BYTES) await writeFile(`${path}.gz`, await promisify(gzip)(content, { level: 7 }));
       };
-      await Promise.all(Object.keys(bundle).map(compress));
+      // A PNG is already compressed, so a second copy would only enlarge the package.
+      const names = Object.keys(bundle).filter((name) => !name.endsWith('.png'));
+      await Promise.all(names.map(compress));
     },
   };
 }

@@ -1,107 +1,90 @@
-import { readdirSync, readFileSync } from 'node:fs';
-import { posix } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { Marked, type Tokens } from 'marked';
 import type { Plugin } from 'vite';
+import { CONTENTS_PAGE, findTitle, loadManualSections, type ManualSection } from './manual-contents.ts';
+import { addressFrom, escapeHtml, type Heading, renderMarkdown, requireManualPath } from './manual-markdown.ts';
 
-const ROOT = fileURLToPath(new URL('../../', import.meta.url));
-const FOLDER = 'manual';
-/** The pages outside docs/, with their paths in the manual. */
-const READMES = new Map([
-  ['README.md', 'index.html'],
-  ['clients/arduino/README.md', 'arduino.html'],
-  ['clients/python/README.md', 'python.html'],
-]);
+const STYLE_SHEET = 'manual.css';
+/** "On this page" lists the headings of these levels. */
+const LISTED_DEPTHS = new Set([2, 3]);
+const MIN_LISTED_HEADINGS = 2;
 
-interface ManualPage {
-  /** Path of the Markdown file in the repository, such as `docs/rules.md`. */
-  readonly source: string;
-  /** Path of the HTML file below `/manual/`, such as `rules.html`. */
-  readonly target: string;
+export interface RenderedPage {
+  readonly html: string;
+  /** The repository paths of the pictures that the page shows. */
+  readonly images: readonly string[];
 }
 
-/** Maps a repository path to its path in the manual; undefined if the file is not a manual page. */
-export function findManualPath(source: string): string | undefined {
-  if (READMES.has(source)) return READMES.get(source);
-  return source.startsWith('docs/') && source.endsWith('.md') ? source.slice(5).replace(/\.md$/, '.html') : undefined;
-}
+/** Wraps a menu in a fold, which the style sheet opens on screens that have room for it. */
+const renderMenu = (className: string, title: string, content: string): string =>
+  `<nav class="${className}" aria-label="${title}"><details><summary>${title}</summary>\n${content}\n</details></nav>`;
 
-function findPages(): readonly ManualPage[] {
-  const docs = readdirSync(`${ROOT}docs`, { recursive: true, encoding: 'utf8' }).map((name) =>
-    posix.join('docs', name.replaceAll('\\', '/')),
-  );
-  return [...READMES.keys(), ...docs].flatMap((source) => {
-    const target = findManualPath(source);
-    return target === undefined ? [] : [{ source, target }];
+function renderSidebarSection({ title, entries }: ManualSection, current: string): string {
+  const items = entries.map((entry) => {
+    const mark = entry.source === current ? ' aria-current="page"' : '';
+    return `<li><a href="${addressFrom(current, entry.source)}"${mark}>${escapeHtml(entry.title)}</a></li>`;
   });
+  const open = entries.some(({ source }) => source === current) ? ' open' : '';
+  return `<details${open}><summary>${escapeHtml(title)}</summary><ul>${items.join('')}</ul></details>`;
 }
 
-const escape = (text: string): string =>
-  text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('"', '&quot;');
-
-/** Generates heading anchors as GitHub does, so that links work in both places. */
-const anchorOf = (heading: string): string =>
-  heading
-    .toLowerCase()
-    .replaceAll(/[^\p{L}\p{N}_\- ]/gu, '')
-    .replaceAll(' ', '-');
-
-/** Rewrites a Markdown link for the manual. Returns undefined for a repository file that is not in the manual. */
-function rewriteLink(href: string, { source, target }: ManualPage): string | undefined {
-  if (/^(?:[a-z]+:|#)/.test(href)) return href;
-  const [path = '', anchor] = href.split('#');
-  const page = findManualPath(posix.join(posix.dirname(source), path));
-  if (page === undefined) return undefined;
-  return `${posix.relative(posix.dirname(target), page)}${anchor === undefined ? '' : `#${anchor}`}`;
+function renderPageContents(headings: readonly Heading[]): string {
+  const items = headings
+    .filter(({ depth }) => LISTED_DEPTHS.has(depth))
+    .map(({ depth, anchor, label }) => `<li class="depth-${depth}"><a href="#${anchor}">${label}</a></li>`);
+  if (items.length < MIN_LISTED_HEADINGS) return '';
+  return renderMenu('page-contents', 'On this page', `<ul>${items.join('')}</ul>`);
 }
 
-/** Renders a manual page as a standalone HTML document without scripts. */
-export function renderManualPage(markdown: string, page: ManualPage): string {
-  const marked = new Marked({
-    renderer: {
-      heading({ tokens, depth, text }: Tokens.Heading): string {
-        return `<h${depth} id="${anchorOf(text)}">${this.parser.parseInline(tokens)}</h${depth}>\n`;
-      },
-      link({ href, tokens }: Tokens.Link): string {
-        const address = rewriteLink(href, page);
-        const text = this.parser.parseInline(tokens);
-        return address === undefined ? text : `<a href="${escape(address)}">${text}</a>`;
-      },
-      // Omit screenshots: the reader already has the console running.
-      image: () => '',
-      html: ({ text }: Tokens.HTML | Tokens.Tag): string => text.replaceAll(/<img [^>]*>/g, ''),
-    },
-  });
-  const home = posix.relative(posix.dirname(page.target), 'index.html');
-  const style = posix.relative(posix.dirname(page.target), 'manual.css');
-  const title = /^# (.+)$/m.exec(markdown)?.[1] ?? 'Telltale';
-  return `<!doctype html>
+/** Renders the page at the repository path `source` as a standalone HTML document without scripts. */
+export function renderManualPage(markdown: string, source: string, sections: readonly ManualSection[]): RenderedPage {
+  const { html: text, headings, images } = renderMarkdown(markdown, source);
+  const style = posix.relative(posix.dirname(requireManualPath(source)), STYLE_SHEET);
+  const sidebar = sections.map((section) => renderSidebarSection(section, source)).join('\n');
+  const html = `<!doctype html>
 <html lang="en">
 <head>
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width">
-<title>${escape(title)}</title>
+<title>${escapeHtml(findTitle(markdown) ?? 'Telltale')}</title>
 <link rel="stylesheet" href="${style}">
 </head>
 <body>
-<nav><a href="${home}">Manual</a> <a href="/">Console</a> <a href="/docs">API</a></nav>
-<main>
-${marked.parse(markdown, { async: false })}</main>
+<a class="skip" href="#page-text">Skip to the text</a>
+<header><a href="${addressFrom(source, CONTENTS_PAGE)}">Telltale manual</a> <a href="/">Console</a> <a href="/docs">API</a></header>
+${renderMenu('sidebar', 'All pages', sidebar)}
+${renderPageContents(headings)}
+<main id="page-text">
+${text}</main>
 </body>
 </html>
 `;
+  return { html, images };
 }
 
-/** Publishes the README and docs/ at `/manual/`, so that the manual matches the installed version. */
+/** Builds the files of the served manual, by their paths below `/manual/`. Unused pictures are left out. */
+export function buildManual(root: string): ReadonlyMap<string, string | Buffer> {
+  const sections = loadManualSections(root);
+  const listed = sections.flatMap(({ entries }) => entries.map(({ source }) => source));
+  const files = new Map<string, string | Buffer>();
+  files.set(STYLE_SHEET, readFileSync(join(root, 'console/build', STYLE_SHEET)));
+  for (const source of [CONTENTS_PAGE, ...listed]) {
+    const { html, images } = renderManualPage(readFileSync(join(root, source), 'utf8'), source, sections);
+    files.set(requireManualPath(source), html);
+    for (const image of images) files.set(requireManualPath(image), readFileSync(join(root, image)));
+  }
+  return files;
+}
+
+/** Publishes the manual at `/manual/`, so that it matches the installed version. */
 export function manualPlugin(): Plugin {
   return {
     name: 'manual-pages',
     generateBundle() {
-      const style = readFileSync(new URL('manual.css', import.meta.url));
-      this.emitFile({ type: 'asset', fileName: `${FOLDER}/manual.css`, source: style });
-      for (const page of findPages()) {
-        const source = renderManualPage(readFileSync(`${ROOT}${page.source}`, 'utf8'), page);
-        this.emitFile({ type: 'asset', fileName: `${FOLDER}/${page.target}`, source });
+      const root = fileURLToPath(new URL('../../', import.meta.url));
+      for (const [path, source] of buildManual(root)) {
+        this.emitFile({ type: 'asset', fileName: `manual/${path}`, source });
       }
     },
   };

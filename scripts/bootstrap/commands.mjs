@@ -93,5 +93,6 @@ export const COMMANDS = {
   'docs:configuration': { built: true, script: 'generate/docs/write-configuration-table.js', packages: [] },
   'docs:api': { built: true, script: 'generate/docs/write-api-page.js', packages: [] },
   'docs:commands': { built: true, script: 'generate/docs/write-commands-page.js', packages: [] },
+  'docs:contents': { built: true, script: 'generate/docs/write-contents-page.js', packages: [] },
   'docs:metrics': { built: true, script: 'generate/docs/write-metrics-page.js', packages: [] },
 };

@@ -14,10 +14,11 @@ export function findPages(): readonly string[] {
   return [...others, 'CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md', ...docs];
 }
 
-/** What GitHub makes of the headings of a page: `## A lost API key` is reached as `#a-lost-api-key`. */
+/** What GitHub makes of the headings of a page: `## A lost API key` is reached as `#a-lost-api-key`. An `<a id>` adds an anchor. */
 export function findAnchors(markdown: string): ReadonlySet<string> {
   const anchors = new Set<string>();
-  for (const [, heading = ''] of markdown.replaceAll(FENCED, '').matchAll(/^#+ (.+)$/gm)) {
+  const text = markdown.replaceAll(FENCED, '');
+  for (const [, heading = ''] of text.matchAll(/^#+ (.+)$/gm)) {
     const anchor = heading
       .toLowerCase()
       .replaceAll(/[^\p{L}\p{N}_\- ]/gu, '')
@@ -26,6 +27,7 @@ export function findAnchors(markdown: string): ReadonlySet<string> {
     for (let count = 1; anchors.has(unique); count += 1) unique = `${anchor}-${count}`;
     anchors.add(unique);
   }
+  for (const [, id = ''] of text.matchAll(/<a id="([^"]+)"><\/a>/g)) anchors.add(id);
   return anchors;
 }
 
@@ -53,6 +55,15 @@ export function findFault({ page, target }: Link): string | undefined {
   const anchors = anchorsByFile.get(file) ?? findAnchors(readFileSync(file, 'utf8'));
   anchorsByFile.set(file, anchors);
   return anchors.has(anchor) ? undefined : `${page}: ${file} has no heading #${anchor}`;
+}
+
+/** The pages and headings of release 0.6.0, such as `docs/rules.md#time`. Programs and bookmarks still point at them. */
+export function findReleasedTargets(): readonly string[] {
+  const lines = readFileSync('tests/fixtures/0.6.0/manual-anchors.txt', 'utf8').trim().split('\n');
+  return lines.flatMap((line) => {
+    const [page = '', ...anchors] = line.split(' ');
+    return anchors.map((anchor) => `${page}#${anchor}`);
+  });
 }
 
 /** The blocks of JSON on a page. */

@@ -2,13 +2,22 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { findAnchors, findFault, findLinks, findPages } from '../../support/pages.ts';
+import { findAnchors, findFault, findLinks, findPages, findReleasedTargets } from '../../support/pages.ts';
 
 test('every link of the manual leads to a page, and to a heading of it', () => {
   const links = findPages().flatMap(findLinks);
   assert.ok(links.length > 50);
   assert.deepEqual(
     links.map(findFault).filter((fault) => fault !== undefined),
+    [],
+  );
+});
+
+test('every heading of the released manual is still there, or has left an <a id> that links to its new place', () => {
+  const targets = findReleasedTargets();
+  assert.ok(targets.length > 500);
+  assert.deepEqual(
+    targets.map((target) => findFault({ page: 'README.md', target })).filter((fault) => fault !== undefined),
     [],
   );
 });
