@@ -18,6 +18,8 @@ const HEAD = `# Commands
 const COMMON = new Set(['--json', '--help']);
 
 const cell = (text: string): string => text.replaceAll('|', String.raw`\|`);
+/** Markdown would take a placeholder such as `<image>` for an HTML tag, and hide it. */
+const escapePlaceholders = (text: string): string => text.replaceAll('<', '&lt;');
 const sentence = (text: string): string =>
   `${text.charAt(0).toUpperCase()}${text.slice(1)}${/[.!?]$/.test(text) ? '' : '.'}`;
 
@@ -50,7 +52,7 @@ function describeCommand(command: Command, path: string): readonly string[] {
   return [
     `${path.includes(' ') ? '###' : '##'} \`${path}${described.join('')}\``,
     '',
-    sentence(command.description()),
+    escapePlaceholders(sentence(command.description())),
     '',
     ...describeOptions(command),
     '```',
