@@ -40,54 +40,75 @@ export interface DetectedTransition<Version extends RequestedVersion> {
 interface KnownAlert {
   readonly state: AlertState | undefined;
   /** The last version of the same rule and subject, if the log still has it. */
-  readonly last: PublishedVersion | undefined;
+  readonly previous: PublishedVersion | undefined;
   /** The alert of another rule that this one takes over. */
   readonly replaced: PublishedVersion | undefined;
 }
 
+/** How a request relates to an earlier end of its alert. */
+type RequestCase =
+  | 'ordinary'
+  /** The severity has increased since an operator cancelled the alert, so it is raised again as a new alert. */
+  | 'exceeds-cancelled'
+  /** The event is more severe than its cleared alert said, so it is raised again. */
+  | 'exceeds-cleared'
+  /** The event's cleared alert was at least as severe. */
+  | 'covered-by-cleared';
+
+function classifyRequest(
+  { transition: { kind, severity }, isSingleEvent }: DetectedTransition<RequestedVersion>,
+  { state, previous }: KnownAlert,
+): RequestCase {
+  // After an outage, the complete replay of an event can outlast the provisional one that has cleared its alert.
+  const isClearedEvent = isSingleEvent === true && previous?.kind === 'cleared';
+  if (isClearedEvent && isSeverityAtLeast(previous.severity, severity)) return 'covered-by-cleared';
+  if (kind !== 'updated') return 'ordinary';
+  if (state?.cancelled === true) {
+    const cancelledSeverity = state.cancelledSeverity ?? previous?.severity ?? 'Extreme';
+    if (!isSeverityAtLeast(cancelledSeverity, severity)) return 'exceeds-cancelled';
+  }
+  return isClearedEvent ? 'exceeds-cleared' : 'ordinary';
+}
+
 /** Returns undefined if the request does not apply to the alert's state. */
 export function decideDetectedTransition<Version extends RequestedVersion>(
-  { cause, transition: given, isSingleEvent, isByMaintenance }: DetectedTransition<Version>,
+  request: DetectedTransition<Version>,
   known: KnownAlert,
   nowUs: number,
 ): { readonly next: NextTransition; readonly transition: Version } | undefined {
-  const { state, last } = known;
-  // An alert that an operator cancelled is raised again as a new alert if its severity increases.
-  const exceedsCancelled =
-    state?.cancelled === true &&
-    given.kind === 'updated' &&
-    !isSeverityAtLeast(state.cancelledSeverity ?? last?.severity ?? 'Extreme', given.severity);
-  // After an outage, the complete replay of an event can outlast the provisional one that has cleared its alert.
-  const cleared = isSingleEvent === true && last?.kind === 'cleared' ? last : undefined;
-  if (cleared !== undefined && isSeverityAtLeast(cleared.severity, given.severity)) return undefined;
-  const exceedsCleared = cleared !== undefined && given.kind === 'updated';
-  const transition = exceedsCancelled || exceedsCleared ? { ...given, kind: 'raised' as const } : given;
+  const { cause, isByMaintenance = false } = request;
+  const { state, previous } = known;
+  const requestCase = classifyRequest(request, known);
+  if (requestCase === 'covered-by-cleared') return undefined;
+  const isRaisedAgain = requestCase !== 'ordinary';
+  const transition = isRaisedAgain ? { ...request.transition, kind: 'raised' as const } : request.transition;
   const next = decideTransition(transition, state, transition.kind, cause);
   if (next === undefined) return undefined;
 
-  const decided =
-    transition.kind === 'raised'
-      ? completeRaise({ ...transition, incident: next.alertId }, known, { exceedsCancelled, isByMaintenance }, nowUs)
-      : completeLaterVersion({ ...transition, incident: state?.incident ?? next.alertId }, last, nowUs);
-  const isPaused = isByMaintenance === true && transition.kind !== 'raised' && last !== undefined;
-  const paused = isPaused ? pausedAlertSchema.parse({ ...last, incident: decided.incident }) : undefined;
-  return { next: { ...next, state: { ...next.state, paused, incident: decided.incident } }, transition: decided };
+  const isRaise = transition.kind === 'raised';
+  const decided = isRaise
+    ? completeRaise({ ...transition, incident: next.alertId }, known, { requestCase, isByMaintenance }, nowUs)
+    : completeLaterVersion({ ...transition, incident: state?.incident ?? next.alertId }, previous, nowUs);
+  const { incident } = decided;
+  const isPausedByMaintenance = isByMaintenance && !isRaise && previous !== undefined;
+  const paused = isPausedByMaintenance ? pausedAlertSchema.parse({ ...previous, incident }) : undefined;
+  return { next: { ...next, state: { ...next.state, paused, incident } }, transition: decided };
 }
 
 /** The one place that finds a live alert's predecessor: one that an operator or maintenance cancelled, or that it takes over. */
 function completeRaise<Version extends RequestedVersion>(
   transition: Version,
   { state, replaced }: KnownAlert,
-  { exceedsCancelled, isByMaintenance }: { exceedsCancelled: boolean; isByMaintenance: boolean | undefined },
+  { requestCase, isByMaintenance }: { readonly requestCase: RequestCase; readonly isByMaintenance: boolean },
   nowUs: number,
 ): Version {
-  const cancelled = exceedsCancelled ? state : undefined;
+  const cancelled = requestCase === 'exceeds-cancelled' ? state : undefined;
   const raise = withEarlierVersion(transition, undefined, nowUs, cancelled?.alertId);
   if (cancelled !== undefined) {
     const evidence = { ...raise.evidence, ...recordedStartOf(cancelled.cancelledStart) };
     return { ...raise, evidence, ...linkTo({ alert_id: cancelled.alertId, incident: cancelled.incident }) };
   }
-  if (isByMaintenance === true && state?.paused !== undefined) return asContinuation(raise, state.paused, nowUs);
+  if (isByMaintenance && state?.paused !== undefined) return asContinuation(raise, state.paused, nowUs);
   if (replaced === undefined) return raise;
   return {
     ...raise,
@@ -99,16 +120,16 @@ function completeRaise<Version extends RequestedVersion>(
 
 function completeLaterVersion<Version extends RequestedVersion>(
   transition: Version,
-  before: PublishedVersion | undefined,
+  previous: PublishedVersion | undefined,
   nowUs: number,
 ): Version {
-  const version = withEarlierVersion(transition, before, nowUs, undefined);
+  const version = withEarlierVersion(transition, previous, nowUs, undefined);
   return {
     ...version,
-    ...keptAcknowledgement(transition, before),
-    ...(before?.follows !== undefined && { follows: before.follows }),
+    ...keptAcknowledgement(transition, previous),
+    ...(previous?.follows !== undefined && { follows: previous.follows }),
     ...endReasonField(version),
-    evidence: { ...version.evidence, ...recordedStartOf(before?.evidence) },
+    evidence: { ...version.evidence, ...recordedStartOf(previous?.evidence) },
   };
 }
 
@@ -120,29 +141,31 @@ function completeLaterVersion<Version extends RequestedVersion>(
  */
 function withEarlierVersion<Version extends RequestedVersion>(
   transition: Version,
-  before: PublishedVersion | undefined,
+  previous: PublishedVersion | undefined,
   nowUs: number,
   cancelledId: string | undefined,
 ): Version {
-  const evidence = accumulateEvidence(transition, before?.evidence, nowUs, cancelledId);
+  const evidence = accumulateEvidence(transition, previous?.evidence, nowUs, cancelledId);
   const keepsSeverity =
-    before?.evidence.shaking !== undefined && isSeverityAtLeast(before.severity, transition.severity);
+    previous?.evidence.shaking !== undefined && isSeverityAtLeast(previous.severity, transition.severity);
   // The request lists only the zones that its triggers had when they fired. Keep those of earlier versions too.
   const zones =
     transition.rule_kind === 'quorum'
-      ? [...new Set([...transition.zones, ...(before?.zones ?? [])])].sort()
+      ? [...new Set([...transition.zones, ...(previous?.zones ?? [])])].sort()
       : transition.zones;
-  const continues = before?.evidence.continues;
+  const continues = previous?.evidence.continues;
   return {
     ...transition,
-    severity: keepsSeverity ? before.severity : transition.severity,
+    severity: keepsSeverity ? previous.severity : transition.severity,
     evidence: continues ? { ...evidence, continues } : evidence,
     zones,
   };
 }
 
 /** A higher severity needs a new acknowledgement. */
-function keptAcknowledgement({ kind, severity }: RequestedVersion, before: PublishedVersion | undefined) {
-  if (before === undefined || (kind === 'updated' && !isSeverityAtLeast(before.severity, severity))) return {};
-  return acknowledgementFields(before.acknowledged_by, before.acknowledged_until_us);
+function keptAcknowledgement({ kind, severity }: RequestedVersion, previous: PublishedVersion | undefined) {
+  if (previous === undefined) return {};
+  const isMoreSevere = kind === 'updated' && !isSeverityAtLeast(previous.severity, severity);
+  if (isMoreSevere) return {};
+  return acknowledgementFields(previous.acknowledged_by, previous.acknowledged_until_us);
 }

@@ -75,35 +75,65 @@ export function nextNotificationForPerson(
   wantsAllClear: boolean,
   knowsPredecessor = false,
 ): RequiredNotification | undefined {
-  const { latest, levelVersion } = alert;
-  const informed = deliveriesSinceLastAllClear(alert, history).filter(isDeliverySettled);
-  const isContinued = knowsPredecessor || latest.evidence.continues !== undefined;
-  if (alert.end === null) {
-    const isWorse = informed.every(
-      (delivery) =>
-        isMoreSevere(latest, delivery) ||
-        (namesSilence(latest.evidence) && (delivery.sentVersion ?? delivery.version) < levelVersion),
-    );
-    if (!isWorse && !hasMissedPeak(alert, informed)) return undefined;
-    const snapshot = { ...latest, version: Math.max(firstVersion, levelVersion) };
-    if (informed.length > 0) return alertStateNotification(snapshot, 'updated', 'worsened');
-    const raised = alertStateNotification(snapshot, 'raised', 'raised');
-    if (!isContinued) return raised;
-    // People know of the alert from before the maintenance or handover, and are told again only once it is unacknowledged.
-    return alert.unacknowledged === null ? undefined : { ...raised, dueMs: alert.unacknowledged.sinceMs };
+  if (alert.end === null) return nextWhileActive(alert, history, firstVersion, knowsPredecessor);
+  return nextAfterEnd(alert, history, wantsAllClear, knowsPredecessor);
+}
+
+function nextWhileActive(
+  alert: TrackedAlert,
+  history: readonly Delivery[],
+  firstVersion: number,
+  knowsPredecessor: boolean,
+): RequiredNotification | undefined {
+  const { latest, levelVersion, unacknowledged } = alert;
+  const settled = deliveriesSinceLastAllClear(alert, history).filter(isDeliverySettled);
+  const hasNews = settled.every((delivery) => isWorseThanDelivered(alert, delivery)) || hasMissedPeak(alert, settled);
+  if (!hasNews) return undefined;
+  const snapshot = { ...latest, version: Math.max(firstVersion, levelVersion) };
+  if (settled.length > 0) return alertStateNotification(snapshot, 'updated', 'worsened');
+  const raised = alertStateNotification(snapshot, 'raised', 'raised');
+  if (!continuesKnownAlert(alert, knowsPredecessor)) return raised;
+  // People know of the alert from before the maintenance or handover, and are told again only once it is unacknowledged.
+  if (unacknowledged === null) return undefined;
+  return { ...raised, dueMs: unacknowledged.sinceMs };
+}
+
+function nextAfterEnd(
+  alert: TrackedAlert,
+  history: readonly Delivery[],
+  wantsAllClear: boolean,
+  knowsPredecessor: boolean,
+): RequiredNotification | undefined {
+  const { latest } = alert;
+  const settled = deliveriesSinceLastAllClear(alert, history).filter(isDeliverySettled);
+  const knowsEnd = settled.some((delivery) => isAlertEndNotification(delivery) && delivery.version >= latest.version);
+  if (knowsEnd) return undefined;
+  if (latest.kind === 'cancelled') {
+    const mayKnowAlert = knowsPredecessor || mayHaveBeenNotified(history);
+    return mayKnowAlert ? endNotification(alert, true) : undefined;
   }
-  if (informed.some((delivery) => isAlertEndNotification(delivery) && delivery.version >= latest.version))
-    return undefined;
-  if (latest.kind === 'cancelled')
-    return knowsPredecessor || mayHaveBeenNotified(history) ? endNotification(alert, true) : undefined;
-  const isStarted = isContinued || informed.length > 0 || history.some(({ arrived }) => arrived === 'yes');
-  return !isStarted || wantsAllClear ? endNotification(alert, isStarted) : undefined;
+  const knowsAlert =
+    continuesKnownAlert(alert, knowsPredecessor) ||
+    settled.length > 0 ||
+    history.some(({ arrived }) => arrived === 'yes');
+  // A person who has missed the whole alert is told of it, even if the route sends no all-clears.
+  if (!knowsAlert) return endNotification(alert, false);
+  return wantsAllClear ? endNotification(alert, true) : undefined;
+}
+
+const continuesKnownAlert = ({ latest }: TrackedAlert, knowsPredecessor: boolean): boolean =>
+  knowsPredecessor || latest.evidence.continues !== undefined;
+
+/** An alert that names a silence can also get worse at the same severity. */
+function isWorseThanDelivered({ latest, levelVersion }: TrackedAlert, delivery: Delivery): boolean {
+  if (isMoreSevere(latest, delivery)) return true;
+  return namesSilence(latest.evidence) && (delivery.sentVersion ?? delivery.version) < levelVersion;
 }
 
 /** Whether the severity rose and fell again since the last message, as when a backlog is evaluated at once. */
-const hasMissedPeak = ({ peak, latest }: TrackedAlert, informed: readonly Delivery[]): boolean =>
+const hasMissedPeak = ({ peak, latest }: TrackedAlert, settled: readonly Delivery[]): boolean =>
   !isSeverityAtLeast(latest.severity, peak.severity) &&
-  informed.every((each) => isMoreSevere(peak, each) && Math.max(each.version, each.sentVersion ?? 0) < peak.version);
+  settled.every((each) => isMoreSevere(peak, each) && Math.max(each.version, each.sentVersion ?? 0) < peak.version);
 
 /** The nth escalation or reminder since a version; undefined if it was already delivered. */
 export function nextEscalationOrReminder(

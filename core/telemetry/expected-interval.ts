@@ -52,63 +52,105 @@ export function learnHeartbeat(
   return unseenUs < memoryUs ? { intervalUs: knownUs, unseenUs } : undefined;
 }
 
+/** A run in stored readings, with the sum and the least of the value's changes in it. */
+type MeasuredRun = Run & Record<'totalChange' | 'leastChange', number>;
+type Summary = ReturnType<typeof summarise>;
+
+/** The median change is estimated from at most this many changes. */
+const MAX_SAMPLED_CHANGES = 500;
+/** Below this interval, delays hide whether a sensor has a timer or reports on change. */
+const MIN_ON_CHANGE_INTERVAL_US = 60e6;
+/** With fewer short and quiet intervals than this share, nothing points to a timer. */
+const MIN_TIMER_QUIET_SHARE = 0.05;
+/** The share of intervals unlike the median from which a sensor reports on change. */
+const ON_CHANGE_ODD_SHARE = { withSignsOfTimer: 0.55, withoutSignsOfTimer: 0.03 };
+
 /**
  * The interval to expect after each of `values`, from the heartbeats before and after it.
  * @param resolutionUs to which times were rounded
  */
 export function expectedIntervalsUs(intervalsUs: Float64Array, values: readonly number[], resolutionUs = 0) {
-  const changeAt = (index: number): number => Math.abs((values[index + 1] ?? 0) - (values[index] ?? 0));
-  const { length } = intervalsUs;
-  const stride = Math.ceil(length / 500);
-  const quietChange =
-    summarise(
-      Float64Array.from({ length: length / stride }, (_, at) => changeAt(at * stride)),
-      0,
-    ).median / 2;
-  const quietUs: number[] = [];
-  const runs: Record<keyof Run | 'change' | 'leastChange', number>[] = [];
-  for (let index = 0, run = runs[0]; index < length; index += 1) {
-    const us = intervalsUs[index] ?? 0;
-    if (run === undefined || !isSimilar(us, run.intervalUs, resolutionUs))
-      runs.push((run = { count: 0, quiet: 0, change: 0, leastChange: Infinity, intervalUs: us, durationUs: 0 }));
-    run.durationUs += us;
-    run.intervalUs = run.durationUs / ++run.count;
-    const change = changeAt(index);
-    run.change += change;
-    run.leastChange = Math.min(run.leastChange, change);
-    if (change > quietChange) continue;
-    run.quiet += 1;
-    quietUs.push(us);
-  }
+  const { runs, quietIntervalsUs } = splitIntoRuns(intervalsUs, values, resolutionUs);
   const all = summarise(intervalsUs, resolutionUs);
-  const pool = quietUs.length < MIN_RUN ? all : summarise(new Float64Array(quietUs), resolutionUs);
-  const typicalUs = pool.oddShare > 0.5 ? pool.long : pool.median;
-  // A timer keeps most intervals alike, and its short ones are often quiet. Below a minute, delays blur both signs.
-  const quietShare = quietUs.filter((us) => us < all.median + resolutionUs / 2).length / length;
-  const isOnChange = all.median >= 60e6 && all.oddShare >= Math.max(MIN_RUN / length, quietShare < 0.05 ? 0.03 : 0.55);
+  const quiet = quietIntervalsUs.length < MIN_RUN ? all : summarise(new Float64Array(quietIntervalsUs), resolutionUs);
+  const typicalUs = quiet.oddShare > 0.5 ? quiet.long : quiet.median;
+  const isOnChange = reportsOnChange(all, intervalsUs.length, quietIntervalsUs, resolutionUs);
   const assumedUs = isOnChange ? Math.max(typicalUs, all.long, UNSEEN_HEARTBEAT_US) : typicalUs;
-  const follow = (ordered: typeof runs): number[] => {
-    let heartbeat: Heartbeat | undefined;
-    let heartbeatChange = 0;
-    return ordered.map((run) => {
-      // A report with less news than the heartbeats had was not caused by a change either.
-      const quiet = run.leastChange < heartbeatChange / 2 ? run.count : run.quiet;
-      heartbeat = learnHeartbeat(heartbeat, { ...run, quiet }, assumedUs);
-      if (heartbeat?.unseenUs === 0) heartbeatChange = run.change / run.count;
-      return heartbeat?.intervalUs ?? 0;
-    });
-  };
-  const [earlier, later] = [follow(runs), follow(runs.toReversed()).reverse()];
+  const fromEarlierUs = heartbeatsAlong(runs, assumedUs);
+  const fromLaterUs = heartbeatsAlong(runs.toReversed(), assumedUs).reverse();
+
   const expectedUs = new Float64Array(values.length);
   let start = 0;
   for (const [index, { count }] of runs.entries()) {
-    const us = Math.max(earlier[index] ?? 0, later[index] ?? 0) || assumedUs;
+    const heartbeatUs = Math.max(fromEarlierUs[index] ?? 0, fromLaterUs[index] ?? 0) || assumedUs;
     // A steady sensor gets one interval throughout.
-    const ratio = (us + resolutionUs) / (all.median + resolutionUs);
+    const ratio = (heartbeatUs + resolutionUs) / (all.median + resolutionUs);
     const isSteady = !isOnChange && Math.max(ratio, 1 / ratio) <= MAX_SPREAD;
-    expectedUs.fill(isSteady ? all.median : us, start, (start += count) + 1);
+    expectedUs.fill(isSteady ? all.median : heartbeatUs, start, start + count + 1);
+    start += count;
   }
   return expectedUs;
+}
+
+const changeAfter = (values: readonly number[], index: number): number =>
+  Math.abs((values[index + 1] ?? 0) - (values[index] ?? 0));
+
+function medianChange(values: readonly number[], intervalCount: number): number {
+  const stride = Math.ceil(intervalCount / MAX_SAMPLED_CHANGES);
+  const sample = Float64Array.from({ length: intervalCount / stride }, (_, at) => changeAfter(values, at * stride));
+  return summarise(sample, 0).median;
+}
+
+/** Also lists the quiet intervals: those in which the value changed by at most half of its median change. */
+function splitIntoRuns(intervalsUs: Float64Array, values: readonly number[], resolutionUs: number) {
+  const maxQuietChange = medianChange(values, intervalsUs.length) / 2;
+  const quietIntervalsUs: number[] = [];
+  const runs: MeasuredRun[] = [];
+  let run: MeasuredRun | undefined;
+  for (let index = 0; index < intervalsUs.length; index += 1) {
+    const intervalUs = intervalsUs[index] ?? 0;
+    if (run === undefined || !isSimilar(intervalUs, run.intervalUs, resolutionUs)) {
+      run = { count: 0, quiet: 0, totalChange: 0, leastChange: Infinity, intervalUs, durationUs: 0 };
+      runs.push(run);
+    }
+    run.count += 1;
+    run.durationUs += intervalUs;
+    run.intervalUs = run.durationUs / run.count;
+    const change = changeAfter(values, index);
+    run.totalChange += change;
+    run.leastChange = Math.min(run.leastChange, change);
+    if (change > maxQuietChange) continue;
+    run.quiet += 1;
+    quietIntervalsUs.push(intervalUs);
+  }
+  return { runs, quietIntervalsUs };
+}
+
+/** A timer keeps most intervals alike, and its short ones are often quiet. */
+function reportsOnChange(
+  all: Summary,
+  intervalCount: number,
+  quietIntervalsUs: readonly number[],
+  resolutionUs: number,
+): boolean {
+  if (all.median < MIN_ON_CHANGE_INTERVAL_US) return false;
+  const shortAndQuiet = quietIntervalsUs.filter((us) => us < all.median + resolutionUs / 2);
+  const hasSignsOfTimer = shortAndQuiet.length / intervalCount >= MIN_TIMER_QUIET_SHARE;
+  const minOddShare = hasSignsOfTimer ? ON_CHANGE_ODD_SHARE.withSignsOfTimer : ON_CHANGE_ODD_SHARE.withoutSignsOfTimer;
+  return all.oddShare >= Math.max(MIN_RUN / intervalCount, minOddShare);
+}
+
+/** The heartbeat's interval after each run, learned in the given order; 0 while there is none. */
+function heartbeatsAlong(runs: readonly MeasuredRun[], assumedUs: number): number[] {
+  let heartbeat: Heartbeat | undefined;
+  let heartbeatChange = 0;
+  return runs.map((run) => {
+    // A report with less news than the heartbeats had was not caused by a change either.
+    const quiet = run.leastChange < heartbeatChange / 2 ? run.count : run.quiet;
+    heartbeat = learnHeartbeat(heartbeat, { ...run, quiet }, assumedUs);
+    if (heartbeat?.unseenUs === 0) heartbeatChange = run.totalChange / run.count;
+    return heartbeat?.intervalUs ?? 0;
+  });
 }
 
 /** The median, the 90th percentile, and the share of values that are unlike the median. */

@@ -47,6 +47,8 @@ const ruleSchema = z.looseObject({
   counter: z.boolean().optional(),
 });
 
+type LenientRule = z.infer<typeof ruleSchema>;
+
 /** `result` is a formula's. The API's list of measures is closed, so it reports such an excursion in a field of its own. */
 type Measure = Excursion['measure'] | 'result';
 
@@ -91,53 +93,91 @@ export function outlineExcursion(alert: ExcursionSource): ExcursionOutline | und
   const { raise_evidence: raise, began_ms: beganMs } = alert;
   const measure = isRuleKind(alert.rule_kind) ? MEASURES[alert.rule_kind] : undefined;
   if (measure === undefined || raise === null || raise === undefined) return undefined;
-  const parsed = ruleSchema.safeParse(alert.rule).data;
-  const rule = parsed ?? ruleSchema.parse({});
+  const knownRule = ruleSchema.safeParse(alert.rule).data;
+  const rule = knownRule ?? ruleSchema.parse({});
   const reading = measure === 'position' || measure === 'result' ? undefined : raise.readings.at(-1);
-  const value = measure === 'silence' ? undefined : measure === 'value' ? reading?.value : raise.measure;
-  const { limit } = raise;
-  const side = measure === 'value' || measure === 'result' ? raise.side : undefined;
-  const isLowerLimit = side === undefined ? wasLowerLimit(rule, limit, value) : side === 'below';
-  const lower = rule.when === 'above' && isLowerLimit ? rule.or_below : undefined;
-  const when = rule.when === 'beyond' ? rule.when : (side ?? (lower === undefined ? rule.when : 'below'));
-  const condition = conditionOf(measure, when, value, limit);
-  // An alert that starts at a higher severity level has that level's limit in its evidence.
-  const isLevel = rule.when === condition && rule.levels.some((level) => level.limit === limit);
+  const value = raisingValueOf(measure, raise);
+  const limits = crossedLimitsOf(rule, measure, raise, value);
   const startedMs = alertStartMs({ ruleKind: alert.rule_kind, beganMs, raise, durationS: rule.duration_s });
-  const recoveryThreshold = (lower ?? rule).clear_limit;
   const isEndedByRuleChange =
-    (measure === 'value' || measure === 'result') &&
+    isComparedDirectly(measure) &&
     (storedEndReasonOf(alert) === 'limits_changed' ||
-      wasClearedByNewLimits(alert, raise, condition, recoveryThreshold));
-  const clearDelayMs = measure === 'silence' || isEndedByRuleChange ? 0 : rule.clear_after_s * 1000;
-  const clearedMs = alert.state === 'cleared' || isEndedByRuleChange ? alert.ended_ms : null;
-  // A timer can raise the alert during an outage, after the time of the delayed reading that resolves it.
-  const isEndClamped = measure === 'value' && alert.state === 'cleared' && clearedMs === beganMs;
-  const recovered = isEndClamped && rule.scope.metrics.length <= 1 ? alert.evidence.readings.at(-1) : undefined;
-  const resultRecoveredUs = isEndedByRuleChange ? undefined : alert.evidence.formula?.since_us;
-  const recoveredMs = (recovered?.time_us ?? resultRecoveredUs ?? Infinity) / 1000;
+      wasClearedByNewLimits(alert, raise, limits.condition, limits.recoveryThreshold));
+  const endedMs = endedMsOf(alert, rule, measure, isEndedByRuleChange);
   return {
+    ...limits,
     metric: reading?.metric ?? raise.silent_metrics?.[0]?.metric ?? null,
     measure,
-    condition,
     raise,
     startedMs,
     metrics: rule.scope.metrics.filter((name) => name !== ANY_METRIC),
-    threshold: (isLevel ? rule.limit : limit) ?? null,
     value: value ?? null,
-    endedMs: clearedMs === null ? null : Math.max(startedMs, Math.min(clearedMs - clearDelayMs, recoveredMs)),
-    isRaiseDelayed: parsed === undefined || rule.duration_s > 0 || rule.schedule !== undefined || rule.mutes.length > 0,
-    recoveryThreshold,
+    endedMs: endedMs === null ? null : Math.max(startedMs, endedMs),
+    isRaiseDelayed:
+      knownRule === undefined || rule.duration_s > 0 || rule.schedule !== undefined || rule.mutes.length > 0,
     isEndedByRuleChange,
-    oppositeRecoveryThreshold: (lower === undefined ? rule.or_below : rule)?.clear_limit,
-    oppositeThreshold: (lower === undefined ? rule.or_below : rule)?.limit,
     windowS: rule.counter === true ? undefined : rule.over_s,
     isClearDelayed: rule.clear_after_s > 0 || rule.flapping !== undefined,
   };
 }
 
+/** A value and a formula's result are compared with the rule's limits as they are. */
+const isComparedDirectly = (measure: Measure): boolean => measure === 'value' || measure === 'result';
+
+function raisingValueOf(measure: Measure, raise: Evidence): number | undefined {
+  if (measure === 'silence') return undefined;
+  return measure === 'value' ? raise.readings.at(-1)?.value : raise.measure;
+}
+
+/** The side that the excursion is on, with the rule's limits on that side and on the opposite one. */
+function crossedLimitsOf(rule: LenientRule, measure: Measure, raise: Evidence, value: number | undefined) {
+  const { limit } = raise;
+  const recordedSide = isComparedDirectly(measure) ? raise.side : undefined;
+  const isLowerLimit = recordedSide === undefined ? wasLowerLimit(rule, limit, value) : recordedSide === 'below';
+  const isBelowRange = rule.when === 'above' && isLowerLimit && rule.or_below !== undefined;
+  const crossed = isBelowRange ? rule.or_below : rule;
+  const opposite = isBelowRange ? rule : rule.or_below;
+  const side = recordedSide ?? (isBelowRange ? 'below' : rule.when);
+  const condition = conditionOf(measure, rule.when === 'beyond' ? rule.when : side, value, limit);
+  // An alert that starts at a higher severity level has that level's limit in its evidence.
+  const startsAtLevel = rule.when === condition && rule.levels.some((level) => level.limit === limit);
+  return {
+    condition,
+    threshold: (startsAtLevel ? rule.limit : limit) ?? null,
+    recoveryThreshold: crossed?.clear_limit,
+    oppositeThreshold: opposite?.limit,
+    oppositeRecoveryThreshold: opposite?.clear_limit,
+  };
+}
+
+/** When the value recovered, or new limits ended the alert. Null if neither has happened. */
+function endedMsOf(
+  alert: ExcursionSource,
+  rule: LenientRule,
+  measure: Measure,
+  isEndedByRuleChange: boolean,
+): number | null {
+  if (alert.ended_ms === null) return null;
+  const readingUs = delayedRecoveryUs(alert, rule, measure);
+  if (isEndedByRuleChange) return Math.min(alert.ended_ms, (readingUs ?? Infinity) / 1000);
+  if (alert.state !== 'cleared') return null;
+  const clearDelayMs = measure === 'silence' ? 0 : rule.clear_after_s * 1000;
+  const recoveredUs = readingUs ?? alert.evidence.formula?.since_us ?? Infinity;
+  return Math.min(alert.ended_ms - clearDelayMs, recoveredUs / 1000);
+}
+
+/**
+ * A timer can raise the alert during an outage, after the time of the delayed reading that resolves it. The alert then
+ * ends when it began, and only that reading has the real end. Undefined in any other case.
+ */
+function delayedRecoveryUs(alert: ExcursionSource, rule: LenientRule, measure: Measure): number | undefined {
+  const isEndClamped = measure === 'value' && alert.state === 'cleared' && alert.ended_ms === alert.began_ms;
+  if (!isEndClamped || rule.scope.metrics.length > 1) return undefined;
+  return alert.evidence.readings.at(-1)?.time_us;
+}
+
 /** Infers the side, which releases before 0.7.0 do not record. If the rule no longer has this limit, the value shows it. */
-function wasLowerLimit(rule: z.infer<typeof ruleSchema>, limit: number | undefined, value: number | undefined) {
+function wasLowerLimit(rule: LenientRule, limit: number | undefined, value: number | undefined) {
   const isUpperLimit = [rule, ...rule.levels].some((level) => level.limit === limit);
   return rule.or_below?.limit === limit || (!isUpperLimit && (value ?? NaN) < (limit ?? NaN));
 }

@@ -8,7 +8,7 @@ import { NO_TRANSITIONS, type ConditionRuleState } from '../kinds/rule-state.ts'
 import { withReadingGaps } from '../late/reading-gaps.ts';
 import { ruleUnitOf } from '../rules/rule-unit.ts';
 import { alignAxes, needsAxisAlignment } from '../signal/align-axes.ts';
-import { acceptsReadingAge } from '../state/reading-age.ts';
+import { acceptsReadingAge, type ReadingStaleness } from '../state/reading-age.ts';
 import type { ReadingColumns } from '../state/reading-columns.ts';
 import { evaluateRecordReading, recordAlertedPeriods } from './evaluate-record.ts';
 import {
@@ -36,47 +36,47 @@ export function evaluateMessage(
   const converted = convertReadings(ruleUnitOf(rule), given);
   const input = converted && { given, converted };
   const fillsGaps = isUnbufferedThresholdAlert(rule);
-  const hasDelays = fillsGaps && (rule.duration_s > 0 || rule.clear_after_s > 0);
+  const hasHoldTimes = fillsGaps && (rule.duration_s > 0 || rule.clear_after_s > 0);
   if (fillsGaps && converted !== undefined && converted.newestUs <= reachedUs)
     record.late = withReadingGaps(record.late, before, converted);
   // Alignment has already dropped the readings that are too old.
   const checksAge = !needsAxisAlignment(rule);
   const { length, timesUs, ranks } = given;
-  // Readings from this index on are dated after their envelope.
-  let aheadFrom = length;
-  while (aheadFrom > 0 && (timesUs[aheadFrom - 1] ?? 0) > reachedUs) aheadFrom -= 1;
+  const aheadFrom = firstIndexAhead(given, reachedUs);
 
   let state = before;
-  let beforeAhead: ConditionRuleState | undefined;
+  let stateBeforeAhead: ConditionRuleState | undefined;
   let transitions: readonly TransitionWithReadingIndex[] = NO_TRANSITIONS;
   for (let next = 0; next < length;) {
-    if (next === aheadFrom) beforeAhead = state;
-    const age = checksAge ? ageOf(timesUs[next] ?? 0) : undefined;
+    if (next === aheadFrom) stateBeforeAhead = state;
+    const timeUs = timesUs[next] ?? 0;
+    const age = checksAge ? ageOf(timeUs) : undefined;
     if (age !== undefined && !acceptsReadingAge(rule, age)) {
       skips?.skip(rule.id, 'late', given.metricAt(next));
       next += 1;
       continue;
     }
     const isLive = input !== undefined && age?.isLate !== true && record.late?.catchUp === undefined;
-    const mayHaveTimer = next === 0 ? fillsGaps && record.timerUs !== Infinity : hasDelays;
+    const mayHaveTimer = next === 0 ? fillsGaps && record.timerUs !== Infinity : hasHoldTimes;
     if (isLive && mayHaveTimer && next < aheadFrom && followsHeldValue(given, next)) {
-      const fired = fireTimersUntil(rule, given.device, state, (timesUs[next] ?? 0) - ARRIVAL_GRACE_US);
-      const held = recordAlertedPeriods(rule, record, fired, past);
-      state = held.state;
-      transitions = withTransitions(transitions, rule, held, ranks[next - 1] ?? 0);
+      // The previous value has lasted until this reading, so the timers that fell due in between fire first.
+      const fired = fireTimersUntil(rule, given.device, state, timeUs - ARRIVAL_GRACE_US);
+      const afterTimers = recordAlertedPeriods(rule, record, fired, past);
+      state = afterTimers.state;
+      transitions = withTransitions(transitions, rule, afterTimers, ranks[next - 1] ?? 0);
     }
     const range = isLive
-      ? evaluateReadingRange(rule, state, input, next, rangeEnd(given, next, aheadFrom, hasDelays), context)
+      ? evaluateReadingRange(rule, state, input, next, rangeEnd(given, next, aheadFrom, hasHoldTimes), context)
       : undefined;
     const evaluation =
       range === undefined
-        ? evaluateRecordReading(rule, record, state, age ? { ...given.at(next), age } : given.at(next), context)
+        ? evaluateRecordReading(rule, record, state, readingWithAge(given, next, age), context)
         : recordAlertedPeriods(rule, record, range, past);
     state = evaluation.state;
     next = range?.next ?? next + 1;
     transitions = withTransitions(transitions, rule, evaluation, ranks[next - 1] ?? 0);
   }
-  if (beforeAhead !== undefined) state = clampLastReadingTimes(state, reachedUs, beforeAhead);
+  if (stateBeforeAhead !== undefined) state = clampLastReadingTimes(state, reachedUs, stateBeforeAhead);
   return { state, transitions };
 }
 
@@ -99,6 +99,18 @@ function takeReadings(
   return aligned.readings;
 }
 
+/** The index from which all readings are dated after their envelope; their count if the last one is not. */
+function firstIndexAhead({ length, timesUs }: ReadingColumns, reachedUs: number): number {
+  let index = length;
+  while (index > 0 && (timesUs[index - 1] ?? 0) > reachedUs) index -= 1;
+  return index;
+}
+
+function readingWithAge(readings: ReadingColumns, index: number, age: ReadingStaleness | undefined) {
+  const reading = readings.at(index);
+  return age === undefined ? reading : { ...reading, age };
+}
+
 const isUnbufferedThresholdAlert = (rule: ConditionRule): boolean =>
   rule.kind === 'threshold' && rule.lateness_s === 0 && rule.emits === 'alert';
 
@@ -110,9 +122,10 @@ function followsHeldValue({ timesUs }: ReadingColumns, index: number): boolean {
   return index === 0 || (timesUs[index] ?? 0) - (timesUs[index - 1] ?? 0) > ARRIVAL_GRACE_US;
 }
 
-function rangeEnd(readings: ReadingColumns, from: number, aheadFrom: number, hasDelays: boolean): number {
+/** A range ends where the readings get ahead of their envelope, or at a gap in which a timer may be due. */
+function rangeEnd(readings: ReadingColumns, from: number, aheadFrom: number, hasHoldTimes: boolean): number {
   if (from >= aheadFrom) return readings.length;
-  if (!hasDelays) return aheadFrom;
+  if (!hasHoldTimes) return aheadFrom;
   let end = from + 1;
   while (end < aheadFrom && !followsHeldValue(readings, end)) end += 1;
   return end;

@@ -24,7 +24,7 @@ export function evaluateOfflineSwitches(context: OfflineMessageContext): readonl
   let caused: readonly TransitionWithReadingIndex[] = NO_TRANSITIONS;
   for (const rule of rules.offlineSwitchesFor(target)) {
     const record = tracker.store.getOrCreate(rule.id, target.device);
-    const { state, transition } = evaluateMessage(rule, absenceStateOf(record), context);
+    const { state, transition } = evaluateOfflineSwitch(rule, absenceStateOf(record), context);
     const transitions = commit(context, record, rule, { state, transitions: toTransitionList(transition) });
     caused = withTransitions(caused, rule, { transitions }, 0);
   }
@@ -37,7 +37,7 @@ export function absenceStateOf({ state, isRaisedWithoutState }: RuleStateRecord)
   return { kind: 'absence', raised: state?.raised ?? isRaisedWithoutState, held: state?.held };
 }
 
-function evaluateMessage(
+function evaluateOfflineSwitch(
   rule: AbsenceRule,
   before: AbsenceRuleState,
   context: OfflineMessageContext,
@@ -53,31 +53,34 @@ function evaluateMessage(
     staleAfterUs: deviceStaleAfterUs(sensor, rules.reportIntervalUsOf(device)),
     resumedUs,
   };
-  const found = findStopped(rule, resumedUs, context);
-  if (!before.raised && found.length === 0) return { state: online };
+  const stopped = findStopped(rule, resumedUs, context);
+  if (!before.raised && stopped.length === 0) return { state: online };
 
   const isPublished = before.raised && before.held !== true;
-  const isActive = isRuleScheduledAndUnmuted(rule, device, nowUs);
-  const known = stoppedProbesOf(before);
-  const present = readings.presentMetrics();
-  const kept = known.filter(({ metric }) => !present.includes(metric));
+  const mayPublish = isRuleScheduledAndUnmuted(rule, device, nowUs);
+  const stoppedBefore = stoppedProbesOf(before);
+  const reported = readings.presentMetrics();
+  const stillStopped = stoppedBefore.filter(({ metric }) => !reported.includes(metric));
   // An alert that people know of cannot name another value during a mute. A later message finds it again.
-  const added =
-    isPublished && !isActive ? [] : found.filter(({ metric }) => !known.some((each) => each.metric === metric));
-  const probes = [...kept, ...added].sort((a, b) => a.heardUs - b.heardUs);
+  const mayAddProbes = mayPublish || !isPublished;
+  const newlyStopped = mayAddProbes
+    ? stopped.filter(({ metric }) => !stoppedBefore.some((probe) => probe.metric === metric))
+    : [];
+  const probes = [...stillStopped, ...newlyStopped].sort((a, b) => a.heardUs - b.heardUs);
   if (probes.length === 0) {
-    const isTold = isPublished || before.pausedUs !== undefined;
+    const hasAlertToClear = isPublished || before.pausedUs !== undefined;
     return {
       state: online,
-      transition: isTold ? buildAbsenceTransition(rule, device, 'cleared', before, nowUs) : undefined,
+      transition: hasAlertToClear ? buildAbsenceTransition(rule, device, 'cleared', before, nowUs) : undefined,
     };
   }
 
   const { held, pausedUs, toldUs = nowUs } = before.raised ? before : online;
   const state = { ...online, raised: true, probes, held, pausedUs, toldUs };
-  if (!before.raised && !isActive) return { state: { ...state, held: true } };
-  const isChanged = added.length > 0 || kept.length < known.length || isOffline(before);
-  if (held === true || !isChanged || !isActive) return { state };
+  if (!before.raised && !mayPublish) return { state: { ...state, held: true } };
+  if (held === true || !mayPublish) return { state };
+  const hasNews = newlyStopped.length > 0 || stillStopped.length < stoppedBefore.length || isOffline(before);
+  if (!hasNews) return { state };
   const transition = buildAbsenceTransition(rule, device, isPublished ? 'updated' : 'raised', state, nowUs);
   return { state: { ...state, toldUs: nowUs }, transition };
 }

@@ -125,9 +125,13 @@ interface ComparedValue {
   /** In the rule's unit. */
   readonly value: number;
   readonly isEdited: boolean;
+  /** False if a series whose value is unknown may be the cause of the alert. */
   readonly mayClear: boolean;
 }
 
+const WITHIN_BY_EDIT = { isWithinByEdit: true } as const;
+
+/** Starts or ends the run of one metric, unless the value agrees with the state or cannot decide yet. */
 function compareValue(
   rule: RuleWithTimers,
   comparison: Comparison,
@@ -138,34 +142,38 @@ function compareValue(
   const { metric, timeUs, position, inputs, unknownFromUs } = held;
   const limits = kindOf(rule).limitsOf(rule);
   const measure = { metric, value, timeUs: deviceTimeUsOf(held, nowUs) };
-  const known = ownProperty(state.metrics, metric);
+  const before = ownProperty(state.metrics, metric);
   // Marks older readings as past ones, also for a rule that has never seen a reading of the series.
-  const idle = known ?? { newestUs: timeUs };
+  const unchanged = before ?? { newestUs: timeUs };
   const { metric: observed, breach } = observe(limits, state, measure);
-  const next = { ...observed, newestUs: idle.newestUs };
-  const isRunning = next.beyondSinceUs !== undefined;
-  const wasRunning = known?.beyondSinceUs !== undefined;
+  const after = { ...observed, newestUs: unchanged.newestUs };
+  const isBeyond = after.beyondSinceUs !== undefined;
+  const wasBeyond = before?.beyondSinceUs !== undefined;
+  const isWithin = after.withinSinceUs !== undefined;
+  const wasWithin = before?.withinSinceUs !== undefined;
 
-  if (!state.raised && !isRunning) {
-    if (known !== undefined && !wasRunning) return comparison;
-    const calm = { newestUs: idle.newestUs, ...(next.withinSinceUs !== undefined && { withinSinceUs: timeUs }) };
-    const ended = withLevels(rule, withMetric(state, metric, calm), measure);
-    return { state: ended, isChanged: comparison.isChanged || wasRunning, started };
+  if (!state.raised && !isBeyond) {
+    if (before !== undefined && !wasBeyond) return comparison;
+    const withoutRun = { newestUs: unchanged.newestUs, ...(isWithin && { withinSinceUs: timeUs }) };
+    const ended = withLevels(rule, withMetric(state, metric, withoutRun), measure);
+    return { state: ended, isChanged: comparison.isChanged || wasBeyond, started };
   }
 
-  const isCalm = next.withinSinceUs !== undefined;
-  const isSame =
-    known?.lasting !== undefined && isRunning === wasRunning && isCalm === (known.withinSinceUs !== undefined);
-  if (isSame && !isEdited) return comparison;
-  const isNewRun = !state.raised && !wasRunning;
+  const agreesWithState = before?.lasting !== undefined && isBeyond === wasBeyond && isWithin === wasWithin;
+  if (agreesWithState && !isEdited) return comparison;
+
+  const startsRun = !state.raised && !wasBeyond;
   const { side } = runSideOf(rule, value);
-  const inherited = isNewRun ? runs.find((run) => run.metric === metric && run.side === side) : undefined;
-  const isTooOld = isNewRun && nowUs - measuredUsOf(held) > MAX_STARTING_AGE_US;
-  const mustWait = !isSame && inherited === undefined && (isBehind || isTooOld || (isCalm && !mayClear));
-  const isNewCalm = state.raised && isCalm && known?.withinSinceUs === undefined;
-  const byEdit = isNewCalm && (isEdited || known?.isWithinByEdit === true) && ({ isWithinByEdit: true } as const);
-  // The edit may no longer be known as one when the wait has ended.
-  if (mustWait) return { ...comparison, state: withMetric(state, metric, { ...idle, ...byEdit }) };
+  const handedOver = startsRun ? runs.find((run) => run.metric === metric && run.side === side) : undefined;
+  const startsRecovery = state.raised && isWithin && !wasWithin;
+  const isWithinByEdit = startsRecovery && (isEdited || before?.isWithinByEdit === true);
+  const editMark = isWithinByEdit ? WITHIN_BY_EDIT : undefined;
+
+  const isTooOldToStart = startsRun && nowUs - measuredUsOf(held) > MAX_STARTING_AGE_US;
+  const isInconclusive = isBehind || isTooOldToStart || (isWithin && !mayClear);
+  const mustWait = isInconclusive && !agreesWithState && handedOver === undefined;
+  // The mark is set already, because the edit may no longer be known as one when the wait has ended.
+  if (mustWait) return { ...comparison, state: withMetric(state, metric, { ...unchanged, ...editMark }) };
 
   const lasting = {
     timeUs,
@@ -177,15 +185,15 @@ function compareValue(
     fromUs: measure.timeUs,
   };
   const compared = {
-    ...next,
+    ...after,
     lasting,
-    ...byEdit,
-    ...(inherited && continueRun(rule, inherited, next, held.unit)),
+    ...editMark,
+    ...(handedOver && continueRun(rule, handedOver, after, held.unit)),
   };
   return {
     state: withLevels(rule, withMetric({ ...state, breach }, metric, compared), measure),
     isChanged: true,
-    started: isNewRun ? [...started, { metric, side, unit: held.unit, atUs: measure.timeUs }] : started,
+    started: startsRun ? [...started, { metric, side, unit: held.unit, atUs: measure.timeUs }] : started,
   };
 }
 

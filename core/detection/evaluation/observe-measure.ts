@@ -26,21 +26,26 @@ export function observe(
   return { metric: tracker.state, breach: hysteresis.breach };
 }
 
+/** Applies the measure to the run of each severity level. */
 export function withLevels(
   rule: RuleWithTimers,
   state: ConditionRuleState,
   measure: ObservedValue,
 ): ConditionRuleState {
-  if (!hasTrait(rule, 'hasLimit') || (rule.levels.length === 0 && state.levels === undefined)) return state;
+  if (!hasTrait(rule, 'hasLimit')) return state;
+  const hasLevels = rule.levels.length > 0;
+  if (!hasLevels && state.levels === undefined) return state;
   const levels = rule.levels.map((level, index) => {
     const before = state.levels?.[index] ?? NOT_RAISED;
-    return withMetric(
-      before,
-      measure.metric,
-      observe({ ...rule, ...level, or_below: undefined }, before, measure).metric,
-    );
+    const limits = { ...rule, ...level, or_below: undefined };
+    return withMetric(before, measure.metric, observe(limits, before, measure).metric);
   });
-  // A level that was removed has no timer, so the severity is checked as if an update were waiting.
-  const untoldUs = state.untoldUs ?? (state.toldSeverity === undefined ? undefined : measure.timeUs);
-  return { ...state, levels: levels.length === 0 ? undefined : levels, untoldUs };
+  return { ...state, levels: hasLevels ? levels : undefined, untoldUs: updateDueUs(state, measure.timeUs) };
+}
+
+/** A level that was removed has no timer, so an alert that was published at a level is checked as if an update were due. */
+function updateDueUs({ untoldUs, toldSeverity }: ConditionRuleState, nowUs: number): number | undefined {
+  if (untoldUs !== undefined) return untoldUs;
+  const isPublishedAtLevel = toldSeverity !== undefined;
+  return isPublishedAtLevel ? nowUs : undefined;
 }

@@ -206,7 +206,7 @@ export class AlertLog {
     const isTakeover = given.kind === 'raised' && given.evidence.replaces !== undefined;
     const replaced = isTakeover ? await this.#readReplaced(given) : undefined;
     const decide: Decide = (state, record, nowUs) =>
-      decideDetectedTransition(request, { state, last: record?.transition, replaced }, nowUs);
+      decideDetectedTransition(request, { state, previous: record?.transition, replaced }, nowUs);
     return await this.#write(field, fence, decide, { guess: this.#cache.get(field) ?? NEVER_RAISED, deadlineMs });
   }
 

@@ -117,7 +117,7 @@ export class ShardInMemory implements ShardUnderTest {
       const { rule, evidence } = request.transition;
       const key = `${rule}|${DEVICE}`;
       const replaced = evidence.replaces === undefined ? undefined : this.#latest.get(`${evidence.replaces}|${DEVICE}`);
-      const known = { state: this.#alerts.get(key), last: this.#latest.get(key), replaced };
+      const known = { state: this.#alerts.get(key), previous: this.#latest.get(key), replaced };
       const decided = decideDetectedTransition(request, known, this.nowUs);
       if (decided === undefined) continue;
       const { next, transition } = decided;

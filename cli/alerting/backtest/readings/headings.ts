@@ -33,6 +33,7 @@ export type HeadingUnit =
   /** Text in the place of a unit that is not known, or may be something else. */
   | { readonly kind: 'unclear'; readonly text: string };
 
+/** Qualifiers are the texts that may be a unit: those in brackets or after a comma, and a sign such as `°C` or `%`. */
 function splitHeading(heading: string): { readonly name: string; readonly qualifiers: readonly string[] } {
   const text = toPlainText(heading.slice(0, MAX_HEADING_LENGTH)).replace(LABELS, ' ');
   const bracketed = [...text.matchAll(BRACKETS)].flatMap(([, inside = '']) => inside.split(','));
@@ -59,7 +60,8 @@ export function wordsOf(heading: string): readonly string[] {
 /** The labels in a heading such as `temperature{room="cellar"}`, and the heading without them. */
 export function splitLabels(heading: string): { readonly name: string; readonly labels: ReadonlyMap<string, string> } {
   const labels = new Map<string, string>();
-  for (const { groups = {} } of (LABELS.exec(heading.slice(0, MAX_HEADING_LENGTH))?.[0] ?? '').matchAll(LABEL)) {
+  const inBraces = LABELS.exec(heading.slice(0, MAX_HEADING_LENGTH))?.[0] ?? '';
+  for (const { groups = {} } of inBraces.matchAll(LABEL)) {
     labels.set(groups['key'] ?? '', groups['quoted'] ?? groups['plain']?.trim() ?? '');
   }
   return { name: labels.size === 0 ? heading : heading.replace(LABELS, '').trim(), labels };
@@ -75,23 +77,34 @@ interface Candidate {
 /** @param ruleUnit tells a unit from a word that is spelled like one, such as the A of `Probe A` */
 export function unitOfHeading(heading: string, ruleUnit: string | undefined): HeadingUnit {
   const { name, qualifiers } = splitHeading(heading);
-  const stated = qualifiers.flatMap((text) => {
+  const inQualifiers = unitsInQualifiers(qualifiers, ruleUnit);
+  const candidates = [...inQualifiers, ...unitsInName(name, ruleUnit)];
+  const compatible = candidates.filter(({ unit }) => ruleUnit === undefined || convertsTo(ruleUnit, unit));
+  // Qualifiers come first, so their unit is preferred to one in the name.
+  const unambiguous = compatible.filter(({ isAmbiguous }) => !isAmbiguous);
+  const [preferred] = unambiguous;
+  if (preferred !== undefined) {
+    const conflicting = unambiguous.find(({ unit }) => isOtherScale(unit, preferred.unit));
+    if (conflicting !== undefined) return { kind: 'unclear', text: `${preferred.text} or ${conflicting.text}` };
+    return { kind: 'stated', unit: preferred.unit };
+  }
+
+  const [ambiguous] = compatible;
+  if (ambiguous !== undefined) return { kind: 'unclear', text: ambiguous.text };
+
+  const isKnownUnit = (text: string): boolean => inQualifiers.some((candidate) => candidate.text === text);
+  const unknownUnit = qualifiers.find((text) => !REMARK.test(text) && !isKnownUnit(text));
+  if (unknownUnit !== undefined) return { kind: 'unclear', text: unknownUnit };
+
+  const [incompatible] = candidates;
+  return incompatible === undefined ? { kind: 'absent' } : { kind: 'stated', unit: incompatible.unit };
+}
+
+function unitsInQualifiers(qualifiers: readonly string[], ruleUnit: string | undefined): readonly Candidate[] {
+  return qualifiers.flatMap((text) => {
     const unit = parseUnitFor(ruleUnit, text);
     return unit === undefined ? [] : [{ text, unit, isAmbiguous: false }];
   });
-  const candidates = [...stated, ...unitsInName(name, ruleUnit)];
-  const fitting = candidates.filter(({ unit }) => ruleUnit === undefined || convertsTo(ruleUnit, unit));
-  const certain = fitting.filter(({ isAmbiguous }) => !isAmbiguous);
-  const [first] = ruleUnit === undefined && stated.length > 0 ? stated : certain;
-  if (first !== undefined) {
-    const rival = certain.find(({ unit }) => isOtherScale(unit, first.unit));
-    return rival ? { kind: 'unclear', text: `${first.text} or ${rival.text}` } : { kind: 'stated', unit: first.unit };
-  }
-  const unknown = qualifiers.find((text) => !REMARK.test(text) && !stated.some((each) => each.text === text));
-  const unclear = fitting[0]?.text ?? unknown;
-  if (unclear !== undefined) return { kind: 'unclear', text: unclear };
-  const [other] = candidates;
-  return other === undefined ? { kind: 'absent' } : { kind: 'stated', unit: other.unit };
 }
 
 function isOtherScale(a: FileUnit, b: FileUnit): boolean {
@@ -104,15 +117,15 @@ function unitsInName(name: string, ruleUnit: string | undefined): readonly Candi
   for (let end = words.length; end > 0; end -= 1) {
     const found = unitEndingAt(words.slice(0, end), ruleUnit);
     if (found === undefined) continue;
-    const isLast = words.slice(end).every((word) => STATISTIC.test(word));
+    const endsName = words.slice(end).every((word) => STATISTIC.test(word));
     const isWordlike = WORDLIKE_SYMBOL.test(found.text);
-    const fits = ruleUnit === undefined ? isLast && isTemperature(found.unit.unit) : convertsTo(ruleUnit, found.unit);
+    const fits = ruleUnit === undefined ? endsName && isTemperature(found.unit.unit) : convertsTo(ruleUnit, found.unit);
     if (fits) {
       const changesValues = found.unit.name !== ruleUnit;
-      const mayBeWord = isLast ? AMBIGUOUS_SUFFIX.test(found.text) : isWordlike;
+      const mayBeWord = endsName ? AMBIGUOUS_SUFFIX.test(found.text) : isWordlike;
       return [{ ...found, isAmbiguous: mayBeWord && changesValues }];
     }
-    if (isLast && !isWordlike) return [{ ...found, isAmbiguous: false }];
+    if (endsName && !isWordlike) return [{ ...found, isAmbiguous: false }];
   }
   return [];
 }

@@ -29,8 +29,6 @@ export interface EarthquakeContext extends QuorumContext {
   readonly townInstructions: string;
 }
 
-const BY_LOUDNESS = { act: 'emergency', aware: 'normal', silent: 'quiet' } as const;
-
 const isOver = ({ earthquake, nowMs }: EarthquakeContext): boolean => nowMs >= earthquake.surelyOverMs;
 
 /** Fresh readings with an origin whose shaking was already over: the origin is wrong, and must not withhold the advice. */
@@ -58,19 +56,16 @@ function draftEarthquakeContent(
   facts: NotificationDetails,
   context: EarthquakeContext,
 ): EarthquakeDraft {
-  const { earthquake, language, publicUrl, publicPage, reason, home } = context;
+  const { earthquake, language, publicPage, reason } = context;
   const texts = EARTHQUAKE_TEXTS[language];
   // Stations join from beyond the rule's radius as the waves spread, so the radius is left out.
-  const draft = draftQuorumContent(
-    alert,
-    facts,
-    context,
-    alert.agreement ? texts.triggered(alert.agreement.votes) : undefined,
-  );
+  const triggeredStations = alert.agreement ? texts.triggered(alert.agreement.votes) : undefined;
+  const draft = draftQuorumContent(alert, facts, context, triggeredStations);
   const followUpTitle = isUpdate(alert, context)
     ? alertTitle(nameQuorum(alert, context), texts.update)
     : draft.followUpTitle;
-  const query = home === undefined ? '' : placeQuery(home, earthquake.places[0]?.name, language);
+  const asksToAcknowledge = facts.end === undefined && isFollowUpReason(reason);
+  const isFalseAlarm = facts.end?.reason === 'false_alarm';
   return {
     ...draft,
     earthquake,
@@ -81,11 +76,18 @@ function draftEarthquakeContent(
     instruction: isOver(context) ? undefined : draft.instruction,
     otherActive: context.hasOtherEarthquake === true ? texts.otherActive : undefined,
     disclaimer: texts.disclaimer,
-    url: isFullAlert(alert) ? draft.url : `${publicPage?.url ?? `${publicUrl}/public`}${query}`,
-    // A request to acknowledge needs the console.
-    publicPage: !facts.end && isFollowUpReason(reason) ? undefined : publicPage,
-    machineFields: machineFieldsOf(alert, facts.end?.reason === 'false_alarm' ? undefined : earthquake),
+    url: isFullAlert(alert) ? draft.url : publicLinkOf(context),
+    // Only the console can acknowledge an alert.
+    publicPage: asksToAcknowledge ? undefined : publicPage,
+    machineFields: machineFieldsOf(alert, isFalseAlarm ? undefined : earthquake),
   };
+}
+
+/** The public page, opened at the recipient's home if that is known. */
+function publicLinkOf({ earthquake, language, publicUrl, publicPage, home }: EarthquakeContext): string {
+  const pageUrl = publicPage?.url ?? `${publicUrl}/public`;
+  if (home === undefined) return pageUrl;
+  return `${pageUrl}${placeQuery(home, earthquake.places[0]?.name, language)}`;
 }
 
 function writeWarning(
@@ -134,25 +136,26 @@ function withShortWarning(draft: EarthquakeDraft, context: EarthquakeContext): E
 
 function writeEnd(draft: EarthquakeDraft, end: AlertEndDetails, context: EarthquakeContext): AlertMessageContent {
   const { aftershocks } = EARTHQUAKE_TEXTS[context.language];
-  const outlook = end.reason === 'recovered' && context.purpose !== 'drill' ? aftershocks : undefined;
-  const remark = joinSentences(draft.remark, draft.otherActive, outlook);
+  const mayHaveAftershocks = end.reason === 'recovered' && context.purpose !== 'drill';
+  const remark = joinSentences(draft.remark, draft.otherActive, mayHaveAftershocks ? aftershocks : undefined);
   const earthquake = end.reason === 'false_alarm' ? undefined : draft.earthquake;
   const report = layOutReport({ ...draft, remark, earthquake }, context);
   const outcome = alertEndOutcomeOf(end, context.reason);
   if (outcome === 'false_alarm') return report;
+  const isPublic = context.publicPage !== undefined;
   if (outcome === 'past') {
     const forResidents = earthquake && { ...earthquake, isForResidents: true };
     const { title, text } = layOutReport(
       { ...draft, remark, earthquake: forResidents, evidenceText: undefined },
       context,
     );
-    return { ...report, short: context.publicPage && { title, text } };
+    return { ...report, short: isPublic ? { title, text } : undefined };
   }
   // Subscribers, and phones while the earthquake is public, read what to do next instead of an alert's resolution.
   const closing = writeClosing(draft, context);
   const short = { title: closing.title, text: closing.text };
   if (!isFullAlert(draft.alert)) return { ...closing, short };
-  return { ...report, short: context.publicPage && short };
+  return { ...report, short: isPublic ? short : undefined };
 }
 
 function writeClosing(draft: EarthquakeDraft, context: EarthquakeContext): AlertMessageContent {
@@ -161,7 +164,7 @@ function writeClosing(draft: EarthquakeDraft, context: EarthquakeContext): Alert
   const outcome = alertTitle(nameQuorum(draft.alert, context));
   const source = draft.alert.near === null ? undefined : `${outcome}.`;
   const forResidents = { ...earthquake, source, isForResidents: true, places: selectPlaces(earthquake) };
-  const missed = reason === 'missed' && !isOngoing(earthquake.warning) ? texts.missed : undefined;
+  const wasMissed = reason === 'missed' && !isOngoing(earthquake.warning);
   const closing = {
     ...draft,
     ...wordClosing(draft, context.townInstructions, language),
@@ -169,7 +172,7 @@ function writeClosing(draft: EarthquakeDraft, context: EarthquakeContext): Alert
     earthquake: context.purpose === 'drill' ? undefined : forResidents,
     instruction: adviceOf(earthquake, language),
     outcome,
-    remark: joinSentences(missed, draft.otherActive),
+    remark: joinSentences(wasMissed ? texts.missed : undefined, draft.otherActive),
     timeline: texts.began(draft.began),
     evidenceText: undefined,
   };
@@ -186,23 +189,26 @@ const describeReason = (alert: RecipientAlert, facts: NotificationDetails, conte
   isUpdate(alert, context) ? EARTHQUAKE_TEXTS[context.language].worsened : describeState(alert, facts, context);
 
 /** Taking cover is advised from intensity III at the recipient's location or, without one, anywhere, unless it is news. */
-function adviceOf({ warning, places: [first] }: EarthquakeDetails, language: Language): string | undefined {
+function adviceOf({ warning, places: [firstPlace] }: EarthquakeDetails, language: Language): string | undefined {
   if (!isOngoing(warning)) return undefined;
   if (warning.isNews) return wordNewsAdvice(language);
   const { advice, beReady } = EARTHQUAKE_TEXTS[language];
-  if ((warning.level ?? warning.estimatedLevel ?? Infinity) >= MIN_WARNING_INTENSITY) return advice;
-  return first?.isOwn === true ? beReady : undefined;
+  const intensity = warning.level ?? warning.estimatedLevel;
+  if (intensity === undefined || intensity >= MIN_WARNING_INTENSITY) return advice;
+  return firstPlace?.isOwn === true ? beReady : undefined;
 }
 
 function urgencyOf({ state, status }: RecipientAlert, context: EarthquakeContext): Urgency {
   const { loudness, lateByMs, earthquake, nowMs } = context;
   // An emergency rings until its alert ends, so it is only for a real alert that has not.
-  if (loudness !== undefined && (loudness !== 'act' || (state === 'active' && status === 'Actual')))
-    return BY_LOUDNESS[loudness];
+  const mayBeEmergency = state === 'active' && status === 'Actual';
+  if (loudness === 'act' && mayBeEmergency) return 'emergency';
+  if (loudness === 'aware') return 'normal';
+  if (loudness === 'silent') return 'quiet';
   // A message that is on time, such as an escalation, stays urgent after the shaking.
   const isOutdated = lateByMs > 0 && mayBeSentQuietly(earthquake.raisedMs, earthquake.surelyOverMs, nowMs);
   if (state !== 'active' || isOutdated) return 'quiet';
-  return status === 'Actual' ? 'emergency' : 'normal';
+  return mayBeEmergency ? 'emergency' : 'normal';
 }
 
 /** The magnitude and the shaking expected in the receiver's zone. Unknown values are omitted. */
