@@ -98,21 +98,22 @@ export function App() {
   return (
     <>
       <IconSprite />
-      {publicPage !== undefined ? (
-        publicPage
-      ) : isSignedIn ? (
-        <AppLayout>
-          <Page />
-          {user?.is_resetting_password === true && missingCredential.value !== 'password-missing' && (
-            <PasswordResetDialog username={user.handle} />
-          )}
-        </AppLayout>
-      ) : (
-        <SignInPage />
-      )}
+      {publicPage ?? (isSignedIn ? <SignedInPage /> : <SignInPage />)}
       <Toasts />
       {isSignedIn && <AlertAnnouncer />}
     </>
+  );
+}
+
+function SignedInPage() {
+  const user = currentUser.value;
+  return (
+    <AppLayout>
+      <Page />
+      {user?.is_resetting_password === true && missingCredential.value !== 'password-missing' && (
+        <PasswordResetDialog username={user.handle} />
+      )}
+    </AppLayout>
   );
 }
 

@@ -17,8 +17,8 @@ export function formatAlertTitle(alert: AlertSummary, t: Texts): string {
   // The status prefix already marks a drill.
   const isMarkedDrill = status === 'Exercise' && stored === 'Drill earthquake';
   const headline = t.alert.headline(isMarkedDrill ? 'Earthquake' : stored, excursion?.metric ?? '');
-  const title =
-    device !== null ? t.alert.at(headline, device.name) : near !== null ? t.alert.near(headline, near.name) : headline;
+  const withPlace = near === null ? headline : t.alert.near(headline, near.name);
+  const title = device === null ? withPlace : t.alert.at(headline, device.name);
   const marked = past === true ? `${t.sensorHealth.pastAlert}: ${title}` : title;
   return status === 'Actual' ? marked : `${t.status[status]}: ${marked}`;
 }

@@ -42,7 +42,8 @@ export const warningAt = (exposure: Exposure, nowMs: number): PlaceWarning =>
 export function formatCountdown({ phase, seconds, deadlineMs, isLate }: PlaceWarning, t: Texts): string | undefined {
   if (deadlineMs === undefined) return undefined;
   if (seconds !== undefined) return t.alert.inSeconds(seconds);
-  return t.earthquake[isLate ? 'beforeWarning' : phase === 'now' || phase === 'shaking' ? phase : 'passed'];
+  if (isLate) return t.earthquake.beforeWarning;
+  return t.earthquake[phase === 'now' || phase === 'shaking' ? phase : 'passed'];
 }
 
 /** The class of the current estimate, if it has fallen below that of the warning. */
@@ -66,7 +67,8 @@ export function describeExpectedShaking(alert: EarthquakeAlert, place: WarnedPla
   const warning = warningAt(assessPlace(alert, place), nowMs);
   const { phase, seconds, level = MIN_WARNING_INTENSITY } = warning;
   const lower = lowerEstimateOf(warning);
-  const tense = phase === 'unlocated' ? 'expected' : isOngoing(warning) ? 'expectedNow' : 'wasExpected';
+  const locatedTense = isOngoing(warning) ? 'expectedNow' : 'wasExpected';
+  const tense = phase === 'unlocated' ? 'expected' : locatedTense;
   const text =
     seconds === undefined
       ? words[warning.isLate && alert.state === 'active' ? 'warnedLate' : tense](level, place.name)

@@ -58,7 +58,8 @@ export function describeThreshold(excursion: Excursion, t: Texts, locale: string
 
 /** The label of the most extreme value: a peak, or the lowest value of an excursion below its threshold. */
 export function peakLabelOf({ measure, condition }: Excursion, t: Texts): string {
-  return measure === 'rate' ? t.excursion.peakRate : condition === 'below' ? t.excursion.lowest : t.excursion.peak;
+  if (measure === 'rate') return t.excursion.peakRate;
+  return condition === 'below' ? t.excursion.lowest : t.excursion.peak;
 }
 
 /** A duration is an upper bound if the value recovered during a gap in the readings. */

@@ -82,9 +82,8 @@ export function Picker(props: PickerProps) {
     if (event.key === 'ArrowDown' || event.key === 'ArrowUp') {
       if (!isOpen) search(text);
       const count = Math.max(1, shown.length);
-      setActiveIndex(
-        event.key === 'ArrowDown' ? (activeIndex + 1) % count : (activeIndex < 1 ? count : activeIndex) - 1,
-      );
+      const previousIndex = activeIndex < 1 ? count - 1 : activeIndex - 1;
+      setActiveIndex(event.key === 'ArrowDown' ? (activeIndex + 1) % count : previousIndex);
     } else if (event.key === 'Enter' && (typed !== '' || activeIndex >= 0)) {
       const option = shown[activeIndex];
       if (option === undefined) setOpen(false);
@@ -108,7 +107,8 @@ export function Picker(props: PickerProps) {
     if (unchosen !== undefined) onBlur();
   }, [unchosen]);
   const error = unchosen ?? props.error;
-  const emptyText = props.hasFailed === true ? t.failed : options === undefined ? t.loading : t.noMatches;
+  const noOptionsText = options === undefined ? t.loading : t.noMatches;
+  const emptyText = props.hasFailed === true ? t.failed : noOptionsText;
 
   return (
     <div class="field picker">

@@ -186,7 +186,8 @@ export class DeliverabilityChecker {
       ];
     const hasChannel = route.channels.some((id) => this.#routing.channels.has(id));
     const hasAudience = route.to.people.length + route.to.roles.length > 0;
-    const code = hasChannel ? (hasAudience ? 'route-unreachable' : 'route-no-audience') : 'route-no-channel';
+    const codeWithChannel = hasAudience ? 'route-unreachable' : 'route-no-audience';
+    const code = hasChannel ? codeWithChannel : 'route-no-channel';
     return [...findings, { code, level: 'problem', facts: {} }];
   }
 

@@ -128,7 +128,7 @@ function explainLayout(rule: QuorumRule, stations: readonly QuorumStation[]): Fi
     }
     const isEnoughWithout = (field: 'owner' | 'site'): boolean =>
       independentVoters(stations.map((station) => ({ ...station, [field]: null }))).length >= needed;
-    const shared = isEnoughWithout('owner') ? 'owner' : isEnoughWithout('site') ? 'site' : 'both';
+    const shared = (['owner', 'site'] as const).find(isEnoughWithout) ?? 'both';
     return {
       code: 'shared-votes',
       level: 'problem',

@@ -20,6 +20,12 @@ function newestValueOf({ metrics, metricIds, values, length }: ReadingColumns, m
   return id < 0 || length === 0 ? undefined : values[metricIds.lastIndexOf(id, length - 1)];
 }
 
+/** The device's own verdict, if the readings have one. */
+function reportsLowBattery(low: number | undefined, ok: number | undefined): boolean | undefined {
+  if (low !== undefined) return low !== 0;
+  return ok === undefined ? undefined : 100 * ok < LOW_BATTERY_PERCENT;
+}
+
 /** Returns `before` unless the readings change it. */
 export function updateBattery(before: BatteryState | undefined, readings: ReadingColumns): BatteryState | undefined {
   const level = newestValueOf(readings, 'battery');
@@ -29,7 +35,7 @@ export function updateBattery(before: BatteryState | undefined, readings: Readin
   if (level === undefined && low === undefined && ok === undefined) return before;
   const scale = PERCENT_PER_UNIT.get(readings.units[readings.metrics.indexOf('battery')]);
   const percent = level === undefined || scale === undefined ? before?.percent : level * scale;
-  const isLow = low === undefined ? (ok === undefined ? before?.isLow : 100 * ok < LOW_BATTERY_PERCENT) : low !== 0;
+  const isLow = reportsLowBattery(low, ok) ?? before?.isLow;
   return percent === before?.percent && isLow === before?.isLow ? before : { percent, isLow };
 }
 

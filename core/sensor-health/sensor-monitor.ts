@@ -308,7 +308,8 @@ export class SensorHealthMonitor {
       flatUs = Math.min(flatUs, axis.flatUs);
       isZero &&= axis.lastValue === 0;
     }
-    const kind = (this.#motion?.liveliness ?? 0) > 0 ? 'lively' : isZero ? 'zero' : 'other';
+    const kindAtRest = isZero ? 'zero' : 'other';
+    const kind = (this.#motion?.liveliness ?? 0) > 0 ? 'lively' : kindAtRest;
     return flatUs >= STUCK_AFTER_US[kind] ? flatUs : undefined;
   }
 }

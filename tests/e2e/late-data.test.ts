@@ -84,7 +84,8 @@ test('a backlog reaches people as one message and no machine, and a late leak re
     const nowS = Math.floor(Date.now() / 1000);
     const day = Array.from({ length: DIPS * 36 }, (_, step) => {
       const phase = step % 36;
-      const v = phase === 15 ? 0.2 : phase >= 10 && phase < 17 ? 0.5 : 5;
+      const inDip = phase === 15 ? 0.2 : 0.5;
+      const v = phase >= 10 && phase < 17 ? inDip : 5;
       return { n: 'temperature', u: 'Cel', t: nowS - 86_400 + step * 300, v };
     });
     await post(fridge, [{ n: 'temperature', u: 'Cel', t: nowS, v: 5 }]);

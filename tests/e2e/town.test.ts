@@ -181,7 +181,8 @@ async function findFaultyStations(page: Page): Promise<void> {
     assert.deepEqual(namesWith(/High noise|Noisier than the others/), [NOISY]);
     for (const row of rows) {
       const [name, peak] = match(row, /^(.+) acc_z, peak ([\d.]+) m\/s²/);
-      const noise = name === STUCK ? 0 : name === NOISY ? 0.15 : 0.002;
+      const workingNoise = name === NOISY ? 0.15 : 0.002;
+      const noise = name === STUCK ? 0 : workingNoise;
       assertBetween(Number(peak), 2 * noise, 6 * noise, row);
     }
   }, DEADLINE_MS);

@@ -132,20 +132,18 @@ function formatInterval(configuredS: number | null, learnedUs: number | undefine
   return learnedUs === undefined ? '-' : `${Number((learnedUs / 1e6).toFixed(1))} s (automatic)`;
 }
 
+function formatServiceStatus({ status, disabled, retired_at: retiredAt }: DeviceRecord): string {
+  if (retiredAt !== null) return `retired ${retiredAt}`;
+  return disabled ? `${status}, disabled` : status;
+}
+
 function format(device: DeviceRecord, learnedUs: number | undefined): readonly string[] {
   const { lat, lon, clock_offset_ms: offsetMs } = device;
   const facts = [
     ['device', device.device],
     ['class', device.class],
     ['name', device.name ?? '-'],
-    [
-      'status',
-      device.retired_at === null
-        ? device.disabled
-          ? `${device.status}, disabled`
-          : device.status
-        : `retired ${device.retired_at}`,
-    ],
+    ['status', formatServiceStatus(device)],
     ...(device.maintenance
       ? [['maintenance', `until ${device.maintenance.ends_at} ${device.maintenance.note ?? ''}`.trim()]]
       : []),

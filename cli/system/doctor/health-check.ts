@@ -78,10 +78,10 @@ function checkOf({ code, subject }: HealthFinding): DoctorCheckName {
   if (code.startsWith('backup-')) return 'backups';
   if (code === 'packing-failed') return 'chunks';
   if (code.startsWith('machine-loss-')) return 'machines';
-  return (
-    CHECK_OF[code] ??
-    (subject?.type === 'route' ? 'routes' : subject?.type === 'zone' || code === 'zone-offline' ? 'devices' : 'health')
-  );
+  const check = CHECK_OF[code];
+  if (check !== undefined) return check;
+  if (subject?.type === 'route') return 'routes';
+  return subject?.type === 'zone' || code === 'zone-offline' ? 'devices' : 'health';
 }
 
 const PREFIXES = { problem: '', warning: '', setup: 'setup step: ', unknown: 'unknown: ' } as const;

@@ -42,8 +42,11 @@ const DIGIT_PX = 7;
 const TIME_LABEL_PX = 84;
 const TIME_AXIS_PX = 20;
 
-const laneHeight = ({ isBoolean }: ChartLane, lanes: number): number =>
-  isBoolean ? 56 : lanes === 1 ? 260 : lanes === 2 ? 140 : 88;
+function laneHeight({ isBoolean }: ChartLane, lanes: number): number {
+  if (isBoolean) return 56;
+  if (lanes === 1) return 260;
+  return lanes === 2 ? 140 : 88;
+}
 
 /** Lanes with a value axis each, over one time axis. */
 export function TimeChart({ lanes, spans, range, onZoom, laneHeightPx, overlay }: TimeChartProps) {
@@ -225,7 +228,8 @@ function describePoint(lane: ChartLane, { min, max }: ChartPoint, locale: string
 /** A reading's own time, or the period of a bucket. */
 function describeTime({ bucketMs }: ChartLine, { atMs }: ChartPoint, msPerPx: number, locale: LocaleSettings): string {
   const isFine = bucketMs === 0 ? msPerPx < 100 : bucketMs < 1000;
-  const precision = isFine ? 'tenth' : bucketMs >= 60_000 ? 'minute' : 'second';
+  const coarsePrecision = bucketMs >= 60_000 ? 'minute' : 'second';
+  const precision = isFine ? 'tenth' : coarsePrecision;
   const date = formatShortDate(atMs, locale);
   const start = `${date === formatShortDate(serverNowMs(), locale) ? '' : `${date}, `}${formatTimeOfDay(atMs, locale, precision)}`;
   return bucketMs === 0 ? start : `${start}–${formatTimeOfDay(atMs + bucketMs, locale, precision)}`;
@@ -235,7 +239,8 @@ function describeChart(lanes: readonly ChartLane[], range: TimeRange, locale: Lo
   const t = texts.value.device;
   const summaries = lanes.flatMap((lane) =>
     lane.lines.flatMap((line) => {
-      const values = line.points.length > 0 ? extentOf([line]) : line.initial === undefined ? [] : [line.initial];
+      const initial = line.initial === undefined ? [] : [line.initial];
+      const values = line.points.length > 0 ? extentOf([line]) : initial;
       const [low, high = low] = values.map((value) => formatLaneValue(lane, value, locale.locale));
       return low === undefined || high === undefined ? [] : t.chartMetricRange(line.label, low, high);
     }),

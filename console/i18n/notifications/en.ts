@@ -117,7 +117,10 @@ export const notifications = {
     alerts: (count: number) => `${count} ${plural(count, 'alert', 'alerts')}`,
     matchPeriodSuffix: 'in 30 days',
     wouldMatch: (count: number) => `Would have matched ${count} ${plural(count, 'alert', 'alerts')} in 30 days`,
-    matchCountChange: (more: number) => (more === 0 ? 'no change' : more > 0 ? `${more} more` : `${-more} fewer`),
+    matchCountChange: (more: number) => {
+      if (more === 0) return 'no change';
+      return more > 0 ? `${more} more` : `${-more} fewer`;
+    },
     discard: 'Discard',
     save: 'Save',
     remove: 'Delete route',

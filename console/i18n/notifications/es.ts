@@ -116,7 +116,10 @@ export const notifications: typeof english = {
     alerts: (count) => `${count} ${plural(count, 'alerta', 'alertas')}`,
     matchPeriodSuffix: 'en 30 días',
     wouldMatch: (count) => `Habría coincidido con ${count} ${plural(count, 'alerta', 'alertas')} en 30 días`,
-    matchCountChange: (more) => (more === 0 ? 'sin cambios' : more > 0 ? `${more} más` : `${-more} menos`),
+    matchCountChange: (more) => {
+      if (more === 0) return 'sin cambios';
+      return more > 0 ? `${more} más` : `${-more} menos`;
+    },
     discard: 'Descartar',
     save: 'Guardar',
     remove: 'Eliminar ruta',

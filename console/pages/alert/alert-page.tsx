@@ -222,6 +222,7 @@ function ExpectedShaking({ alert }: { readonly alert: AlertDetails }) {
             const seconds = warning?.seconds ?? 0;
             const exposure = assessPlace(alert, place);
             const isUnknown = warning === undefined && alert.warning_history !== undefined && !exposure.isMissed;
+            const noWarningText = isUnknown ? '' : t.noWarningTime;
             return (
               <tr key={place.id}>
                 <td>{place.named ? <b>{place.name}</b> : place.name}</td>
@@ -230,7 +231,7 @@ function ExpectedShaking({ alert }: { readonly alert: AlertDetails }) {
                 </td>
                 {wave !== null && (
                   <td class="num">
-                    {seconds > 0 ? formatWarningTime(seconds, texts.value) : isUnknown ? '' : t.noWarningTime}
+                    {seconds > 0 ? formatWarningTime(seconds, texts.value) : noWarningText}
                     {seconds > 0 && warning?.lowerClass !== undefined && (
                       <div class="small soft first-class">{t.firstExpected(warning.lowerClass)}</div>
                     )}

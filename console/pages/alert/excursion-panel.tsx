@@ -29,6 +29,14 @@ function ExcursionFacts({
   const { locale } = userLocale.value;
   const { measure, metric, peak, value } = excursion;
   const format = (number: number): string => formatExcursionValue(excursion, number, t, locale);
+  const describeWorstValue = (): AlertFact => {
+    if (peak !== null) {
+      const otherMetric = peak.metric === metric ? '' : `${labelOf(peak.metric)}, `;
+      return [peakLabelOf(excursion, t), format(peak.value), `${otherMetric}${formatFactTime(peak.at)}`];
+    }
+    if (measure === 'silence' || measure === 'position' || value === null) return ['', null];
+    return [words.whenRaised[measure], format(value)];
+  };
   const facts: readonly AlertFact[] = [
     [
       words.metric,
@@ -37,15 +45,7 @@ function ExcursionFacts({
     [words.offlineSince, excursion.offline_since && formatFactTime(excursion.offline_since)],
     [words.zone, alert.transitions[0]?.evidence.zone],
     [words.threshold, describeThreshold(excursion, t, locale)],
-    peak !== null
-      ? [
-          peakLabelOf(excursion, t),
-          format(peak.value),
-          `${peak.metric === metric ? '' : `${labelOf(peak.metric)}, `}${formatFactTime(peak.at)}`,
-        ]
-      : measure === 'silence' || measure === 'position' || value === null
-        ? ['', null]
-        : [words.whenRaised[measure], format(value)],
+    describeWorstValue(),
   ];
   const startLabel = measure === 'silence' ? words.lastSeen : undefined;
   return <AlertFacts {...{ alert, facts, startLabel }} period={excursion} />;

@@ -67,6 +67,7 @@ function toRow(calibration: Calibration, device: Device) {
   const day = (date: string): string => formatShortDate(Date.parse(`${date}T12:00`), locale, 0);
   const time = (at: string): string => formatDateTime(Date.parse(at), locale, now.value);
   const isLate = isOverdue(calibration, now.value);
+  const periodIcon = endedAt === null ? 'check' : 'clock';
   const facts = [
     `${t.certificate} ${calibration.certificate}`,
     `${t.calibratedOn} ${day(calibration.calibrated_on)}`,
@@ -76,7 +77,7 @@ function toRow(calibration: Calibration, device: Device) {
   ];
   return (
     <li key={calibration.recorded_at} class={isLate ? 'row is-problem' : 'row'}>
-      <Icon name={isLate ? 'cross' : endedAt === null ? 'check' : 'clock'} />
+      <Icon name={isLate ? 'cross' : periodIcon} />
       <div>
         <h3>{`${labelOf(device, metric)} ${formatOffset(offset, unit, locale.locale)}${isLate ? ` · ${t.overdue}` : ''}`}</h3>
         <p>{facts.join(' · ')}</p>

@@ -74,7 +74,12 @@ export function DevicePage({ id: segment }: { readonly id: string }) {
     loaded.reload();
     setRevision((count) => count + 1);
   };
-  const lastSeenMs = device.heard_at === null ? undefined : Date.parse(device.heard_at);
+  const describeLastContact = (): string => {
+    const { retired_at: retiredAt, heard_at: heardAt } = device;
+    if (retiredAt !== null) return t.retired(formatShortDate(Date.parse(retiredAt), userLocale.value, now.value));
+    if (heardAt === null) return t.neverSeen;
+    return t.lastSeen(texts.value.ago(roundDuration((now.value - Date.parse(heardAt)) / 1000)));
+  };
   const actions = mayCall(devicesApi.update) && (
     <div class="device-actions">
       <Actions current={current} loaded={loaded} dialog={dialog} open={open} />
@@ -87,13 +92,7 @@ export function DevicePage({ id: segment }: { readonly id: string }) {
           {name} {device.name !== null && <span class="mono">{id}</span>}
         </h1>
         <DeviceStatus device={device} />
-        <span class="soft">
-          {device.retired_at !== null
-            ? t.retired(formatShortDate(Date.parse(device.retired_at), userLocale.value, now.value))
-            : lastSeenMs === undefined
-              ? t.neverSeen
-              : t.lastSeen(texts.value.ago(roundDuration((now.value - lastSeenMs) / 1000)))}
-        </span>
+        <span class="soft">{describeLastContact()}</span>
         {!isPhone && actions}
       </header>
       <DeviceNotices device={device} mayChange={mayChange} open={open} reload={loaded.reload} />

@@ -59,16 +59,13 @@ export function AddDeviceDrawer({ onAdded }: { readonly onAdded: () => void }) {
   // A phone resumes under its id, with the key that it has stored.
   const isPhone = method === 'phone';
   const id = isIdEdited ? draft.id : name && deriveDeviceId(name, isPhone ? undefined : isTaken);
-  const idError =
-    id === ''
-      ? undefined
-      : !deviceIdSchema.safeParse(id).success
-        ? t.nameInvalid
-        : RESERVED_DEVICE_IDS.has(id)
-          ? lifeCycle.idReserved(id)
-          : isTaken(id) && !isPhone
-            ? lifeCycle.idExists(id)
-            : undefined;
+  const findIdError = (): string | undefined => {
+    if (id === '') return undefined;
+    if (!deviceIdSchema.safeParse(id).success) return t.nameInvalid;
+    if (RESERVED_DEVICE_IDS.has(id)) return lifeCycle.idReserved(id);
+    return isTaken(id) && !isPhone ? lifeCycle.idExists(id) : undefined;
+  };
+  const idError = findIdError();
   const isUsable = id !== '' && idError === undefined;
   const isMotion = isPhone || quantity === 'motion';
   const example = EXAMPLE_READINGS[quantity];

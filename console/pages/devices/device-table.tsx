@@ -158,7 +158,8 @@ function ClockOffset({ behindMs }: { readonly behindMs: number | null }) {
   const seconds = Math.abs(behindMs) / 1000;
   if (Math.abs(behindMs) > MAX_CLOCK_OFFSET_MS)
     return <span class="bad">{t.clockOffset(t.span(roundDuration(seconds)), behindMs > 0)}</span>;
-  const sign = seconds < 0.005 ? '' : behindMs > 0 ? '−' : '+';
+  const direction = behindMs > 0 ? '−' : '+';
+  const sign = seconds < 0.005 ? '' : direction;
   return <>{`${sign}${formatNumber(seconds, userLocale.value.locale, 2)} s`}</>;
 }
 

@@ -76,14 +76,12 @@ export function DevicesPage() {
   const mayAdd = mayCall(devicesApi.add);
   const isAdding = mayAdd && hash === '#add';
   const found = devices.data.value;
-  const matching =
-    found === undefined
-      ? 0
-      : maintenance
-        ? (found.in_maintenance ?? 0)
-        : state
-          ? countOf(found, state)
-          : totalOf(found);
+  const countMatching = (): number => {
+    if (found === undefined) return 0;
+    if (maintenance) return found.in_maintenance ?? 0;
+    return state ? countOf(found, state) : totalOf(found);
+  };
+  const matching = countMatching();
   return (
     <main id="main" class={`devices${isAdding ? ' adding' : ''}`} tabIndex={-1}>
       <div class="page">

@@ -69,7 +69,7 @@ export function GatewaysPage() {
                   <td>{t.deviceCount(gateway.devices)}</td>
                   {showsVotes && (
                     <td data-label={t.votes}>
-                      {gateway.state === 'revoked' ? null : gateway.trusted ? t.trusted : t.oneVote}
+                      {gateway.state !== 'revoked' && (gateway.trusted ? t.trusted : t.oneVote)}
                     </td>
                   )}
                   <td data-label={t.queue}>{formatQueue(gateway) || null}</td>

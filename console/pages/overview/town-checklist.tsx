@@ -63,10 +63,7 @@ export function TownChecklist({ onChange }: { readonly onChange: () => void }) {
   return (
     <Checklist title={setupTexts.value.town} done={count} total={6} onDismiss={dismiss}>
       <Step {...step('town', t.town, town?.name)} href="/plan" />
-      <Step
-        {...step('stations', stations === 'done' ? '' : t.stations[stations])}
-        href={stations === 'untrusted' ? '/gateways' : stations === 'stopped' ? '/devices' : '/plan'}
-      >
+      <Step {...step('stations', stations === 'done' ? '' : t.stations[stations])} href={pageForStations(stations)}>
         {stations === 'off' && (
           <Form onSubmit={async () => (await loadDetection()).enableDetection().then(onChange)}>
             <button class="btn">{t.enable}</button>
@@ -107,4 +104,10 @@ export function TownChecklist({ onChange }: { readonly onChange: () => void }) {
       <Step {...step('drill', page?.mode === 'off' ? `${t.drill} ${t.drillNeedsPage}` : t.drill)} href="/drills" />
     </Checklist>
   );
+}
+
+/** The page on which the stations' step is completed. */
+function pageForStations(stations: TownSetup['stations']): string {
+  if (stations === 'untrusted') return '/gateways';
+  return stations === 'stopped' ? '/devices' : '/plan';
 }

@@ -34,7 +34,8 @@ export function AcknowledgePage({ token }: { readonly token: string }) {
   const { alert, can_sign_in: canSignIn = true } = preview.data.value ?? {};
   const describeRefusal = (error: unknown): string | undefined => {
     const code = error instanceof ApiError ? error.problem?.code : undefined;
-    return code === 'not-found' ? t.invalid : code === 'alert-over' ? t.ended : undefined;
+    if (code === 'not-found') return t.invalid;
+    return code === 'alert-over' ? t.ended : undefined;
   };
   // Any other failure of the preview must not prevent acknowledging.
   const obstacle = describeObstacle(alert) ?? describeRefusal(preview.error.value);

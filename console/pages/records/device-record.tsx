@@ -124,6 +124,7 @@ function ExcursionRecord({ excursion, device, clock, isColdStore }: ExcursionPro
     excursion.cancelled_at && clock.time(excursion.cancelled_at),
   ];
   const noEnd = { active: t.ongoing, cancelled: cancelled.filter(Boolean).join(' '), cleared: t.unknown }[state];
+  const noPeak = measure === 'value' ? t.unknown : '–';
   const side = condition === null ? '' : t.conditions[condition];
   const formatLength = (seconds: number): string =>
     excursion.ended_after === undefined
@@ -141,11 +142,7 @@ function ExcursionRecord({ excursion, device, clock, isColdStore }: ExcursionPro
     [t.duration, durationS === null ? '–' : formatLength(durationS)],
     [
       condition === 'below' && (measure === 'value' || excursion.formula) ? texts.value.excursion.lowest : t.peak,
-      peak === null
-        ? measure === 'value'
-          ? t.unknown
-          : '–'
-        : formatExcursionValue(peak.value, excursion, texts.value, locale),
+      peak === null ? noPeak : formatExcursionValue(peak.value, excursion, texts.value, locale),
     ],
     [t.limit, limits.join(t.thenLimit) || '–'],
   ];

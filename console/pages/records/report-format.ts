@@ -40,8 +40,10 @@ export function formatExactDuration(seconds: number): string {
   return parts.filter(Boolean).join(' ');
 }
 
-export const formatTimeOutside = ({ out_of_range_s: seconds }: Pick<ReportMetric, 'out_of_range_s'>): string =>
-  seconds === null ? '–' : seconds === 0 ? '0' : formatExactDuration(seconds);
+export function formatTimeOutside({ out_of_range_s: seconds }: Pick<ReportMetric, 'out_of_range_s'>): string {
+  if (seconds === null) return '–';
+  return seconds === 0 ? '0' : formatExactDuration(seconds);
+}
 
 /** Formats all values of a metric in one unit, with the decimals that its extremes need, up to four significant digits. */
 export function createMetricFormat({ metric, unit, min, max, days }: ReportMetric, locale: string) {

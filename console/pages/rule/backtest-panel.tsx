@@ -43,6 +43,7 @@ export function BacktestPanel({
   const t = texts.value.rule;
   const { result, progress, error } = backtest;
   if (isOfflineDraft(definition)) return <p class="notice">{ruleFormTexts.value.offlineNoBacktest}</p>;
+  const waitingText = isInvalid ? t.fixErrorsFirst : t.backtestRunning;
   return (
     <section class="panel" aria-busy={progress !== undefined}>
       <header>
@@ -60,7 +61,7 @@ export function BacktestPanel({
       </header>
       {result === undefined ? (
         <p class="verdict" role="status">
-          {error !== undefined ? describeError(error) : isInvalid ? t.fixErrorsFirst : t.backtestRunning}
+          {error !== undefined ? describeError(error) : waitingText}
         </p>
       ) : (
         <>

@@ -111,15 +111,14 @@ function Forms() {
     startupSignInFailure.value = undefined;
     choose(undefined);
   };
+  const chooseForm = () => {
+    if (twoFactorChallenge.value !== undefined) return <TwoFactorForm challenge={twoFactorChallenge.value} />;
+    if (chosen === 'forgot') return <ForgotPasswordForm canSend={canSend} />;
+    return <SignUpForm code={invitationCode.value} provider={provider} canSend={canSend} />;
+  };
   return (
     <>
-      {twoFactorChallenge.value !== undefined ? (
-        <TwoFactorForm challenge={twoFactorChallenge.value} />
-      ) : chosen === 'forgot' ? (
-        <ForgotPasswordForm canSend={canSend} />
-      ) : (
-        <SignUpForm code={invitationCode.value} provider={provider} canSend={canSend} />
-      )}
+      {chooseForm()}
       <button class="btn bare" onClick={goBack}>
         {t.back}
       </button>

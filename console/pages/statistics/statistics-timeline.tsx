@@ -276,7 +276,8 @@ interface NoteProps {
 /** An annotation next to the line, used instead of a legend. */
 function Note({ at, count, y, place: { x }, children }: NoteProps) {
   const [left, right] = [x(at) - x(0), x(count) - x(at)];
-  const anchor = left < NOTE_WIDTH ? 'start' : right < NOTE_WIDTH ? 'end' : 'middle';
+  const anchorWithRoomLeft = right < NOTE_WIDTH ? 'end' : 'middle';
+  const anchor = left < NOTE_WIDTH ? 'start' : anchorWithRoomLeft;
   return (
     <text class="note" x={x(at)} y={y} text-anchor={anchor}>
       {children}

@@ -28,6 +28,11 @@ export function Embed({ log, status }: { readonly log: EarthquakeLog; readonly s
   const isDown = network !== 'working' && network !== 'loading';
   const isUrgent = quake?.purpose === 'actual' && isOngoing(quake);
   const outage = quake && OUTAGES.includes(network) && <b class="outage">{t.network[network][0]}</b>;
+  const chooseHeadline = (): string => {
+    if (quake) return nameEarthquake(quake, status.detailsOf(quake.id));
+    if (network !== 'working') return t.network[network][0];
+    return missed ? nameUnwarned(missed, nowMs) : t.noEarthquake;
+  };
   const chooseTone = (): string => {
     if (isUrgent) return 'strong';
     if (quake && quake.purpose !== 'actual') return 'rehearsal';
@@ -39,15 +44,7 @@ export function Embed({ log, status }: { readonly log: EarthquakeLog; readonly s
       <div role="status">
         <a class={`embed ${chooseTone()}`} href={quake ? earthquakePath(quake.id) : '/public'} target="_top">
           {!isUrgent && outage}
-          <b>
-            {quake
-              ? nameEarthquake(quake, status.detailsOf(quake.id))
-              : network === 'working'
-                ? missed
-                  ? nameUnwarned(missed, nowMs)
-                  : t.noEarthquake
-                : t.network[network][0]}
-          </b>
+          <b>{chooseHeadline()}</b>
           {quake && (
             <span>
               {network === 'unavailable' ? t.noUpdates : describeTime(quake.exposure.earthquake.beganMs, nowMs)}

@@ -67,13 +67,15 @@ export function toChannelColumns(configuration: ChannelConfiguration): Columns {
   return { kind: 'webhook', settings: { [key]: { kind, ...settings } }, secrets: { [key]: secrets } };
 }
 
-export function fromChannelColumns({ kind, settings, secrets }: Columns): ChannelConfiguration {
-  const fields: Readonly<Record<string, unknown>> =
-    'extended' in settings && 'extended' in secrets
-      ? { ...(settings.extended as object), ...(secrets.extended as object) }
-      : 'added' in settings && 'added' in secrets
-        ? { ...(settings.added as object), ...(secrets.added as object) }
-        : { kind, ...settings, ...secrets };
+function joinColumns({ kind, settings, secrets }: Columns): Readonly<Record<string, unknown>> {
+  if ('extended' in settings && 'extended' in secrets)
+    return { ...(settings.extended as object), ...(secrets.extended as object) };
+  if ('added' in settings && 'added' in secrets) return { ...(settings.added as object), ...(secrets.added as object) };
+  return { kind, ...settings, ...secrets };
+}
+
+export function fromChannelColumns(columns: Columns): ChannelConfiguration {
+  const fields = joinColumns(columns);
   const configuration = storedSchemas.get(kindSchema.parse(fields['kind']))?.parse(fields) as ChannelConfiguration;
   const name = fields['from_name'];
   return configuration.kind === 'email' && typeof name === 'string'

@@ -72,6 +72,12 @@ async function describeChannels(
   }));
 }
 
+function stateOf(channel: Pick<StoredChannel, 'disabled' | 'failing_since'>, wasTried: boolean): Channel['state'] {
+  if (channel.disabled) return 'disabled';
+  if (channel.failing_since !== null) return 'failing';
+  return wasTried ? 'well' : 'untried';
+}
+
 function describe(
   actor: Actor,
   { configuration, ...channel }: StoredChannel,
@@ -79,7 +85,6 @@ function describe(
 ): Omit<Channel, 'health_notices'> {
   const recent = stats?.recent ?? [];
   const [last] = recent;
-  const isFailing = channel.failing_since !== null;
   return {
     id: channel.id,
     name: channel.name,
@@ -89,7 +94,7 @@ function describe(
     needs_review: channel.needs_review,
     ...(!coversZones(actor.zones, channel.zones) && { read_only: true }),
     disabled: channel.disabled,
-    state: channel.disabled ? 'disabled' : isFailing ? 'failing' : last === undefined ? 'untried' : 'well',
+    state: stateOf(channel, last !== undefined),
     failing_since: channel.failing_since?.toISOString() ?? null,
     failure: channel.failure,
     last: last === undefined ? null : { at: new Date(last.at).toISOString(), failure: last.failure },

@@ -83,7 +83,10 @@ export function toDeviceStates(stored: StoredDeviceStates, nowMs: number): Devic
     }
   }
   return {
-    connection: (device) => (online.has(device) ? 'online' : late.has(device) ? 'late' : 'offline'),
+    connection: (device) => {
+      if (online.has(device)) return 'online';
+      return late.has(device) ? 'late' : 'offline';
+    },
     isTooNewToMiss: (device) => fleet.isTooNewToMiss(device),
     lastSeenMs: (device) => {
       const contact = fleet.find(device);

@@ -64,11 +64,8 @@ export async function findRuleWarnings(
   const ruleNames = ruleNamesOf(coverageAnalyserForZones(model, zones).registry.rules);
   const warnings = new Map<string, readonly string[]>();
   for (const { rule, findings } of assessRuleHealthInZones({ ...snapshot, model, states }, zones)) {
-    const cause = ids.has(rule.id)
-      ? rule.id
-      : rule.kind === 'quorum'
-        ? rule.triggers.find((id) => ids.has(id))
-        : undefined;
+    const triggers = rule.kind === 'quorum' ? rule.triggers : [];
+    const cause = [rule.id, ...triggers].find((id) => ids.has(id));
     const shown = findings.filter(
       ({ code, level }) =>
         (level === 'problem' || level === 'warning') &&

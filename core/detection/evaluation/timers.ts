@@ -273,7 +273,8 @@ function alarmedFirst(names: readonly string[], { metrics }: HysteresisState): r
   if (names.length === 1) return names;
   const priorityOf = (name: string): number => {
     const state = ownProperty(metrics, name);
-    return state?.beyondSinceUs !== undefined ? 0 : state?.alarmed === true ? 1 : 2;
+    if (state?.beyondSinceUs !== undefined) return 0;
+    return state?.alarmed === true ? 1 : 2;
   };
   return [...names].sort((a, b) => priorityOf(a) - priorityOf(b));
 }

@@ -172,7 +172,8 @@ function accelerationOf({ rule, unitlessScale }: MonitoredRule, live: LiveReadin
     const id = readings.metrics.indexOf(metric);
     if (id < 0) continue;
     const unit = readings.units[id] ?? undefined;
-    const scale = unit === undefined ? unitlessScale : unit === ACCELERATION_UNIT ? 1 : undefined;
+    if (unit !== undefined && unit !== ACCELERATION_UNIT) continue;
+    const scale = unit === undefined ? unitlessScale : 1;
     if (scale === undefined) continue;
     const axis = (buffers[axes.length] ??= new ReadingColumns()).reset(readings);
     for (let index = 0; index < length; index += 1) {

@@ -344,9 +344,13 @@ export function classifyAgainstLimits(
   { when, limit, clear_limit: clearLimit, or_below: lower }: Limits,
   value: number,
 ): 'beyond' | 'band' | 'within' {
-  if (when === 'below') return value < limit ? 'beyond' : value >= clearLimit ? 'within' : 'band';
+  if (when === 'below') {
+    if (value < limit) return 'beyond';
+    return value >= clearLimit ? 'within' : 'band';
+  }
   if (lower !== undefined && when === 'above' && value < lower.clear_limit)
     return value < lower.limit ? 'beyond' : 'band';
   const size = when === 'above' ? value : Math.abs(value);
-  return size > limit ? 'beyond' : size <= clearLimit ? 'within' : 'band';
+  if (size > limit) return 'beyond';
+  return size <= clearLimit ? 'within' : 'band';
 }

@@ -114,5 +114,7 @@ function withoutDevice({ metric, timeUs, value, unit, position }: NumericReading
 
 /** Ties are broken by value, so that the same one of two conflicting readings wins in any arrival order. */
 function compareReadings(a: BufferedReading, b: BufferedReading): number {
-  return a.timeUs - b.timeUs || (a.metric < b.metric ? -1 : a.metric > b.metric ? 1 : a.value - b.value);
+  if (a.timeUs !== b.timeUs) return a.timeUs - b.timeUs;
+  if (a.metric !== b.metric) return a.metric < b.metric ? -1 : 1;
+  return a.value - b.value;
 }

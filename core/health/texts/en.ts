@@ -32,8 +32,38 @@ const repair = (failure: string): string =>
   isPrivateAddressFailure(failure) ? 'allow the address and restart Telltale' : 'repair the receiver';
 const stationCount = ({ votes, needed }: QuorumVoteCount): string =>
   `${count(votes, 'eligible station')}${votes < needed ? ' of' : ','} ${needed} required`;
-const where = (zones: readonly string[] | null): string =>
-  zones === null ? '' : zones.length === 0 ? ' outside all zones' : ` in ${list(zones)}`;
+function where(zones: readonly string[] | null): string {
+  if (zones === null) return '';
+  return zones.length === 0 ? ' outside all zones' : ` in ${list(zones)}`;
+}
+
+function timeFailureFix(failure: string): string | undefined {
+  if (isClockFailure(failure))
+    return 'correct the clock of every server, for example with "timedatectl set-ntp true"; if they are right, correct the clocks of the devices';
+  if (failure.endsWith('nonce-too-old'))
+    return 'wait: after a restore or a loss of Redis data, ingest refuses readings for half a minute; if it lasts, check the clocks of the servers';
+  return undefined;
+}
+
+function zonePrefix(name: string | undefined, hasZones: boolean): string {
+  if (name !== undefined) return `${name}: `;
+  return hasZones ? 'outside all zones: ' : '';
+}
+
+function effectOnDetection(isUndetected: boolean, delayS: number): string {
+  if (isUndetected) return '; an earthquake there may be missed';
+  return delayS >= 1 ? `; an earthquake there is detected up to ${Math.round(delayS)} s later` : '';
+}
+
+const noRouteFix = (isUntagged: boolean): string =>
+  isUntagged
+    ? 'tag those devices, or add a route for them'
+    : 'add a route for these alerts, or change a route so that it includes them';
+
+function whatIsShared(shared: 'owner' | 'site' | 'both', votes: number): string {
+  if (shared === 'both') return 'owners and sites';
+  return votes === 1 ? `one ${shared}` : `${votes} ${shared}s`;
+}
 
 const fires = ({ subject, isTotal }: FindingTextContext): string =>
   `rule ${subject} ${isTotal ? 'cannot fire' : 'is impaired'}`;
@@ -152,11 +182,7 @@ export const englishFindingTexts: FindingTranslations = {
   'link-broken': ({ link, failure }) => [
     LINKS[link][0],
     `the test reading stops at ${link}: ${failure}`,
-    isClockFailure(failure)
-      ? 'correct the clock of every server, for example with "timedatectl set-ntp true"; if they are right, correct the clocks of the devices'
-      : failure.endsWith('nonce-too-old')
-        ? 'wait: after a restore or a loss of Redis data, ingest refuses readings for half a minute; if it lasts, check the clocks of the servers'
-        : LINKS[link][1],
+    timeFailureFix(failure) ?? LINKS[link][1],
   ],
   'not-probed': () => [
     'the alert path is not checked',
@@ -549,7 +575,7 @@ export const englishFindingTexts: FindingTranslations = {
   ],
   'shared-votes': (facts, context) => [
     agrees(context),
-    `${facts.devices} devices share ${facts.shared === 'both' ? 'owners and sites' : facts.votes === 1 ? `one ${facts.shared}` : `${facts.votes} ${facts.shared}s`}: ${stationCount(facts)}`,
+    `${facts.devices} devices share ${whatIsShared(facts.shared, facts.votes)}: ${stationCount(facts)}`,
     'each owner and each site counts as one station: leave the field empty for sensors that you trust to be independent',
   ],
   'gateway-votes': ({ devices, gateways, votes, needed }, context) => [
@@ -680,8 +706,8 @@ export const englishFindingTexts: FindingTranslations = {
     'ask a global admin, who sees the cause',
   ],
   'zone-offline': ({ zone, hasZones, devices, offline, total, delayS, isUndetected, ...causes }, context) => [
-    `${zone === null ? (hasZones ? 'outside all zones: ' : '') : `${zone.name}: `}${offline} of ${count(total, 'device')} offline`,
-    `${offlineCause(causes, `nothing comes from ${names({ names: devices.map(({ name }) => name), total: offline })}`)}${isUndetected ? '; an earthquake there may be missed' : (delayS ?? 0) >= 1 ? `; an earthquake there is detected up to ${Math.round(delayS ?? 0)} s later` : ''}`,
+    `${zonePrefix(zone?.name, hasZones)}${offline} of ${count(total, 'device')} offline`,
+    `${offlineCause(causes, `nothing comes from ${names({ names: devices.map(({ name }) => name), total: offline })}`)}${effectOnDetection(isUndetected, delayS ?? 0)}`,
     offlineCauseFix(causes, context),
   ],
   'battery-low': (facts) => [
@@ -724,11 +750,7 @@ export const englishFindingTexts: FindingTranslations = {
   'no-route': ({ severity, zones, untagged, exclusion }, context) => [
     notifies(context),
     `no enabled route matches its ${severity} alerts${where(zones)}${untagged === true ? ' about devices that lack the tags of the routes' : ''}`,
-    exclusion
-      ? lower(exclusion)
-      : untagged === true
-        ? 'tag those devices, or add a route for them'
-        : 'add a route for these alerts, or change a route so that it includes them',
+    exclusion ? lower(exclusion) : noRouteFix(untagged === true),
   ],
   'no-recipient': ({ zones, exclusion }, context) => [
     notifies(context),

@@ -34,8 +34,33 @@ const repair = (failure: string): string =>
     : 'repare el receptor';
 const stationCount = ({ votes, needed }: QuorumVoteCount): string =>
   `${count(votes, 'estación apta', 'estaciones aptas')}${votes < needed ? ' de' : ','} ${needed} necesarias`;
-const where = (zones: readonly string[] | null): string =>
-  zones === null ? '' : zones.length === 0 ? ' fuera de toda zona' : ` en ${list(zones)}`;
+function where(zones: readonly string[] | null): string {
+  if (zones === null) return '';
+  return zones.length === 0 ? ' fuera de toda zona' : ` en ${list(zones)}`;
+}
+
+function timeFailureFix(failure: string): string | undefined {
+  if (isClockFailure(failure))
+    return 'corrija el reloj de cada servidor, por ejemplo con "timedatectl set-ntp true"; si están en hora, corrija los relojes de los dispositivos';
+  if (failure.endsWith('nonce-too-old'))
+    return 'espere: tras una restauración o una pérdida de datos de Redis, ingest rechaza lecturas durante medio minuto; si continúa, revise los relojes de los servidores';
+  return undefined;
+}
+
+function zonePrefix(name: string | undefined, hasZones: boolean): string {
+  if (name !== undefined) return `${name}: `;
+  return hasZones ? 'fuera de toda zona: ' : '';
+}
+
+function effectOnDetection(isUndetected: boolean, delayS: number): string {
+  if (isUndetected) return '; un terremoto allí podría no detectarse';
+  return delayS >= 1 ? `; un terremoto allí se detecta hasta ${Math.round(delayS)} s más tarde` : '';
+}
+
+const noRouteFix = (isUntagged: boolean): string =>
+  isUntagged
+    ? 'etiquete esos dispositivos o añada una ruta para ellos'
+    : 'añada una ruta para estas alertas, o cambie una ruta para que las incluya';
 
 const fires = ({ subject, isTotal }: FindingTextContext): string =>
   `la regla ${subject} ${isTotal ? 'no puede activarse' : 'está limitada'}`;
@@ -157,11 +182,7 @@ export const spanishFindingTexts: FindingTranslations = {
   'link-broken': ({ link, failure }) => [
     LINKS[link][0],
     `la lectura de prueba se detiene en ${link}: ${failure}`,
-    isClockFailure(failure)
-      ? 'corrija el reloj de cada servidor, por ejemplo con "timedatectl set-ntp true"; si están en hora, corrija los relojes de los dispositivos'
-      : failure.endsWith('nonce-too-old')
-        ? 'espere: tras una restauración o una pérdida de datos de Redis, ingest rechaza lecturas durante medio minuto; si continúa, revise los relojes de los servidores'
-        : LINKS[link][1],
+    timeFailureFix(failure) ?? LINKS[link][1],
   ],
   'not-probed': () => [
     'el trayecto de las alertas no se ha comprobado',
@@ -689,8 +710,8 @@ export const spanishFindingTexts: FindingTranslations = {
     'consulte a un administrador global, que ve la causa',
   ],
   'zone-offline': ({ zone, hasZones, devices, offline, total, delayS, isUndetected, ...causes }, context) => [
-    `${zone === null ? (hasZones ? 'fuera de toda zona: ' : '') : `${zone.name}: `}${offline} de ${count(total, 'dispositivo')} sin conexión`,
-    `${offlineCause(causes, `no llega nada de ${names({ names: devices.map(({ name }) => name), total: offline })}`)}${isUndetected ? '; un terremoto allí podría no detectarse' : (delayS ?? 0) >= 1 ? `; un terremoto allí se detecta hasta ${Math.round(delayS ?? 0)} s más tarde` : ''}`,
+    `${zonePrefix(zone?.name, hasZones)}${offline} de ${count(total, 'dispositivo')} sin conexión`,
+    `${offlineCause(causes, `no llega nada de ${names({ names: devices.map(({ name }) => name), total: offline })}`)}${effectOnDetection(isUndetected, delayS ?? 0)}`,
     offlineCauseFix(causes, context),
   ],
   'battery-low': (facts) => [
@@ -733,11 +754,7 @@ export const spanishFindingTexts: FindingTranslations = {
   'no-route': ({ severity, zones, untagged, exclusion }, context) => [
     notifies(context),
     `ninguna ruta activa coincide con sus alertas de gravedad ${severity}${where(zones)}${untagged === true ? ' sobre los dispositivos sin las etiquetas de las rutas' : ''}`,
-    exclusion
-      ? lower(exclusion)
-      : untagged === true
-        ? 'etiquete esos dispositivos o añada una ruta para ellos'
-        : 'añada una ruta para estas alertas, o cambie una ruta para que las incluya',
+    exclusion ? lower(exclusion) : noRouteFix(untagged === true),
   ],
   'no-recipient': ({ zones, exclusion }, context) => [
     notifies(context),

@@ -172,7 +172,11 @@ export function withRetries(connect: Connect): Connect {
     let state: 'new' | 'waiting' | 'due' = 'new';
     const connection = connect(index, {
       ...events,
-      next: () => (state === 'waiting' ? 'later' : state === 'due' ? request : (request = events.next())),
+      next: () => {
+        if (state === 'waiting') return 'later';
+        if (state === 'new') request = events.next();
+        return request;
+      },
       replied: (reply, ...times) => {
         state = reply.status === 503 ? 'waiting' : 'new';
         if (state === 'new') return events.replied(reply, ...times);

@@ -220,6 +220,7 @@ export class AlertLog {
       const next = state?.alertId === alertId ? decideOperatorTransition(state, kind) : undefined;
       if (next === undefined || record === undefined) return undefined;
       const { note: _before, acknowledged_by: by, acknowledged_until_us: byUntil, ...last } = record.transition;
+      const newAcknowledgement = until === 'released' ? {} : acknowledgementFields(name, until);
       const transition = {
         ...last,
         kind,
@@ -227,11 +228,7 @@ export class AlertLog {
         ...(kind === 'cancelled' && { end_reason: endReason }),
         actor: `operator:${name}`,
         at_us: Date.now() * 1000,
-        ...(kind === 'cancelled'
-          ? acknowledgementFields(by, byUntil)
-          : until === 'released'
-            ? {}
-            : acknowledgementFields(name, until)),
+        ...(kind === 'cancelled' ? acknowledgementFields(by, byUntil) : newAcknowledgement),
         ...(note !== undefined && { note }),
       };
       // The state outlives the record, which is pruned an hour after the cancellation.

@@ -134,7 +134,9 @@ function describeProbe(probe: Device['probes'][number], { language, time_zone: t
     number === null ? undefined : formatValue(number, unit, language, digits);
   const limits = probe.limits.map((band) => {
     const [min, max] = [value(band.min, READING_DIGITS), value(band.max, READING_DIGITS)];
-    return min && max ? t.range(min, max) : min ? t.atLeast(min) : max ? t.atMost(max) : t.none;
+    if (min && max) return t.range(min, max);
+    if (min) return t.atLeast(min);
+    return max ? t.atMost(max) : t.none;
   });
   const calibrated = calibration ? t.calibrated(calibration.calibrated_on, calibration.due_on) : t.noCalibration;
   const recordedLater = later && t.recordedLater(t.calibrated(later.calibrated_on, later.due_on));
@@ -151,11 +153,7 @@ function describeProbe(probe: Device['probes'][number], { language, time_zone: t
     [t.max, value(probe.max, 4)],
     [t.mean, value(probe.mean, 3)],
     [t.mkt, value(probe.mkt, 3)],
-    [
-      t.outOfRange,
-      outOfRangeS === null ? undefined : outOfRangeS > 0 ? formatDuration(outOfRangeS * 1000) : '0 min',
-      Boolean(outOfRangeS),
-    ],
+    [t.outOfRange, outOfRangeS === null ? undefined : formatTimeOutOfRange(outOfRangeS), Boolean(outOfRangeS)],
     [t.excursions, String(excursions), excursions > 0],
     ...mkts,
     [t.otherMkts, mkts.length > 0 && excursions > mkts.length ? String(excursions - mkts.length) : undefined],
@@ -187,4 +185,8 @@ function describeVoids(
   );
   const others = voids.count - listed.length;
   return [...listed, [t.otherVoids, others > 0 ? String(others) : undefined, others > 0]];
+}
+
+function formatTimeOutOfRange(seconds: number): string {
+  return seconds > 0 ? formatDuration(seconds * 1000) : '0 min';
 }

@@ -17,8 +17,9 @@ export class PushLedger {
   toldOf(id: string): Told {
     const level = this.#hashes.pushLevels.get(id);
     if (level === undefined) return NOT_TOLD;
+    if (level === WITHDRAWN) return { level, end: 'withdrawn' };
     const isClosed = level === this.#hashes.pushClosings.get(id);
-    return { level, end: level === WITHDRAWN ? 'withdrawn' : isClosed ? 'closed' : undefined };
+    return { level, end: isClosed ? 'closed' : undefined };
   }
 
   /** Returns whether the number has risen. */

@@ -116,11 +116,11 @@ export class MessageComposer {
       if (request === undefined) throw new Error(`the job lacks the alert ${item.alert}`);
       return this.#render(request, message, { language, timeZone });
     });
-    const email = subscriber
-      ? keyRing.open(subscriber.email_sealed, placeOfSubscriberEmail(subscriber.id))
-      : account?.email_sealed
-        ? keyRing.open(account.email_sealed, placeOfAccountEmail(account.id))
-        : null;
+    const openEmail = (): string | null => {
+      if (subscriber) return keyRing.open(subscriber.email_sealed, placeOfSubscriberEmail(subscriber.id));
+      return account?.email_sealed ? keyRing.open(account.email_sealed, placeOfAccountEmail(account.id)) : null;
+    };
+    const email = openEmail();
     const unsubscribeToken = subscriber
       ? createSubscriberToken(keyRing, subscriber.id)
       : account && route && createOptOutToken(keyRing, route.id, account.id, email);

@@ -98,8 +98,10 @@ export function toAlertView(
   );
   const state = kind === 'cleared' || kind === 'cancelled' ? kind : 'active';
   const { position } = alert;
-  const coordinate = (value: number | undefined): number | null =>
-    value === undefined ? null : isCoarse ? Math.round(value * 10) / 10 : value;
+  const coordinate = (value: number | undefined): number | null => {
+    if (value === undefined) return null;
+    return isCoarse ? Math.round(value * 10) / 10 : value;
+  };
   const isExpired = state === 'active' && (acknowledged?.untilMs ?? Infinity) <= Date.now();
   const view = toApiAlert(
     {

@@ -335,7 +335,8 @@ test('a street map loads from the one allowed origin, and falls back to the offl
       layers: [{ id: 'roads', type: 'line', source: 'roads', 'source-layer': 'roads' }],
     };
     response.writeHead(isBroken ? 500 : 200, { 'access-control-allow-origin': '*', 'cache-control': 'no-store' });
-    response.end(url.endsWith('.png') ? TILE : url.endsWith('.json') ? JSON.stringify(style) : '');
+    if (url.endsWith('.png')) response.end(TILE);
+    else response.end(url.endsWith('.json') ? JSON.stringify(style) : '');
   }).listen(0, '127.0.0.1');
   context.after(() => server.close().closeAllConnections());
   await once(server, 'listening');

@@ -66,6 +66,7 @@ export function earthquakeMessage(
   const isAhead = arrivalMs !== undefined && arrivalMs > wordedMs;
   const clock = (): string =>
     `${CLOCK_WORDS[language][isAhead ? 'expected' : 'sent']} ${formatTime(isAhead ? arrivalMs : wordedMs, timeZone, language)}.`;
+  const endState = isCancellation(view, warning) ? 'cancelled' : 'ended';
   return toMessage(settings, {
     topics: batch.map(({ topic }) => topic),
     text: { title, body: settings.clock_time && isWarning ? `${body} ${clock()}` : body },
@@ -76,7 +77,7 @@ export function earthquakeMessage(
     isCritical: settings.critical_alerts && purpose === 'actual' && isWarning && loudness === 'act',
     data: {
       alert_id: view.alert_id,
-      state: isWarning ? 'active' : isCancellation(view, warning) ? 'cancelled' : 'ended',
+      state: isWarning ? 'active' : endState,
       version: view.version,
       purpose,
       loudness: graded,

@@ -39,12 +39,13 @@ export function wordShortWarning(
   const word = (place: AffectedPlace | undefined, name: string | undefined, isUpdate: boolean) => {
     const { warning = overall } = place ?? {};
     const local = toLocalWarning(warning, name && stripControlCharacters(name), earthquake.official);
+    const firstAnnouncement = isFirst && place === first ? local.announce : undefined;
     const message = {
       ...local,
       // The peak intensity is nobody's own, unless it is too low to take cover.
       intensity: place || warning.level === undefined ? (local.intensity ?? warning.estimatedLevel) : undefined,
       warnedIntensity: isFirst || !place ? undefined : local.warnedIntensity,
-      announce: isUpdate ? ('stronger' as const) : isFirst && place === first ? local.announce : undefined,
+      announce: isUpdate ? ('stronger' as const) : firstAnnouncement,
     };
     return wordWarning(message, language, sentMs);
   };

@@ -255,12 +255,10 @@ function onsetS(valueAt: (second: number) => number): number {
 }
 
 test('a burst begins when the measure leaves the clear limit, and at most four short windows before the limit', () => {
-  assert.equal(
-    onsetS((second) => (second < 11 ? 0 : second < 11.2 ? 5 : 100)),
-    11,
-  );
-  assert.equal(
-    onsetS((second) => (second < 11 ? 0 : second < 15 ? 2 : 100)),
-    12.9,
-  );
+  const risingInTwoSteps = (firstStep: number, untilS: number) => (second: number) => {
+    if (second < 11) return 0;
+    return second < untilS ? firstStep : 100;
+  };
+  assert.equal(onsetS(risingInTwoSteps(5, 11.2)), 11);
+  assert.equal(onsetS(risingInTwoSteps(2, 15)), 12.9);
 });
