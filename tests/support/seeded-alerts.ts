@@ -158,7 +158,7 @@ export async function assertGroupsSaveWhatEachReads(redis: Redis, database: Pool
   for (const alert of alerts) {
     const about = `${alert.rule_id} on ${alert.subject}`;
     assert.deepEqual(alert.excursion, asJson(await measureExcursion(database, { ...alert, excursion: null })), about);
-    const series = await reader.listSeries(alert.subject, ruleMetricNamesOf(alert.rule));
+    const series = await reader.listCalibratedSeries(alert.subject, ruleMetricNamesOf(alert.rule));
     const alone = await buildDeviceEvidence(reader, alert, series, Infinity);
     const { rows } = await database.query('SELECT device_id, waveform FROM alert_witnesses WHERE alert_id = $1', [
       alert.id,

@@ -10,6 +10,7 @@ import { listSeries, readLatestReadings } from '../../../platform/postgres/readi
 import { readValues } from '../../../platform/postgres/readings/read-values.ts';
 import { withOffsets } from '../../../control/fleet/calibrations/list-calibrations.ts';
 import { loadCalibratedWindows } from '../../../control/fleet/calibrations/calibrated-windows.ts';
+import { listConfiguredSeries } from '../../../control/fleet/metrics/metric-settings.ts';
 import { Pacer } from './pacer.ts';
 
 /** A time range in Unix milliseconds; `toMs` is exclusive. */
@@ -40,13 +41,10 @@ export class EvidenceReader {
   }
 
   /** Lists a device's series with their offsets. */
-  async listSeries(device: string, metrics: readonly string[]): Promise<readonly LoadedSeries[]> {
-    const { rows } = await this.#database.query<LoadedSeries>(
-      `SELECT device_id AS device, metric_id AS "metricId", name, unit, is_number AS "isNumber" FROM metrics
-       WHERE device_id = $1 AND name = ANY($2) ORDER BY metric_id`,
-      [device, metrics],
-    );
-    return await withOffsets(this.#database, rows);
+  async listCalibratedSeries(device: string, metrics: readonly string[]): Promise<readonly LoadedSeries[]> {
+    const all = await listConfiguredSeries(this.#database, [device]);
+    const series = all.filter(({ name }) => metrics.includes(name));
+    return await withOffsets(this.#database, series);
   }
 
   /** Lists the series of several devices with their offsets and windows. */

@@ -61,12 +61,16 @@ export class QuorumEvidenceCollector {
       const isOnline = noVote?.reason !== 'silent' && noVote?.reason !== 'disabled';
       const waveform =
         plotted.has(device) && isOnline
-          ? await buildWaveform(this.#reader, selectPlottedSeries(await this.#reader.listSeries(device, metrics)), {
-              span: event.span,
-              eventMs,
-              triggerMs: voters.get(device),
-              correctionMs: Math.round((await readSensorState(this.#redis, device))?.clockCorrectionMs ?? 0),
-            })
+          ? await buildWaveform(
+              this.#reader,
+              selectPlottedSeries(await this.#reader.listCalibratedSeries(device, metrics)),
+              {
+                span: event.span,
+                eventMs,
+                triggerMs: voters.get(device),
+                correctionMs: Math.round((await readSensorState(this.#redis, device))?.clockCorrectionMs ?? 0),
+              },
+            )
           : undefined;
       await this.#stations.save(alert.id, { device, position: { lat, lon }, distanceM, noVote, waveform });
     }
