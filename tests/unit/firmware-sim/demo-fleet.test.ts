@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { copyFile, mkdtemp, rm } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -40,15 +40,17 @@ function isInside(rings: ReturnType<typeof loadOutlines>, { lat, lon }: Position
   return crossings.length % 2 === 1;
 }
 
-/** Returns a function that enlists a scenario's fleet, always in the same folder, and gives its manifest. */
-async function openFolder(t: TestContext) {
+async function createFolder(t: TestContext): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'telltale-demo-fleet-'));
   t.after(() => rm(folder, { recursive: true }));
-  return (scenario: string, deviceCount = 2) => {
-    const { fleet, devices, names } = prepareScenarioFleet({ folder, deviceCount, seed: 1, scenario, attack: 'none' });
-    fleet[Symbol.dispose]();
-    return formatFleetManifest(devices, names);
-  };
+  return folder;
+}
+
+/** Prepares a scenario's fleet in the folder, and returns its manifest. */
+function manifestOf(folder: string, scenario: string, deviceCount = 2): string {
+  const { fleet, devices, names } = prepareScenarioFleet({ folder, deviceCount, seed: 1, scenario, attack: 'none' });
+  fleet[Symbol.dispose]();
+  return formatFleetManifest(devices, names);
 }
 
 test('every station is at least a kilometre inland on the map, and the epicentres are offshore', () => {
@@ -75,21 +77,22 @@ test("every earthquake is strong enough to sound at the public page's first plac
 });
 
 test('a new demo registers named stations, and the same ones at the next start', async (t) => {
-  const manifestOf = await openFolder(t);
-  const first = manifestOf('demo');
+  const folder = await createFolder(t);
+  const first = manifestOf(folder, 'demo');
   assert.deepEqual(
     parseManifest(first).map(({ id, name }) => `${id} ${name}`),
     ['demo-01 Zihuatanejo', 'demo-02 San Jeronimito'],
   );
-  manifestOf('quake');
-  assert.equal(manifestOf('demo'), first);
-  assert.throws(() => manifestOf('demo', 51), /has 50 stations/);
+  manifestOf(folder, 'quake');
+  assert.equal(manifestOf(folder, 'demo'), first);
+  assert.throws(() => manifestOf(folder, 'demo', 51), /has 50 stations/);
 });
 
-test("an earlier release's demo keeps its devices, keys and positions", async (t) => {
-  const manifestOf = await openFolder(t);
-  const earlier = manifestOf('calm');
-  assert.equal(manifestOf('demo'), earlier);
+test('a demo that 0.2.0 installed keeps its devices, keys and positions', async (t) => {
+  const folder = await createFolder(t);
+  await copyFile('tests/fixtures/0.2.0/demo/sim.json', join(folder, 'sim.json'));
+  const registered = readFileSync('tests/fixtures/0.2.0/demo/manifest.json', 'utf8');
+  assert.deepEqual(JSON.parse(manifestOf(folder, 'demo')), JSON.parse(registered));
 });
 
 test("the demo's seismic rules are the shipped ones, with a baseline that is ready for the first earthquake", () => {

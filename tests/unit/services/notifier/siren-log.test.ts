@@ -1,28 +1,52 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { sendFailure } from '../../../../platform/sending/sent.ts';
+import type { SirenAlert } from '../../../../core/notifications/siren-state.ts';
+import { sendFailure, type Sent } from '../../../../platform/sending/sent.ts';
 import { RelayOutput } from '../../../../services/notifier/sirens/relay-output.ts';
 import { SirenDriver } from '../../../../services/notifier/sirens/siren-driver.ts';
 import { SirenLog } from '../../../../services/notifier/sirens/siren-log.ts';
+import type { SirenDemand } from '../../../../services/notifier/sirens/siren-output.ts';
+import { channelOf } from '../../../support/channels/senders.ts';
 
-test('a relay that refuses its stop has none in the report, also after its timer has run out', async () => {
-  const names: string[] = [];
-  const record = (_id: string, name: string) => void names.push(name);
-  let [isAnswering, aheadMs] = [true, 0];
-  const answer = () =>
-    Promise.resolve(isAnswering ? { ok: true as const } : { ...sendFailure('500', 'channel'), isAtConnect: true });
-  const output = new RelayOutput({ switch: answer, check: answer }, () => Date.now() + aheadMs);
-  const demandOf = (...alerts: object[]) => ({ channel: {}, routes: [{ id: 'r', name: 'R', alerts }] }) as never;
-  const quake = { id: 'a', status: 'Actual', isEarthquake: true, endsMs: Date.now() + 600_000, rank: [1] };
-  const driver = new SirenDriver(demandOf(quake), output, new SirenLog('s', { set: record, setOnce: record }));
+const CHANNEL = channelOf({ kind: 'webhook', preset: 'shelly', url: 'https://siren.example' });
+const ACCEPTED: Sent = { ok: true };
+const REFUSED = { ...sendFailure('500', 'channel'), isAtConnect: true };
+/** Longer than the relay's own timer. */
+const AFTER_TIMER_MS = 120_000;
+
+const demandOf = (alerts: readonly SirenAlert[]): SirenDemand => ({
+  channel: CHANNEL,
+  routes: [{ id: 'town', name: 'Town', alerts }],
+});
+
+test("a siren's stop is recorded only when its relay confirms it, even after the relay's timer has run out", async () => {
+  const recorded: string[] = [];
+  const record = (_alertId: string, name: string) => void recorded.push(name);
+  let reply: Sent = ACCEPTED;
+  let elapsedMs = 0;
+  const answer = () => Promise.resolve(reply);
+  const output = new RelayOutput({ switch: answer, check: answer }, () => Date.now() + elapsedMs);
+  const earthquake: SirenAlert = {
+    id: 'earthquake',
+    status: 'Actual',
+    severity: 'Severe',
+    isEarthquake: true,
+    isDrill: false,
+    endsMs: Date.now() + 600_000,
+    rank: [1],
+  };
+  const log = new SirenLog('siren', { set: record, setOnce: record });
+  const driver = new SirenDriver(demandOf([earthquake]), output, log);
   await driver.flush();
-  isAnswering = false;
+
+  reply = REFUSED;
   await output.apply([], true);
-  aheadMs = 120_000;
-  driver.update(demandOf());
+  elapsedMs = AFTER_TIMER_MS;
+  driver.update(demandOf([]));
   await driver.check();
-  assert.deepEqual(names, ['siren-due|s', 'siren-on|s']);
-  isAnswering = true;
+  assert.deepEqual(recorded, ['siren-due|siren', 'siren-on|siren']);
+
+  reply = ACCEPTED;
   await driver.flush();
-  assert.equal(names.at(-1), 'siren-off|s');
+  assert.equal(recorded.at(-1), 'siren-off|siren');
 });
