@@ -167,11 +167,6 @@ export function IconSprite() {
             stroke-linecap="round"
           />
         </symbol>
-        <symbol id="i-more" viewBox="0 0 16 16">
-          <circle cx="3.5" cy="8" r="1.3" fill="currentColor" />
-          <circle cx="8" cy="8" r="1.3" fill="currentColor" />
-          <circle cx="12.5" cy="8" r="1.3" fill="currentColor" />
-        </symbol>
         <symbol id="i-search" viewBox="0 0 16 16">
           <circle cx="7" cy="7" r="4.5" fill="none" stroke="currentColor" stroke-width="1.5" />
           <path d="m10.5 10.5 3.5 3.5" stroke="currentColor" stroke-width="1.5" stroke-linecap="round" />

@@ -23,7 +23,6 @@ export type IconName =
   | 'map'
   | 'list'
   | 'device'
-  | 'more'
   | 'search'
   | 'copy'
   | 'wave'
