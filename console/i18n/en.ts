@@ -45,7 +45,6 @@ export const en = {
   ago: (since: RoundedDuration) => (since.unit === 's' && since.count < 1 ? 'now' : `${span(since)} ago`),
   and: (names: readonly string[]) =>
     names.length < 2 ? (names[0] ?? '') : `${names.slice(0, -1).join(', ')} and ${names.at(-1) ?? ''}`,
-  more: (names: string, others: number) => (others === 0 ? names : `${names} and ${others} more`),
 
   ...notifications,
 

@@ -54,7 +54,6 @@ export const es: Texts = {
     const last = names.at(-1) ?? '';
     return names.length < 2 ? last : `${names.slice(0, -1).join(', ')} ${and(last)} ${last}`;
   },
-  more: (names, others) => (others === 0 ? names : `${names} y ${others} más`),
 
   ...notifications,
 

@@ -146,7 +146,6 @@ export const security = {
   concealed: '(value not logged)',
   auditAltered: (entry: number, at: string) =>
     `Entry ${entry} was altered, or an earlier entry is missing. Detected at ${at}. Run “telltale audit verify” for details.`,
-  blocks: 'Manual blocks',
   blockTitle: 'Block access to the console and API',
   blockHint:
     'Enter an IP address, a network such as 192.0.2.0/24, or a country code such as KP. Devices are not affected.',

@@ -143,7 +143,6 @@ export const security: typeof english = {
   concealed: '(valor no registrado)',
   auditAltered: (entry, at) =>
     `La entrada ${entry} se alteró, o falta una anterior. Detectado: ${at}. Ejecute «telltale audit verify» para ver los detalles.`,
-  blocks: 'Bloqueos manuales',
   blockTitle: 'Bloquear el acceso a la consola y la API',
   blockHint:
     'Indique una dirección IP, una red como 192.0.2.0/24 o un código de país como KP. No afecta a los dispositivos.',
