@@ -88,7 +88,11 @@ export function namedLeavesOf(root: unknown): { readonly field: string; readonly
 export function formatFieldPath(path: FieldPath): string {
   const [first] = path;
   if (path.length === 1 && typeof first === 'string') return first;
-  return path.map((step, index) => (typeof step === 'number' ? `[${step}]` : index === 0 ? step : `.${step}`)).join('');
+  const steps = path.map((step, index) => {
+    if (typeof step === 'number') return `[${step}]`;
+    return index === 0 ? step : `.${step}`;
+  });
+  return steps.join('');
 }
 
 /** Looks up `a.b[0]`. A field whose own name is the whole text, such as `pm2.5`, takes precedence. */

@@ -130,6 +130,7 @@ export function toMessage({ data_only: isDataOnly }: Settings, notification: Not
   const fields = Object.entries<Notification['data'][string]>({ ...data, ...forApp, sent_ms: nowMs }).filter(
     ([, value]) => value !== undefined,
   );
+  const ordinarySound = isSilent ? undefined : 'default';
   return {
     ...(topics.length === 1
       ? { topic: topics[0] }
@@ -164,7 +165,7 @@ export function toMessage({ data_only: isDataOnly }: Settings, notification: Not
         aps: {
           alert: isShownByAndroid ? undefined : text,
           'interruption-level': isCritical ? 'critical' : PRIORITIES[loudness].ios,
-          sound: isCritical ? { critical: 1, name: 'default', volume: 1 } : isSilent ? undefined : 'default',
+          sound: isCritical ? { critical: 1, name: 'default', volume: 1 } : ordinarySound,
           // Lets a notification service extension reword the countdown on arrival.
           'mutable-content': 1,
         },

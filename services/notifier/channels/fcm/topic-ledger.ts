@@ -18,8 +18,9 @@ const closedField = (topic: string): string => `closed:${topic}`;
 export function toldOf(fields: TopicFields, topic: string): Told {
   const value = fields.get(topic);
   if (value === undefined) return NOT_TOLD;
-  const end = value === WITHDRAWN ? 'withdrawn' : value === fields.get(closedField(topic)) ? 'closed' : undefined;
-  return { level: Math.max(value, TOLD_LEVEL.maybe), end };
+  const level = Math.max(value, TOLD_LEVEL.maybe);
+  if (value === WITHDRAWN) return { level, end: 'withdrawn' };
+  return { level, end: value === fields.get(closedField(topic)) ? 'closed' : undefined };
 }
 
 export function toTopicField(topic: string, { level, end }: Told): [string, number] {

@@ -17,11 +17,8 @@ import { thresholdRule } from '../../../../testbed/registry/threshold-rule.ts';
 function noticesOf(checks: string, reachableFrom = 0): string[] {
   let state = INITIAL_HEALTH_NOTICE_STATE;
   return checks.split('').flatMap((check, index) => {
-    const step = advanceHealthNoticeState(
-      state,
-      check === 'w' ? ['no-worker'] : /[a-z]/i.test(check) ? [`${check.toLowerCase()}|${check}`] : [],
-      check !== '?',
-    );
+    const namedProblems = /[a-z]/i.test(check) ? [`${check.toLowerCase()}|${check}`] : [];
+    const step = advanceHealthNoticeState(state, check === 'w' ? ['no-worker'] : namedProblems, check !== '?');
     const sent = index >= reachableFrom ? step.notice : undefined;
     ({ state } = sent ?? step);
     return sent === undefined ? [] : [`${sent.kind} ${index}`];
