@@ -94,9 +94,7 @@ function Sentence({ lane, incident, nowMs, more }: SentenceProps) {
   );
   return (
     <p>
-      <span class="recap-facts">
-        <b>{isDevice ? lane.name : title}</b>: {facts.filter(Boolean).join(', ')}
-      </span>
+      <b>{isDevice ? lane.name : title}</b>: {facts.filter(Boolean).join(', ')}
       {concerns.length > 0 && <b> · {concerns.join(', ')}</b>}
       {more > 0 && <span class="recap-more"> · {t.recap.more(more)}</span>}
     </p>

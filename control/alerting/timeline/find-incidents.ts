@@ -74,9 +74,9 @@ const IS_ACKNOWLEDGED = `CASE WHEN a.state = 'active' OR a.acknowledged_by IS NO
   SELECT ${ACKNOWLEDGES_SQL} FROM alert_transitions t
   WHERE t.alert_id = a.id AND ${IS_ANSWER_SQL} ORDER BY t.version DESC LIMIT 1) END`;
 
-/** An escalation is recorded as soon as it is planned, and counts only once it was tried. */
+/** An escalation is recorded as soon as it is planned, and counts only once it was delivered. */
 const IS_ESCALATED = `EXISTS (SELECT FROM deliveries m
-  WHERE m.alert_id = a.id AND m.purpose = 'escalation' AND (m.attempts > 0 OR m.state IN ('delivered', 'failed')))`;
+  WHERE m.alert_id = a.id AND m.purpose = 'escalation' AND m.state = 'delivered')`;
 
 /** The public view of an earthquake is not grouped, and does not say who responded. */
 const SELECT_ALERTS = `

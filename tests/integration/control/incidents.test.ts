@@ -253,7 +253,9 @@ test('the timeline of a large fleet has only the most urgent lanes with incident
     [id],
   );
   assert.equal((await timelineOf({ from: isoOf(19) })).totals.escalated, 0, 'it is only planned');
-  await stores.database.query('UPDATE deliveries SET attempts = 1');
+  await stores.database.query(`UPDATE deliveries SET attempts = 1, state = 'failed'`);
+  assert.equal((await timelineOf({ from: isoOf(19) })).totals.escalated, 0, 'it has reached nobody');
+  await stores.database.query(`UPDATE deliveries SET state = 'delivered'`);
   const all = await timelineOf({ from: isoOf(19) });
   assert.ok(all.lanes.length > 1 && all.lanes.every(({ incidents }) => incidents.length > 0));
   const { lanes, totals, omitted_lanes: omitted } = await timelineOf({ from: isoOf(19), lanes: 1 });
