@@ -1,8 +1,6 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { withRedis } from '../cli/stores/with-stores.ts';
-import { awaitWithTimeout } from '../platform/lifecycle/await-with-timeout.ts';
 import { signalBrokerReload } from '../services/broker-logins/signal-broker.ts';
 import type { CommandFailure } from './process/failure.ts';
 import { loadOrCreateSigningKeys } from '../platform/crypto/signing-keys.ts';
@@ -23,16 +21,17 @@ import { loadOrCreateKeyRing, loadOrCreateSecret } from './settings/secrets.ts';
 import type { StackSettings } from './settings/settings.ts';
 import { createWarningLogForwarder } from './terminal/show-important-lines.ts';
 import { startPglite } from './database/start-pglite.ts';
+import { requireRedis } from './servers/require-redis.ts';
 import { startRedis } from './servers/start-redis.ts';
 import { shouldStartBroker } from './servers/starts-broker.ts';
 import { waitForService } from './services/wait-for-service.ts';
 import { planSeparateProcesses, planSharedProcess, type ServiceProcessPlan } from './services/plan-processes.ts';
 import { sayWhileWaiting } from './process/while-waiting.ts';
-import { withoutCredentials } from './settings/urls.ts';
+import { toConnectableUrl, withoutCredentials } from './settings/urls.ts';
 
 const STOP_DEADLINE_MS = 10_000;
-const REDIS_NOTICE_MS = 3000;
 const DATABASE_RETRY_MS = 1000;
+const DATABASE_ADVICE = 'Check the host and the port in DATABASE_URL, and that the server runs.';
 
 export class LocalStack {
   readonly settings: StackSettings;
@@ -74,7 +73,7 @@ export class LocalStack {
     const folder = this.settings.TELLTALE_DEV_DIR;
     await requireFreePorts(this.settings);
     const { redisUrl, databaseUrl } = await this.startStores();
-    if (this.settings.REDIS_URL !== undefined) await this.#warnOfSilentRedis(redisUrl);
+    if (this.settings.REDIS_URL !== undefined) await requireRedis(redisUrl, this.#print);
     const isMigrationDeferred = await this.#migrateOrDefer({ redisUrl, databaseUrl });
     const people = {
       keyRing: await loadOrCreateKeyRing(folder, process.env),
@@ -138,15 +137,6 @@ export class LocalStack {
     return this.#uncleanStops;
   }
 
-  /** Only warns, because the services wait for Redis themselves, and it may be starting too. */
-  async #warnOfSilentRedis(url: string): Promise<void> {
-    const connecting = withRedis(url, () => Promise.resolve(true)).catch(() => false);
-    if ((await awaitWithTimeout(REDIS_NOTICE_MS, connecting)) === true) return;
-    this.#print(
-      `Redis at REDIS_URL has not answered within ${REDIS_NOTICE_MS / 1000} s. Check that address, and that the server runs. The services will wait for it briefly.`,
-    );
-  }
-
   /** Returns true if the database is down or locked and the services start first: alerts and notifications do not need it. */
   async #migrateOrDefer(stores: StackConnections): Promise<boolean> {
     const { DATABASE_URL: url, TELLTALE_DEV_DIR: folder } = this.settings;
@@ -156,11 +146,19 @@ export class LocalStack {
     if (outage === undefined) return await this.#migrateUnlessLocked(stores, canDefer);
     const warning = `The database at DATABASE_URL is unreachable (${outage}).`;
     if (!canDefer) {
-      this.#print(`${warning} Waiting for it, because the first start needs it.`);
+      this.#print(`${warning} Waiting for it, because the first start needs it. ${DATABASE_ADVICE}`);
       await this.#migrateWhenReachable(stores);
       return false;
     }
-    this.#print(`${warning} Starting without it: alerts and notifications run, the console waits for the database.`);
+    const { ingest, broadcaster } = this.settings.services;
+    this.#print(
+      [
+        `${warning} Starting without it: alerts and notifications run, the console waits for the database.`,
+        `${DATABASE_ADVICE} The console's address follows once it answers.`,
+        `  telemetry  POST ${toConnectableUrl('http', ingest)}/v1/telemetry`,
+        `  alerts     ${toConnectableUrl('ws', broadcaster)}/ws/alerts`,
+      ].join('\n'),
+    );
     return true;
   }
 
