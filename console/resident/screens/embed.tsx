@@ -1,15 +1,13 @@
 import { assess } from '../../../core/place-warning/assess.ts';
-import { beganMs, HEADLINE_MS, selectNews } from '../../../core/place-warning/briefing.ts';
+import { beganMs, HEADLINE_MS } from '../../../core/place-warning/briefing.ts';
 import { decide, DEFAULT_PREFERENCES, isOngoing, NOT_TOLD } from '../../../core/place-warning/decide.ts';
 import { texts } from '../state/choices.ts';
 import type { EarthquakeLog } from '../state/earthquake-log.ts';
-import type { Network } from '../state/network.ts';
+import { chooseEmbedded, isShownBesideEarthquake } from '../state/embed-choice.ts';
 import { selectUnwarned } from '../state/official.ts';
 import { earthquakePath } from '../state/route.ts';
 import type { Status } from '../state/watch-status.ts';
 import { describeTime, nameEarthquake, nameUnwarned } from '../texts/describe.ts';
-
-const OUTAGES: readonly Network[] = ['offline', 'undetected', 'partial'];
 
 /** One line for other sites to embed. */
 export function Embed({ log, status }: { readonly log: EarthquakeLog; readonly status: Status }) {
@@ -19,15 +17,11 @@ export function Embed({ log, status }: { readonly log: EarthquakeLog; readonly s
     .map((each) => assess(each, undefined))
     .map((exposure) => ({ ...decide(exposure, NOT_TOLD, DEFAULT_PREFERENCES, nowMs), exposure }));
   const unwarned = selectUnwarned(status.page.value, undefined);
-  // An earlier earthquake's waves travel for minutes, so the newest leads.
-  const [newest] = anywhere
-    .filter((each) => each.purpose === 'actual' && each.withdrawnMs === undefined)
-    .sort((a, b) => beganMs(b) - beganMs(a));
-  const quake = newest && isOngoing(newest) ? newest : selectNews(anywhere, unwarned, nowMs).headline;
+  const quake = chooseEmbedded(anywhere, unwarned, nowMs);
   const missed = unwarned.find((each) => nowMs - beganMs(each) < HEADLINE_MS);
   const isDown = network !== 'working' && network !== 'loading';
   const isUrgent = quake?.purpose === 'actual' && isOngoing(quake);
-  const outage = quake && OUTAGES.includes(network) && <b class="outage">{t.network[network][0]}</b>;
+  const outage = quake && isShownBesideEarthquake(network) && <b class="outage">{t.network[network][0]}</b>;
   const chooseHeadline = (): string => {
     if (quake) return nameEarthquake(quake, status.detailsOf(quake.id));
     if (network !== 'working') return t.network[network][0];

@@ -6,6 +6,7 @@ import { followEarthquakes } from '../../../../console/resident/live/stream.ts';
 import { PageClock } from '../../../../console/resident/state/clock.ts';
 import { EarthquakeLog } from '../../../../console/resident/state/earthquake-log.ts';
 import { viewFrom } from '../../../../console/resident/state/earthquakes.ts';
+import { chooseEmbedded, isShownBesideEarthquake } from '../../../../console/resident/state/embed-choice.ts';
 import { withFindings } from '../../../../console/resident/state/official.ts';
 import type { Transition } from '../../../../contracts/alerts/alert-transition.ts';
 import type { PublicStatusPage } from '../../../../contracts/api/public.ts';
@@ -53,6 +54,13 @@ test('an aftershock is warned of and listed second, but never replaces the main 
   assert.deepEqual(view(306, ...withAftershockAt(300)).shown, ['aftershock now']);
   assert.deepEqual(view(600, ...withAftershockAt(300)).news, ['main', 'aftershock']);
   assert.deepEqual(view(1300, ...withAftershockAt(300)).news, ['main']);
+});
+
+test('the embedded line stays with the newest earthquake, and shows doubt about detection beside it', () => {
+  const log = new EarthquakeLog([quake('main', 7, 20), quake('aftershock', 4.5, 20, 900)].map(streamed));
+  const chosenAt = (seconds: number) => chooseEmbedded(viewOf(log, seconds, null).all, [], at(seconds))?.id;
+  assert.deepEqual([906, 2000, 30_000].map(chosenAt), ['aftershock', 'aftershock', undefined]);
+  assert.deepEqual((['unverified', 'working'] as const).map(isShownBesideEarthquake), [true, false]);
 });
 
 test('after strong shaking, a light warning gives the screen back early, but not while its waves can still come', () => {
