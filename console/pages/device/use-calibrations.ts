@@ -6,7 +6,8 @@ import { isMotionOrPosition } from '../../../core/records/calibration.ts';
 import { callApi } from '../../api/api.ts';
 import { useApi } from '../../api/use-api.ts';
 import { useResource } from '../../api/use-resource.ts';
-import { isColdUpperLimit, monitorsColdStore } from '../../live/cold-store.ts';
+import { isColdUpperLimit } from '../../../core/records/cold-store.ts';
+import { monitorsColdStore } from '../../live/cold-store.ts';
 
 /** The metrics of a device that can be calibrated, their calibrations, and whether its user is likely to need them. */
 export function useCalibrations(device: Device | undefined) {

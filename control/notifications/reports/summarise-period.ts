@@ -6,7 +6,9 @@ import {
   type ReportDevice,
   type ReportVoid,
 } from '../../../contracts/api/records.ts';
+import { isColdMetric } from '../../../core/records/cold-store.ts';
 import { probesOfExcursion } from '../../../core/records/excursion-mkt.ts';
+import { loadMonitors } from '../../fleet/overview/monitors.ts';
 import { periodEndMs, periodStartMs } from '../../../core/records/period.ts';
 import type { ScheduledPeriod } from '../../../core/records/report-period.ts';
 import { successResult } from '../../../core/result.ts';
@@ -86,6 +88,8 @@ export async function summarisePeriod(
   );
   const ids = await selectDevices(stores, author.value, schedule, fromMs, erased.length > 0);
   if (!ids.ok) return ids;
+  const premises = await loadPremises(stores.database);
+  const isAllCold = premises !== null || (await loadMonitors(stores.database)) === 'cold-store';
   const devices = [];
   let hasExpiredData = false;
   for (const id of ids.value) {
@@ -96,7 +100,7 @@ export async function summarisePeriod(
       signal,
     );
     if (!report.ok) return report;
-    devices.push(...report.value.devices.map(summariseDevice));
+    devices.push(...report.value.devices.map((device) => summariseDevice(device, isAllCold)));
     hasExpiredData ||= Object.values(report.value.retained_from).some((time) => time !== null);
   }
   devices.sort((a, b) => a.name.localeCompare(b.name, schedule.language, { numeric: true }));
@@ -104,7 +108,7 @@ export async function summarisePeriod(
     from,
     to,
     calendar: { period: schedule.period, time_zone: timeZone },
-    premises: await loadPremises(stores.database),
+    premises,
     sites: await loadSiteNames(stores.database, author.value, schedule),
     devices,
     erased,
@@ -140,7 +144,11 @@ function listWorstVoids(voids: readonly ReportVoid[]) {
 }
 
 /** Leaves out the long lists, so that the notifier has little to parse. */
-function summariseDevice({ id, name, metrics, excursions: alerts, maintenance, mutes, ...device }: ReportDevice) {
+function summariseDevice(
+  { id, name, metrics, excursions: alerts, maintenance, mutes, ...device }: ReportDevice,
+  isAllCold: boolean,
+) {
+  const hasMkt = isAllCold || metrics.some(isColdMetric);
   const isBeforeService = device.before_service;
   const probes = (isBeforeService ? [] : metrics).map(
     ({ metric, unit, readings, min, max, mean, mkt, limits, gaps, calibrations, ...rest }) => ({
@@ -150,13 +158,13 @@ function summariseDevice({ id, name, metrics, excursions: alerts, maintenance, m
       min,
       max,
       mean,
-      mkt,
+      mkt: hasMkt ? mkt : null,
       limits,
       continuedAs: rest.continued_as,
       outOfRangeS: rest.out_of_range_s,
       excursions: alerts.filter((alert) => probesOfExcursion(alert).includes(metric) && alert.measure !== 'silence')
         .length,
-      mkts: listMkts(alerts, metric),
+      mkts: hasMkt ? listMkts(alerts, metric) : undefined,
       voids: listWorstVoids(rest.voids),
       gaps: gaps.length,
       gapsMs: gaps.reduce((sum, gap) => sum + Date.parse(gap.to) - Date.parse(gap.from), 0),

@@ -147,6 +147,16 @@ test('two processes send each missed week once, and a new schedule sends nothing
   assert.match(partOf(first, 'text/html'), /=Freezer; &quot;two&quot;/);
 });
 
+test('a report gives no MKT for a device that is no cold store', async () => {
+  await using site = await openSchedule();
+  await site.database.query(`UPDATE rules SET definition = definition || '{"limit": 30, "clear_limit": 30}'`);
+  await site.catchUp();
+  await site.send();
+  const text = partOf(site.server.mails[0]!, 'text/plain');
+  assert.match(text, /Limits: at most 30 °C/);
+  assert.doesNotMatch(text, /MKT/);
+});
+
 test('an erased device leaves its schedule, and the email lists it with its reason as text', async () => {
   await using site = await openSchedule({ devices: ['fridge-1', 'fridge-2'] });
   const alone = { period: 'weekly', time_zone: 'UTC', channel: 'mail', recipients: RECIPIENTS, devices: ['fridge-1'] };
