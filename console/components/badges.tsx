@@ -19,7 +19,21 @@ export function DateTime({ at }: { readonly at: string }) {
   return <time dateTime={at}>{formatDateTime(Date.parse(at), userLocale.value, now.value)}</time>;
 }
 
-export function DeviceStateBadge({ state }: { readonly state: DeviceState }) {
+interface DeviceStateProps {
+  readonly state: DeviceState;
+  /** Null for a device that has never connected, which is not called offline. */
+  readonly heardAt?: string | null;
+}
+
+export function DeviceStateBadge({ state, heardAt }: DeviceStateProps) {
+  if (state === 'silent' && heardAt === null) {
+    return (
+      <span class="state">
+        <Icon name="clock" />
+        {texts.value.awaitingFirstReading}
+      </span>
+    );
+  }
   return (
     <span class={`state state-${state}`}>
       <Icon name={state} />

@@ -62,6 +62,7 @@ export const en = {
     silent: 'Offline',
     disabled: 'Disabled',
   } satisfies Record<DeviceState, string>,
+  awaitingFirstReading: 'Waiting',
 
   frame: {
     skipToContent: 'Skip to content',
@@ -182,7 +183,7 @@ export const en = {
     tookOver: 'Took over from the alert of another rule',
     continues: 'Continues an alert that maintenance interrupted',
     worsened: 'Follows a cancelled alert whose severity has risen',
-    limits: (before: string, after: string) => `Threshold until then: ${before}. From then on: ${after}.`,
+    limits: (before: string, after: string) => `Limit until then: ${before}. From then on: ${after}.`,
     keptAcknowledgement: (user: string) => `Still acknowledged by ${user}, from the earlier alert`,
     wentOn: 'The incident went on in a later alert',
     stillActive: 'It is still active.',
@@ -306,7 +307,7 @@ export const en = {
     peak: (length: string) => `${length} peak`,
     clock: 'Clock',
     statusDuration: (time: string) => `for ${time}`,
-    neverSeen: 'never seen',
+    neverSeen: 'no reading yet',
     lateBy: (time: string) => `${time} behind`,
     noMatches: 'No matching devices',
     noMatchesHint: 'Search covers names, IDs and tags.',
@@ -350,7 +351,7 @@ export const en = {
 
   device: {
     lastSeen: (ago: string) => `last seen ${ago}`,
-    neverSeen: 'never seen',
+    neverSeen: 'no reading yet',
     edit: 'Edit',
     save: 'Save',
     disable: 'Disable…',

@@ -71,6 +71,7 @@ export const es: Texts = {
     silent: 'Sin conexión',
     disabled: 'Desactivado',
   } satisfies Record<DeviceState, string>,
+  awaitingFirstReading: 'En espera',
 
   frame: {
     compare: 'Comparar',
@@ -192,7 +193,7 @@ export const es: Texts = {
     tookOver: 'Tomó el relevo de la alerta de otra regla',
     continues: 'Continúa una alerta que el mantenimiento interrumpió',
     worsened: 'Sigue a una alerta cancelada cuya gravedad ha aumentado',
-    limits: (before, after) => `Umbral hasta entonces: ${before}. Desde entonces: ${after}.`,
+    limits: (before, after) => `Límite hasta entonces: ${before}. Desde entonces: ${after}.`,
     keptAcknowledgement: (user) => `Sigue reconocida por ${user}, desde la alerta anterior`,
     wentOn: 'El incidente continuó en una alerta posterior',
     stillActive: 'Sigue activo.',
@@ -317,7 +318,7 @@ export const es: Texts = {
     peak: (length) => `pico de ${length}`,
     clock: 'Reloj',
     statusDuration: (time) => `desde hace ${time}`,
-    neverSeen: 'nunca conectado',
+    neverSeen: 'aún sin lecturas',
     lateBy: (time) => `${time} de retraso`,
     noMatches: 'Ningún dispositivo coincide',
     noMatchesHint: 'La búsqueda incluye nombres, ID y etiquetas.',
@@ -362,7 +363,7 @@ export const es: Texts = {
 
   device: {
     lastSeen: (ago) => `última conexión ${ago}`,
-    neverSeen: 'nunca conectado',
+    neverSeen: 'aún sin lecturas',
     edit: 'Editar',
     save: 'Guardar',
     disable: 'Desactivar…',

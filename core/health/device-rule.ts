@@ -9,6 +9,7 @@ import { checkFormulaFaults, checkUnsentInputs } from './formula-rule.ts';
 import { checkDroppedValues, describeLockedOut, findOfflineCauses, isRefusedByIngest } from './gateway-devices.ts';
 import { checkImpliedUnit, checkUsableReadings, isMutedSingly } from './rule-input.ts';
 import {
+  areAllUnreported,
   checkHiddenProbes,
   checkUnmonitoredDevices,
   checkRuleStates,
@@ -56,7 +57,7 @@ export function checkDeviceRuleHealth(rule: DeviceRule, input: DeviceRuleHealthI
     // A limit also waits for future devices, and those of today may all have a nearer one or be simulated.
     const isWaiting = usable.every(({ status }) => status === 'Exercise');
     if (isWaiting && isLimit(rule) && rule.limit_for !== 'device') return [];
-    const missing = input.isNewInstallation ? 'setup' : 'problem';
+    const missing = input.isNewInstallation || areAllUnreported(input.leftOut.lacking) ? 'setup' : 'problem';
     return [
       usable.length > 0
         ? { code: 'only-simulated', level: missing, facts: {} }

@@ -148,7 +148,8 @@ export interface DetectionFindingParams {
   'unit-mismatch': TruncatedDeviceList & { readonly unit: string };
   'readings-skipped': TruncatedDeviceList & { readonly reason: ReadingSkipReason };
   'devices-offline': TruncatedDeviceList & OfflineCauses;
-  'metric-missing': TruncatedDeviceList & { readonly metrics: readonly string[] };
+  /** `isWaiting`: none of the devices has sent anything yet. */
+  'metric-missing': TruncatedDeviceList & { readonly metrics: readonly string[]; readonly isWaiting?: boolean };
   'metric-overdue': TruncatedDeviceList & { readonly metrics: readonly string[] };
   /** `found`: the devices' spellings of the rule's `tags`. */
   'tag-mismatch': TruncatedDeviceList & { readonly tags: readonly string[]; readonly found: readonly string[] };

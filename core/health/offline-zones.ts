@@ -34,7 +34,8 @@ export function findZonesWithOfflineDevices({
 }: OfflineZonesInput): readonly Finding[] {
   const groups = new Map<string | null, { total: number; offline: FleetDevice[] }>();
   for (const device of devices) {
-    const isOffline = states.connection(device.id) === 'offline' && !states.isInMaintenance(device.id);
+    const isExpected = !states.isInMaintenance(device.id) && !awaitsFirstReading(device, states);
+    const isOffline = isExpected && states.connection(device.id) === 'offline';
     for (const zone of device.zones.length === 0 ? [null] : device.zones) {
       const group = memoise(groups, zone, () => ({ total: 0, offline: [] }));
       group.total += 1;
@@ -79,6 +80,13 @@ export function findZonesWithOfflineDevices({
       };
     })
     .sort((a, b) => weightOf(b.facts) - weightOf(a.facts));
+}
+
+/** A device whose messages are rejected or discarded has connected, and its silence is a fault. */
+function awaitsFirstReading({ id, metrics }: FleetDevice, states: DeviceStates): boolean {
+  if (metrics.size > 0 || states.lastSeenMs(id) !== undefined) return false;
+  const { refusal, discardReason } = states.adopted?.get(id) ?? {};
+  return (refusal ?? discardReason ?? states.rejected?.get(id)?.[0]) === undefined;
 }
 
 const weightOf = (facts: { isUndetected: boolean; delayS: number | null; offline: number; total: number }): number =>

@@ -16,15 +16,21 @@ export interface UnmonitoredDevices {
   readonly disabled: readonly FleetDevice[];
 }
 
+/** A device that has sent nothing may not be installed yet, which is no fault. False without devices. */
+export const areAllUnreported = (devices: readonly FleetDevice[]): boolean =>
+  devices.length > 0 && devices.every(({ metrics }) => metrics.size === 0);
+
 export function checkUnmonitoredDevices(
   rule: DeviceRule,
   { lacking, mistagged, inTest, disabled }: UnmonitoredDevices,
 ): readonly Finding[] {
   const findings: Finding[] = [];
-  if (lacking.length > 0) {
-    // Otherwise only a warning: a tag may cover other kinds of device, and a device that has sent nothing may not be
-    // installed yet.
-    const isCertain = rule.scope.devices !== undefined && lacking.some(({ metrics }) => metrics.size > 0);
+  if (areAllUnreported(lacking)) {
+    const facts = { ...truncateDeviceList(lacking), metrics: metricsOfRule(rule), isWaiting: true };
+    findings.push({ code: 'metric-missing', level: 'info', isTotal: false, facts });
+  } else if (lacking.length > 0) {
+    // Otherwise only a warning: a tag may cover other kinds of device.
+    const isCertain = rule.scope.devices !== undefined;
     const facts = { ...truncateDeviceList(lacking), metrics: metricsOfRule(rule) };
     findings.push({ code: 'metric-missing', level: isCertain ? 'problem' : 'warning', isTotal: false, facts });
   }

@@ -25,10 +25,10 @@ export function MapDeviceList({ devices, platform }: Props) {
       </summary>
       {isOpen && (
         <ul class="on-map">
-          {devices.map(({ id, name, state }) => (
+          {devices.map(({ id, name, state, heard_at: heardAt }) => (
             <li key={id}>
               <a href={`/devices/${encodeURIComponent(id)}`}>{name ?? id}</a>
-              <DeviceStateBadge state={state} />
+              <DeviceStateBadge state={state} heardAt={heardAt} />
             </li>
           ))}
         </ul>

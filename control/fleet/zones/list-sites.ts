@@ -9,13 +9,14 @@ import type { DeviceStores } from '../devices/presence.ts';
 import { deviceAtSiteSql } from './device-in-zone.ts';
 
 interface SiteRow extends Omit<Site, 'offline'> {
-  /** Ids of the devices that are not disabled. */
+  /** Ids of the devices that are not disabled, and have sent a reading. */
   readonly enabled: readonly string[];
 }
 
 const SELECT_SITES = `
   SELECT z.id, z.name, count(d.id)::int AS devices, coalesce(sum(active.alerts), 0)::int AS alerts,
-    coalesce(array_agg(d.id) FILTER (WHERE NOT d.disabled), '{}') AS enabled
+    coalesce(array_agg(d.id) FILTER (
+      WHERE NOT d.disabled AND EXISTS (SELECT FROM metrics m WHERE m.device_id = d.id)), '{}') AS enabled
   FROM zones z LEFT JOIN devices d ON ${deviceAtSiteSql()} AND d.retired_at IS NULL LEFT JOIN (
     SELECT a.subject, count(*) AS alerts FROM alerts a WHERE a.state = 'active' AND ${alertVisibleSql('$1')}
     GROUP BY a.subject) active ON active.subject = d.id

@@ -390,8 +390,8 @@ export const englishFindingTexts: FindingTranslations = {
       ];
     const what = lost.length > 0 ? `a message with ${list(lost)}` : 'a message';
     return [
-      fires(context),
-      `${what} from ${names(facts)} was rejected, so an alarm may be missed (${why})`,
+      `rule ${context.subject} has missed readings`,
+      `${what} from ${names(facts)} was rejected as a whole, so an alarm may be missed (${why})`,
       'correct what the device sends: one invalid record rejects its whole message; "telltale devices show <device>" lists the rejections',
     ];
   },
@@ -472,9 +472,11 @@ export const englishFindingTexts: FindingTranslations = {
     offlineCauseFix(facts, context),
   ],
   'metric-missing': (facts, context) => [
-    fires(context),
+    facts.isWaiting === true ? `rule ${context.subject} is waiting for a first reading` : fires(context),
     `${names(facts)} ${facts.total === 1 ? 'has' : 'have'} never sent ${list(facts.metrics)}`,
-    "compare the metric names on the page of each device with the rule, or take the device out of the rule's scope",
+    facts.isWaiting === true
+      ? 'connect the device'
+      : "compare the metric names on the page of each device with the rule, or take the device out of the rule's scope",
   ],
   'metric-overdue': (facts, context) => [
     fires(context),

@@ -394,8 +394,8 @@ export const spanishFindingTexts: FindingTranslations = {
       ];
     const what = lost.length > 0 ? `un mensaje con ${list(lost)}` : 'un mensaje';
     return [
-      fires(context),
-      `se rechazó ${what} de ${names(facts)}, así que puede perderse una alarma (${why})`,
+      `la regla ${context.subject} ha perdido lecturas`,
+      `se rechazó por completo ${what} de ${names(facts)}, así que puede perderse una alarma (${why})`,
       'corrija lo que envía el dispositivo: un registro no válido hace que se rechace todo el mensaje; "telltale devices show <dispositivo>" muestra los rechazos',
     ];
   },
@@ -476,9 +476,11 @@ export const spanishFindingTexts: FindingTranslations = {
     offlineCauseFix(facts, context),
   ],
   'metric-missing': (facts, context) => [
-    fires(context),
+    facts.isWaiting === true ? `la regla ${context.subject} espera una primera lectura` : fires(context),
     `${names(facts)} nunca ${facts.total === 1 ? 'ha' : 'han'} enviado ${list(facts.metrics)}`,
-    'compare los nombres de las métricas en la página de cada dispositivo con la regla, o saque el dispositivo de su ámbito',
+    facts.isWaiting === true
+      ? 'conecte el dispositivo'
+      : 'compare los nombres de las métricas en la página de cada dispositivo con la regla, o saque el dispositivo de su ámbito',
   ],
   'metric-overdue': (facts, context) => [
     fires(context),

@@ -125,7 +125,7 @@ test('a rejected pack impairs only the rules whose metrics it may have had', () 
     explain({ soil_temp: 500, smoke: 400 }),
     /with smoke from hall .*\(record 2: C is coulomb\); correct what/,
   );
-  assert.match(explain({ soil_temp: 500, '*': 400 }), /a message from hall was rejected/);
+  assert.match(explain({ soil_temp: 500, '*': 400 }), /a message from hall was rejected as a whole/);
 });
 
 test('admins get no notice about a silent device until its interval is known or 75 minutes have passed', () => {

@@ -228,6 +228,31 @@ test('offline devices are "outside all zones" only if there are zones', () => {
   assert.deepEqual(titlesWith(true), ['outside all zones: 10 of 10 devices offline']);
 });
 
+test('a device that has never connected is waiting for its first reading, and is no fault', () => {
+  const { registry } = townWith([]);
+  const devices = registry.devices
+    .slice(0, 2)
+    .map((each) => (each.id === '0' ? { ...each, metrics: new Map() } : each));
+  const states: DeviceStates = {
+    ...STATES,
+    connection: (id) => (id === '0' ? 'offline' : 'online'),
+    lastSeenMs: (id) => (id === '0' ? undefined : 0),
+  };
+  const fleet = { devices, zones: null, hasZones: false, nameOfZone: String, quorums: [] };
+  assert.deepEqual(findZonesWithOfflineDevices({ ...fleet, states }), []);
+  const rejected = new Map([['0', [{ detail: 'invalid', at_ms: 1 }]]]);
+  assert.equal(findZonesWithOfflineDevices({ ...fleet, states: { ...states, rejected } }).length, 1);
+
+  const levelsFor = (selected: readonly string[]): string[] => {
+    const scope = { metrics: ['temperature'], devices: selected };
+    const definition = { id: 'warm', kind: 'threshold', headline: 'Warm', severity: 'Severe', status: 'Actual' };
+    const rule = ruleSchema.parse({ ...definition, version: 1, scope, when: 'above', limit: 8, clear_limit: 7 });
+    const model = new RuleCoverageAnalyser({ ...registry, devices, rules: [rule] });
+    return model.check(rule, states, 0).map(({ level }) => level);
+  };
+  assert.deepEqual([levelsFor(['0']), levelsFor(['0', '1'])], [['setup'], ['info']]);
+});
+
 test('lost coverage is a problem only if an actual station is offline, not because of another device', () => {
   const model = townWith(rulesOf('earthquake'));
   const quorums = model.alerting.flatMap((rule) =>
