@@ -25,6 +25,9 @@ export function unitSymbol(unit: string | null): string {
   return unit === null ? '' : (UNIT_SYMBOLS[unit] ?? unit);
 }
 
+/** The symbol after a number, where the metric's name already says that it is a humidity. */
+export const valueSymbol = (unit: string | null): string => (unit === '%RH' ? '%' : unitSymbol(unit));
+
 /** The period in which people state a rate that is measured over this many seconds. */
 export function ratePeriodOf(windowS = 1): { readonly seconds: number; readonly symbol: string } {
   if (windowS >= 1800) return { seconds: 3600, symbol: 'h' };

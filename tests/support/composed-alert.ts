@@ -120,7 +120,11 @@ export async function compose(alert: TrackedAlert, setting: Setting) {
   const channel = { zones: null, configuration } as StoredChannel;
   const context = {
     keyRing,
-    excursions: setting.lookup ?? { find: () => setting.excursion, findResult: () => undefined },
+    excursions: setting.lookup ?? {
+      find: () => setting.excursion,
+      findResult: () => undefined,
+      findLastValues: () => undefined,
+    },
     publicUrl: setting.publicUrl ?? 'https://alerts.example.org',
     directory: {
       accounts: new Map([['ana', { language, zones }]]),

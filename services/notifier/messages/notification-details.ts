@@ -34,6 +34,12 @@ export interface DeviceAlertEvidence {
   readonly hasOffset?: boolean | undefined;
 }
 
+export interface LastValue {
+  readonly metric: string;
+  readonly unit: string | null;
+  readonly value: number;
+}
+
 export interface AlertEndDetails {
   readonly reason: EndReason;
   /** A reading ended the alert, by the limits and calibrations of that time. */
@@ -70,6 +76,8 @@ export interface NotificationDetails {
   readonly isStartUncertain?: boolean | undefined;
   /** Set if the device is outside the recipient's zones, as after a move. The API's view then has no excursion. */
   readonly hiddenDevice?: { readonly times: ExcursionTimes | undefined } | undefined;
+  /** For the active alert of an offline device. */
+  readonly lastValues?: readonly LastValue[] | undefined;
   /** For an active absence alert: the device's gateway, if that is offline. */
   readonly offlineGateway?: { readonly id: string; readonly lastSeenMs: number } | undefined;
 }

@@ -24,7 +24,7 @@ export interface ComposeRequest {
 }
 
 /** What a job has loaded for an alert. */
-export interface ComposeSources extends Sources, Pick<NotificationDetails, 'offlineGateway'> {
+export interface ComposeSources extends Sources, Pick<NotificationDetails, 'offlineGateway' | 'lastValues'> {
   readonly shapes: ReadonlyMap<string, ZoneShape>;
 }
 

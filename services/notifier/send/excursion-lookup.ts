@@ -16,6 +16,8 @@ import { listSeries, readLatestReadings } from '../../../platform/postgres/readi
 import type { Queryable } from '../../../platform/postgres/readings/series-query.ts';
 import { withOffsets } from '../../../control/fleet/calibrations/list-calibrations.ts';
 import { loadCurrentResult, type CurrentResult } from './current-result.ts';
+import { loadLastValues } from './last-values.ts';
+import type { LastValue } from '../messages/notification-details.ts';
 
 /** The longest that a message waits for readings. Without them it says only what the alert itself contains. */
 const ACTIVE_WAIT_MS = 300;
@@ -86,6 +88,13 @@ export class ExcursionLookup {
   async findResult(rule: FormulaRule, device: string, mayWait: boolean): Promise<CurrentResult | undefined> {
     return await this.#lookUp<CurrentResult>(mayWait ? LONG_WAIT_MS : ACTIVE_WAIT_MS, mayWait, async (lookup) => {
       lookup.found = await loadCurrentResult(this.#database, rule, device);
+    });
+  }
+
+  /** An outage can take many devices offline at once, so this never waits for a slot. */
+  async findLastValues(device: string, offlineUs: number): Promise<readonly LastValue[] | undefined> {
+    return await this.#lookUp<readonly LastValue[]>(ACTIVE_WAIT_MS, false, async (lookup) => {
+      lookup.found = await loadLastValues(this.#database, device, offlineUs);
     });
   }
 

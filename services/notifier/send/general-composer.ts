@@ -13,6 +13,7 @@ export const generalComposer: AlertComposer = {
       ...findNotificationFacts(alert, snapshot, sources, rights),
       isStartUncertain: mayHaveStartedEarlier(alert, sources.excursion, context.reason),
       offlineGateway: sources.offlineGateway,
+      lastValues: sources.lastValues,
     };
     const view = toZoneRestrictedAlert(alert, snapshot, sources, rights);
     const build = context.isMachine === true ? buildMachineContent : buildPersonContent;

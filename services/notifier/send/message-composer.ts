@@ -28,7 +28,7 @@ import { deviceIdsOfAlert, toExcursionSource } from './recipient-view.ts';
 
 export interface MessageComposerContext extends ComposerResources {
   readonly directory: RoutingDirectory;
-  readonly excursions: Pick<ExcursionLookup, 'find' | 'findResult'>;
+  readonly excursions: Pick<ExcursionLookup, 'find' | 'findResult' | 'findLastValues'>;
   readonly keyRing: KeyRing;
   readonly publicUrl: string;
 }
@@ -36,7 +36,7 @@ export interface MessageComposerContext extends ComposerResources {
 /** Beyond this delay, a message states that it is late. */
 const LATE_AFTER_MS = 60_000;
 
-type StoredFacts = Pick<ComposeSources, 'excursion' | 'currentResult'>;
+type StoredFacts = Pick<ComposeSources, 'excursion' | 'currentResult' | 'lastValues'>;
 
 type Registry = Pick<ComposeSources, 'devices' | 'zoneNames' | 'shapes'> & {
   /** What the stored readings say of each alert. */
@@ -82,6 +82,11 @@ export class MessageComposer {
         if (rule?.kind === 'formula' && alert.end === null && repeated.has(alert.id)) {
           const currentResult = await context.excursions.findResult(rule, alert.subject, !hasFirstMessage);
           return [alert.id, { currentResult }] as const;
+        }
+        const offlineUs = alert.end === null ? alert.latest.evidence.offline_since_us : undefined;
+        if (offlineUs !== undefined) {
+          const lastValues = await context.excursions.findLastValues(alert.subject, offlineUs);
+          return [alert.id, { lastValues }] as const;
         }
         const excursion = await context.excursions.find({
           ...toExcursionSource(alert, definition),

@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { listDeliveries } from '../../../control/notifications/deliveries/deliveries.ts';
+import { ReadingsStore } from '../../../services/worker/persist/readings-store.ts';
+import { rowPack } from '../../../testbed/readings/waveforms.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { eventually } from '../../support/eventually.ts';
 import { MailServer } from '../../../testbed/stack/mail-server.ts';
@@ -73,5 +75,8 @@ test('a silence email names an offline gateway and each further probe, and its d
   const sinceUs = Date.now() * 1000 - 45e6;
   const stopped = { silent_metrics: [{ metric: 'top', since_us: sinceUs }], still_reporting: true };
   assert.match(await found('raised', stopped), /door: no top readings.+still sends its other values/s);
-  assert.match(await found('updated', { offline_since_us: sinceUs }), /door: offline since/);
+  const pack = rowPack({ device: 'door', timesUs: [sinceUs], metrics: { humidity: () => 82, top: () => 4.5 } });
+  await new ReadingsStore(database, 1).store([{ ...pack, units: ['%RH', 'Cel'] }]);
+  const offline = await found('updated', { offline_since_us: sinceUs });
+  assert.match(offline, /door: offline since.*It last reported top 4\.5 °C, humidity 82 %\./s);
 });

@@ -46,7 +46,11 @@ export async function recordMessages(installation: Installation, scene: Scene): 
     defaultConcurrency: 16,
     metrics: createNotifierMetrics(new Registry()),
     log: { error: ({ err }: { err: unknown }) => assert.ifError(err) },
-    excursions: { find: () => scene.excursionAt?.(Date.now()), findResult: () => undefined },
+    excursions: {
+      find: () => scene.excursionAt?.(Date.now()),
+      findResult: () => undefined,
+      findLastValues: () => undefined,
+    },
     // What is to be drawn stands for the picture.
     maps: { find: (_view: string, request: object) => JSON.stringify(request) },
   } as unknown as DispatcherContext & MessageComposerContext;

@@ -161,8 +161,10 @@ function writeEnd(draft: EarthquakeDraft, end: AlertEndDetails, context: Earthqu
 function writeClosing(draft: EarthquakeDraft, context: EarthquakeContext): AlertMessageContent {
   const { earthquake, language, reason } = context;
   const texts = ALERT_TEXTS[language];
-  const outcome = alertTitle(nameQuorum(draft.alert, context));
-  const source = draft.alert.near === null ? undefined : `${outcome}.`;
+  const naming = nameQuorum(draft.alert, context);
+  const outcome = alertTitle(naming);
+  // The title and the first line already mark an exercise.
+  const source = draft.alert.near === null ? undefined : `${alertTitle({ ...naming, exerciseLabel: undefined })}.`;
   const forResidents = { ...earthquake, source, isForResidents: true, places: selectPlaces(earthquake) };
   const wasMissed = reason === 'missed' && !isOngoing(earthquake.warning);
   const closing = {

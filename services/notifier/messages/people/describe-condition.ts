@@ -105,10 +105,19 @@ function describeSilence(scene: Scene): Description | undefined {
   return {
     statement: texts.since(state, formatMinute(silentSinceMsOf(measurement, measure), context)),
     sentences: [
-      isOffline ? undefined : cadence,
+      isOffline ? describeLastValues(scene) : cadence,
       gateway && ALERT_TEXTS[context.language].gatewayOffline(gateway.id, formatMinute(gateway.lastSeenMs, context)),
     ],
   };
+}
+
+function describeLastValues(scene: Scene): string | undefined {
+  const values = (scene.facts.lastValues ?? []).map(({ metric, unit, value }) => {
+    const display = displayOf(unit, value, scene, metric);
+    const shown = display.convert(value);
+    return `${nameMetric(metric, scene)} ${display.format(shown, digitsOfReading(shown))}`;
+  });
+  return values.length === 0 ? undefined : scene.texts.lastReported(values);
 }
 
 function describePosition(scene: Scene): Description | undefined {

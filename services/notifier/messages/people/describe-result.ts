@@ -8,17 +8,18 @@ import {
   FORMULA_WORDS,
   type FormulaStyle,
 } from '../../../../core/text/formula-words.ts';
+import { valueSymbol } from '../../../../core/text/unit-symbol.ts';
 import { ALERT_TEXTS } from '../alert-texts.ts';
 import { isFollowUpReason } from '../describe-state.ts';
 import { ALL_DIGITS, formatValue, joinNonEmpty } from '../format.ts';
 import { describeLevel, isBackToNormal, sideOf } from './describe-level.ts';
 import { wordSwitch } from './describe-switch.ts';
-import { dateIfOld, measuredMsOf, nameMetric, symbolOf, type Description, type Scene } from './scene.ts';
+import { dateIfOld, measuredMsOf, nameMetric, type Description, type Scene } from './scene.ts';
 
 const styleOf = ({ context: { language } }: Scene): FormulaStyle => ({
   words: FORMULA_WORDS[language],
   // The numbers are already rounded.
-  format: (value, unit) => formatValue(value, symbolOf(unit), language, ALL_DIGITS),
+  format: (value, unit) => formatValue(value, valueSymbol(unit), language, ALL_DIGITS),
 });
 
 /** `Pump on, flow 0 l/s.` */

@@ -4,7 +4,7 @@ import { familiarUnitOf } from '../../../../core/telemetry/familiar-unit.ts';
 import { converterBetween } from '../../../../core/telemetry/unit-conversion.ts';
 import { capitaliseClause } from '../../../../core/text/capitalise-clause.ts';
 import { metricTitleOf } from '../../../../core/text/metric-title.ts';
-import { unitSymbol } from '../../../../core/text/unit-symbol.ts';
+import { valueSymbol } from '../../../../core/text/unit-symbol.ts';
 import { MINUTE_MS } from '../../../../core/time/units.ts';
 import { formatTimestamp, formatValue } from '../format.ts';
 import type { AlertContentContext, DeviceAlertEvidence, NotificationDetails } from '../notification-details.ts';
@@ -71,16 +71,18 @@ export function withMetricName(statement: string, scene: Scene): string {
  * The unit that the console shows, such as hPa for Pa.
  * @param typical chooses one unit for all the values of a message
  */
-export function displayOf(unit: string | null, typical: number, { alert, context }: Scene) {
-  const shown = unit && familiarUnitOf(unit, Math.abs(typical), alert.excursion?.metric ?? '');
+export function displayOf(
+  unit: string | null,
+  typical: number,
+  { alert, context }: Scene,
+  metric = alert.excursion?.metric,
+) {
+  const shown = unit && familiarUnitOf(unit, Math.abs(typical), metric ?? '');
   const converter = unit !== null && shown !== null ? converterBetween(unit, shown) : undefined;
   return {
     convert: (value: number): number => converter?.convert(value) ?? value,
     scale: (change: number): number => converter?.scale(change) ?? change,
     format: (value: number, digits: number, per = ''): string =>
-      formatValue(value, `${symbolOf(shown)}${per}`, context.language, digits),
+      formatValue(value, `${valueSymbol(shown)}${per}`, context.language, digits),
   };
 }
-
-/** The sentence already names humidity. */
-export const symbolOf = (unit: string | null): string => (unit === '%RH' ? '%' : unitSymbol(unit));

@@ -449,6 +449,13 @@ test('a public drill is marked first, and says that there is no earthquake, in e
   }
 });
 
+test("an exercise's closing message is marked once in its text", async () => {
+  const alert = track(warnsPuebla(200, { status: 'Exercise' }), { kind: 'cleared' });
+  const { content } = await compose(alert, { rule, reason: 'resolved', home: PUEBLA });
+  assert.match(content.text, /^Exercise\. This is not a real alert\.\n.* near /);
+  assert.equal(content.text.match(/Exercise/g)?.length, 1);
+});
+
 test("the closing message says that the shaking has passed, with the town's instructions", async () => {
   const settings = { mode: 'on', instructions: 'Meet at the <b>square</b>.\nCall 911.' } as const;
   const alert = track(warnsPuebla(200), { kind: 'cleared' });
