@@ -1,7 +1,9 @@
 import { alertStartedAt, periodOf } from '../../contracts/alerts/alert-period.ts';
 import type { Alert, StationEvidence } from '../../contracts/api/alerts.ts';
 import { REHEARSAL_RULES } from '../../core/residents/audience.ts';
+import { HOUR_MS } from '../../core/time/units.ts';
 import { NBSP, formatKm, formatQuantity, formatNumber, formatReading } from '../format/measures.ts';
+import { formatExactDuration } from '../format/times.ts';
 import type { Texts } from '../i18n/en.ts';
 import { describeMagnitude } from './earthquake.ts';
 import { describeExcursion, describeFormulaExcursion } from './excursion-text.ts';
@@ -9,18 +11,25 @@ import { describeExcursion, describeFormulaExcursion } from './excursion-text.ts
 type AlertSummary = Pick<
   Alert,
   'headline' | 'near' | 'device' | 'agreement' | 'strongest' | 'excursion' | 'formula' | 'state' | 'past' | 'status'
->;
+> &
+  Partial<Pick<Alert, 'began_at' | 'follows'>>;
 
 /** The alert's title, such as `Earthquake near Pinotepa Nacional`, prefixed with its status unless that is Actual. */
 export function formatAlertTitle(alert: AlertSummary, t: Texts): string {
-  const { headline: stored, near, device, past, status, excursion } = alert;
+  const { headline: stored, past, status, excursion } = alert;
   // The status prefix already marks a drill.
   const isMarkedDrill = status === 'Exercise' && stored === 'Drill earthquake';
   const headline = t.alert.headline(isMarkedDrill ? 'Earthquake' : stored, excursion?.metric ?? '');
-  const withPlace = near === null ? headline : t.alert.near(headline, near.name);
-  const title = device === null ? withPlace : t.alert.at(headline, device.name);
+  const title = withPlace(headline, alert, t);
   const marked = past === true ? `${t.sensorHealth.pastAlert}: ${title}` : title;
   return status === 'Actual' ? marked : `${t.status[status]}: ${marked}`;
+}
+
+/** `Pump alarm` already names a device that is called "pump". */
+function withPlace(headline: string, { device, near }: AlertSummary, t: Texts): string {
+  if (device === null) return near === null ? headline : t.alert.near(headline, near.name);
+  const namesDevice = headline.replace(':', '').toLowerCase().startsWith(`${device.name.toLowerCase()} `);
+  return namesDevice ? headline : t.alert.at(headline, device.name);
 }
 
 /** The title with the device's site, unless that only repeats the device's name. */
@@ -68,13 +77,22 @@ export function describeQuorum(
   return `${count}. ${t.earthquake[wave === null ? 'quorumReachedAfter' : 'quorumReachedAfterOrigin'](needed, took)}`;
 }
 
-export function describePeakReading(
-  { strongest, excursion, formula, device, state }: AlertSummary,
-  t: Texts,
-  locale: string,
-  nowMs?: number,
-): string | undefined {
-  if (excursion !== undefined) return describeExcursion(excursion, state === 'active', t, locale, nowMs);
+/** Explains a start long before the alert, as with a new limit. The usual delays of limits are shorter than an hour. */
+function describeEarlyStart({ excursion, began_at: beganAt, follows }: AlertSummary, t: Texts): string | undefined {
+  if (excursion?.measure !== 'value' || beganAt === undefined || follows !== undefined) return undefined;
+  const leadMs = Date.parse(beganAt) - Date.parse(excursion.started_at);
+  return leadMs > HOUR_MS ? t.excursion.beyondBeforeRaise(formatExactDuration(leadMs / 1000)) : undefined;
+}
+
+export function describePeakReading(alert: AlertSummary, t: Texts, locale: string, nowMs?: number): string | undefined {
+  const { strongest, excursion, formula, device, state } = alert;
+  if (excursion !== undefined) {
+    const sentences = [
+      describeExcursion(excursion, state === 'active', t, locale, nowMs),
+      describeEarlyStart(alert, t),
+    ];
+    return sentences.filter(Boolean).join(' ');
+  }
   if (formula !== undefined) return describeFormulaExcursion(formula, state === 'active', t, locale);
   if (strongest === null) return undefined;
   const { value, unit } = strongest;

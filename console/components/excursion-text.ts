@@ -13,6 +13,7 @@ import { formatExactDuration } from '../format/times.ts';
 import type { Texts } from '../i18n/en.ts';
 import { formatMaxDuration } from '../../core/time/format-duration.ts';
 import { isOpening } from '../../core/text/boolean-words.ts';
+import { wordState } from '../../core/text/state-words.ts';
 import { ratePeriodOf } from '../../core/text/unit-symbol.ts';
 
 /** Significant digits of rates and scores, as in notifications. */
@@ -40,7 +41,10 @@ export function excursionDisplayOf({ measure, unit, metric, threshold, value, wi
 
 export function formatExcursionValue(excursion: Excursion, value: number, t: Texts, locale: string): string {
   const { measure } = excursion;
-  if (measure === 'boolean') return formatBoolean(value === 1, excursion.metric ?? '', t);
+  if (measure === 'boolean') {
+    const metric = excursion.metric ?? '';
+    return wordState(value === 1, metric, t.stateWords)?.state ?? formatBoolean(value === 1, metric, t);
+  }
   if (measure === 'silence') return formatExactDuration(value);
   const { unit, convert } = excursionDisplayOf(excursion);
   if (measure === 'value') return formatDisplayValue(convert(value), unit, locale);
@@ -62,13 +66,17 @@ export function peakLabelOf({ measure, condition }: Excursion, t: Texts): string
   return condition === 'below' ? t.excursion.lowest : t.excursion.peak;
 }
 
+/** An alert keeps the limit that raised it, which somebody may have edited while it is active. */
+export const limitLabelOf = (isActive: boolean, t: Texts): string =>
+  isActive ? t.excursion.limitWhenRaised : t.excursion.threshold;
+
 /** A duration is an upper bound if the value recovered during a gap in the readings. */
 export const qualifyDuration = (seconds: number, excursion: Pick<Excursion, 'ended_after'>, t: Texts): string =>
   excursion.ended_after === undefined
     ? formatExactDuration(seconds)
     : t.excursion.atMost(formatMaxDuration(seconds * 1000));
 
-/** `Peak: 11.5 °C (threshold: above 8 °C). Lasted 25 min.` */
+/** `Peak: 11.5 °C (limit: above 8 °C). Lasted 25 min.` */
 export function describeExcursion(
   excursion: Excursion,
   isActive: boolean,
@@ -124,7 +132,7 @@ export function describeFormulaExcursion(
   const label = raised.is_outdated === true ? '' : `${t.excursion.formula.whenRaised}: `;
   // While the alert is active, its peak is only that of the last transition.
   const peak = isActive ? undefined : describeFormulaPeak(formula, t, locale);
-  const peakText = peak && t.excursion.measured(peak.label, peak.value, undefined);
+  const peakText = peak && t.excursion.measured(peak.label, peak.value);
   const sentences = [`${label}${result}.`, peakText, duration, ...describeEnding(formula, t)];
   return sentences.filter(Boolean).join(' ');
 }
@@ -154,7 +162,7 @@ function describeOffline(
   nowMs: number | undefined,
 ): string | undefined {
   const { offline_since: since, silent_metrics: metrics = [], still_reporting: isReporting } = excursion;
-  if (isReporting === true) return t.excursion.stopped(metrics.join(', '));
+  if (isReporting === true) return t.excursion.stopped(metrics.map(t.excursion.metricTitle).join(', '));
   if (since === undefined) return undefined;
   return isActive ? t.excursion.offline(timeSince(since, nowMs)) : t.excursion.wentOffline;
 }
@@ -171,8 +179,10 @@ function describeCondition(excursion: Excursion, isActive: boolean, t: Texts, lo
   if (measure === 'boolean') {
     if (metric === 'battery_low' && shown !== 0) return words.batteryLow;
     const state = describeBooleanState(shown !== 0, metric ?? '', t);
-    return state === undefined ? words.reported(metric ?? '', text) : `${state}.`;
+    return state === undefined ? words.measured(words.metricTitle(metric ?? ''), text) : `${state}.`;
   }
+  const noteWith = (label: string) => threshold && `${label.toLowerCase()}: ${threshold}`;
+  if (peak === null) return words.measured(words.whenRaised[measure], text, noteWith(words.threshold));
   const peakLabel = isActive ? words.soFar(peakLabelOf(excursion, t)) : peakLabelOf(excursion, t);
-  return words.measured(peak === null ? words.whenRaised[measure] : peakLabel, text, threshold);
+  return words.measured(peakLabel, text, noteWith(limitLabelOf(isActive, t)));
 }

@@ -27,3 +27,21 @@ export function displayUnitOf(unit: string | null, typical: number, metric = '')
   const shown = familiarUnitOf(unit, Math.abs(typical), metric, temperatureUnit);
   return { unit: shown, ...(converterBetween(unit, shown) ?? UNCHANGED) };
 }
+
+/** Like `displayUnitOf`, but starts from the unit in which somebody wrote the value's limit, if that fits. */
+export function displayUnitForLimit(
+  unit: string | null,
+  limitUnit: string | null | undefined,
+  typical: number,
+  metric: string,
+): DisplayUnit {
+  const chosen = limitUnit ?? unit;
+  const toChosen = unit === null || chosen === null ? UNCHANGED : converterBetween(unit, chosen);
+  if (toChosen === undefined) return displayUnitOf(unit, typical, metric);
+  const display = displayUnitOf(chosen, toChosen.convert(typical), metric);
+  return {
+    unit: display.unit,
+    convert: (value) => display.convert(toChosen.convert(value)),
+    scale: (change) => display.scale(toChosen.scale(change)),
+  };
+}

@@ -1,4 +1,4 @@
-import { unitSymbol } from '../../core/text/unit-symbol.ts';
+import { unitSymbol, valueSymbol } from '../../core/text/unit-symbol.ts';
 import { displayUnitOf, type DisplayUnit } from './display-units.ts';
 
 /** No-break space: keeps a number and its unit on one line. */
@@ -33,7 +33,7 @@ export function formatQuantity(value: number, unit: string | null, locale: strin
 }
 
 export const withUnit = (number: string, unit: string | null): string =>
-  `${number}${NBSP}${unitSymbol(unit)}`.trimEnd();
+  `${number}${NBSP}${valueSymbol(unit)}`.trimEnd();
 
 /** Formats a number with up to `digits` significant digits, without padding. The integer part is never rounded. */
 export function formatSignificant(value: number, locale: string, digits = 6): string {

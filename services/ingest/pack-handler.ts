@@ -135,16 +135,22 @@ function newMetricsOf(
     const known = device.metrics.get(name);
     if (known === undefined) added.set(name, unit);
     else if (known !== unit) {
-      const conflict = `${name} is stored in ${known ?? 'no unit'} but was sent in ${unit ?? 'no unit'}`;
+      const conflict = `${name} is stored in ${nameUnit(known)} but was sent in ${nameUnit(unit)}`;
       return invalidPack(`${conflict}: ${adviseOnUnit(known, unit)}, or run "telltale devices correct-unit"`);
     }
   }
   return added;
 }
 
+/** SenML writes a ratio as a slash, which nobody takes for a unit. Gateways look for the words "stored in no unit". */
+function nameUnit(unit: string | null): string {
+  return unit === '/' ? 'the unit "/" (a ratio, such as 0.82)' : (unit ?? 'no unit');
+}
+
 function adviseOnUnit(stored: string | null, sent: string | null): string {
   if (stored === null) return 'omit the unit';
   if (sent === null) return `send a number with the unit ${stored}`;
+  if (stored === '/' && sent === '%') return 'write /100 for per cent';
   return isSameScale(stored, sent) ? `write ${stored}` : 'convert it';
 }
 

@@ -254,9 +254,9 @@ test('a cold store is set up and run from the browser', async (t) => {
   );
   await click(page, 'Alerts');
   await click(page, 'List');
-  await shows(page, `at Fridge 2 Peak: 12.5 °C (threshold: above 8 °C). Lasted ${duration}. ben, after`, 'tr');
+  await shows(page, `at Fridge 2 Peak: 12.5 °C (limit: above 8 °C). Lasted ${duration}. ben, after`, 'tr');
   await click(page, HEADLINE);
-  await shows(page, `Threshold above 8 °C Peak 12.5 °C ${clockOf(peakMs)}`);
+  await shows(page, `Limit above 8 °C Peak 12.5 °C ${clockOf(peakMs)}`);
   await shows(page, `Started ${clockOf(startMs)} Ended ${clockOf(endMs)} Duration ${duration}`);
   await shows(page, 'Door was ajar');
 

@@ -1,7 +1,7 @@
 /** The period, limit and peak of a whole incident. */
 import { alertStartedAt, periodOf } from '../../../contracts/alerts/alert-period.ts';
 import type { Alert, AlertDetails } from '../../../contracts/api/alerts.ts';
-import { metricTitleOf } from '../../../core/text/metric-title.ts';
+import { MINUTE_MS } from '../../../core/time/units.ts';
 import { formatDisplayValue } from '../../format/measures.ts';
 import { formatDateTime } from '../../format/times.ts';
 import {
@@ -54,9 +54,19 @@ export function describeCause({ excursion, formula }: Alert, { t, words, setting
   const limit = describeThreshold(excursion, t, locale);
   const isNumeric = measure === 'value' || measure === 'rate' || measure === 'score';
   if (isNumeric && metric !== null && condition !== null && limit !== undefined) {
-    return words.beyondLimit[measure](metricTitleOf(metric, locale.slice(0, 2)), limit);
+    return words.beyondLimit[measure](t.excursion.metricTitle(metric), limit);
   }
   return describeExcursion({ ...excursion, ...UNFINISHED, peak: null }, false, t, locale);
+}
+
+/** Says so if stored readings have moved the start to before detection's own, as they do for a new limit. */
+export function describeBackdatedStart(alert: AlertDetails, { words, settings }: Wording): string | undefined {
+  const { excursion, transitions, replaces } = alert;
+  const sinceUs = transitions[0]?.evidence.since_us;
+  if (excursion === undefined || sinceUs === undefined || replaces !== undefined) return undefined;
+  const startedMs = Date.parse(excursion.started_at);
+  const foundMs = sinceUs / 1000;
+  return foundMs - startedMs > MINUTE_MS ? words.foundLater(formatDateTime(foundMs, settings, startedMs)) : undefined;
 }
 
 /** Peaks can be compared only if they measure the same thing, on the same side of the limit. */

@@ -2,9 +2,16 @@ import { periodOf } from '../../../contracts/alerts/alert-period.ts';
 import type { Alert, AlertDetails } from '../../../contracts/api/alerts.ts';
 import type { Texts } from '../../i18n/en.ts';
 import { estimateLinesOf, triggerLinesOf } from './earthquake-lines.ts';
-import { describeCause, describeExcess, describeLimit, describePeak, startedMsOfIncident } from './incident-facts.ts';
+import {
+  describeBackdatedStart,
+  describeCause,
+  describeExcess,
+  describeLimit,
+  describePeak,
+  startedMsOfIncident,
+} from './incident-facts.ts';
 import { noticeLinesOf } from './notice-lines.ts';
-import { lineAt, type Incident, type StoryLine, type Wording } from './story-model.ts';
+import { joinParts, lineAt, type Incident, type StoryLine, type Wording } from './story-model.ts';
 import { transitionLinesOf } from './transition-lines.ts';
 
 /** The story of an incident, in order of time. */
@@ -32,7 +39,8 @@ function beganLineOf(incident: Incident, wording: Wording): StoryLine[] {
   const atMs = startedMsOfIncident(incident);
   if (first.excursion?.measure === 'silence') return [{ kind: 'fact', atMs, title: wording.t.excursion.lastSeenEvent }];
   const severity = first.transitions[0]?.severity;
-  return [{ kind: 'began', atMs, title: wording.words.began, detail: describeCause(first, wording), severity }];
+  const detail = joinParts([describeCause(first, wording), describeBackdatedStart(first, wording)]);
+  return [{ kind: 'began', atMs, title: wording.words.began, detail, severity }];
 }
 
 /** How an alert relates to the one that it follows. */

@@ -1,9 +1,10 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { TEMPERATURE_RANGES } from '../../../core/detection/rules/rule-templates.ts';
 import { isOpening } from '../../../core/text/boolean-words.ts';
+import { valueSymbol } from '../../../core/text/unit-symbol.ts';
 import { formatBoolean } from '../../format/booleans.ts';
 import { formatDurationText } from '../../format/duration-text.ts';
-import { formatDisplayValue, formatSignificant, unitSymbol } from '../../format/measures.ts';
+import { formatDisplayValue, formatSignificant } from '../../format/measures.ts';
 import { limitTexts } from '../../i18n/limits.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
 import { valueTexts } from '../../i18n/value.ts';
@@ -56,7 +57,7 @@ function BoundFields({ draft, onChange }: FieldProps) {
             onFocus={(event) => event.currentTarget.select()}
             onInput={(event) => onChange({ [side]: event.currentTarget.value })}
           />
-          {unitSymbol(draft.unit)}
+          {valueSymbol(draft.unit)}
         </label>
       ))}
     </>

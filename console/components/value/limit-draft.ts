@@ -5,9 +5,8 @@ import type { Severity } from '../../../core/alerts/alert.ts';
 import { sideOfBand } from '../../../core/detection/rules/allowed-band.ts';
 import { TEMPERATURE_RANGES } from '../../../core/detection/rules/rule-templates.ts';
 import { converterBetween, isKnownUnit } from '../../../core/telemetry/unit-conversion.ts';
-import { displayUnitOf } from '../../format/display-units.ts';
 import { formatDurationText, isAmbiguousNumber, parseDurationText } from '../../format/duration-text.ts';
-import type { Probe } from './probe.ts';
+import { displayUnitOfProbe, type Probe } from './probe.ts';
 
 export const SIDES = ['above', 'below'] as const;
 export type Side = (typeof SIDES)[number];
@@ -74,7 +73,7 @@ export function initialDraft(probe: Probe, alerting: MetricAlerting): LimitDraft
     isExempt: alerting.limit?.exempt === true && alerting.limit.limit_for === 'device',
   };
   if (typeof probe.value === 'boolean') return { ...empty, state: present?.state ?? null };
-  const shown = displayUnitOf(probe.unit, Number(probe.value), probe.metric).unit;
+  const shown = displayUnitOfProbe(probe).unit;
   const usual = shown !== null && isKnownUnit(shown) ? shown : null;
   if (present === undefined) return { ...empty, unit: usual };
   const unit = alerting.limit?.exempt === false ? unitToEdit(present, usual) : usual;

@@ -1,21 +1,28 @@
 import type { Device } from '../../../contracts/api/devices.ts';
 import type { Limit } from '../../../contracts/api/limits.ts';
 import { formatBoolean } from '../../format/booleans.ts';
-import { displayUnitOf } from '../../format/display-units.ts';
 import { formatDurationText } from '../../format/duration-text.ts';
-import { formatDisplayValue } from '../../format/measures.ts';
+import { formatDisplayValue, formatInUnit } from '../../format/measures.ts';
+import { formatValue } from '../../format/values.ts';
 import { limitTexts } from '../../i18n/limits.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
 import { valueTexts } from '../../i18n/value.ts';
 import { convertTo } from './limit-draft.ts';
-import type { Probe } from './probe.ts';
+import { displayUnitOfProbe, type Probe } from './probe.ts';
 
-/** `above 80 % for 30 min`, in the unit in which the value is shown. */
-export function describeLimit(limit: Limit, { metric, unit, value }: Probe): string {
+/** @param value the probe's own, or one in its unit, such as a bound */
+export function formatProbeValue(probe: Probe, value = probe.value): string {
+  if (typeof value !== 'number') return formatValue(value, null, probe.metric);
+  return formatInUnit(value, displayUnitOfProbe(probe), userLocale.value.locale);
+}
+
+/** `above 80 % for 30 min`, in the limit's unit. */
+export function describeLimit(limit: Limit, probe: Probe): string {
+  const { metric, unit } = probe;
   const t = valueTexts.value;
   const { conditions } = limitTexts.value;
   if (limit.exempt) return t.exempt;
-  const shown = displayUnitOf(unit, Number(value), metric).unit ?? limit.unit;
+  const shown = displayUnitOfProbe({ ...probe, limitUnit: limit.unit }).unit;
   const format = (bound: number): string =>
     formatDisplayValue(convertTo(shown, limit.unit ?? unit, bound), shown, userLocale.value.locale);
   const condition = [

@@ -1,11 +1,17 @@
 import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
+import { displayUnitForLimit, type DisplayUnit } from '../../format/display-units.ts';
 
 /** The latest reading of a metric. */
 export interface Probe {
   readonly metric: string;
   readonly unit: string | null;
   readonly value: number | boolean | string;
+  /** The unit of the limit in force. */
+  readonly limitUnit?: string | null | undefined;
 }
+
+export const displayUnitOfProbe = ({ metric, unit, value, limitUnit }: Probe): DisplayUnit =>
+  displayUnitForLimit(unit, limitUnit, Number(value), metric);
 
 const TEMPERATURE_NAME = /temp/i;
 

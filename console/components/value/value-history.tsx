@@ -2,7 +2,6 @@ import { useMemo, useState } from 'preact/hooks';
 import { serverNowMs } from '../../api/clock.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { NBSP } from '../../format/measures.ts';
-import { formatValue } from '../../format/values.ts';
 import { limitTexts } from '../../i18n/limits.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
 import { valueTexts } from '../../i18n/value.ts';
@@ -16,6 +15,8 @@ import { formatLaneValue } from '../chart/time-chart.tsx';
 import { Icon } from '../icon.tsx';
 import { SegmentedControl } from '../segmented-control.tsx';
 import { LimitChart, type LimitChartProps } from './limit-chart.tsx';
+import { formatProbeValue } from './limit-text.ts';
+import { displayUnitOfProbe } from './probe.ts';
 import type { ShownValue } from './shown-value.ts';
 
 const PERIODS = ['day', 'week', 'month'] as const;
@@ -45,10 +46,11 @@ export function ValueHistory(props: Omit<LimitChartProps, 'lane' | 'range'>) {
   );
   const readings = history.data.value?.readings;
   const { locale } = userLocale.value;
+  const shownUnit = draft?.unit ?? displayUnitOfProbe(probe).unit;
   const lane = useMemo(() => {
     const series = readings?.series[0];
-    return readings && series && toChartLane([{ readings, series }], [], draft?.unit);
-  }, [readings, draft?.unit, locale]);
+    return readings && series && toChartLane([{ readings, series }], [], shownUnit);
+  }, [readings, shownUnit, locale]);
   const describeExtent = (): string | undefined => {
     if (lane === undefined || lane.isBoolean || history.current() === undefined) return undefined;
     const [low, high] = extentOf(lane.lines);
@@ -65,7 +67,7 @@ export function ValueHistory(props: Omit<LimitChartProps, 'lane' | 'range'>) {
   return (
     <>
       <div class="value-reading" data-stale={isOutdated || undefined}>
-        <b class={isText ? 'text' : undefined}>{formatValue(probe.value, probe.unit, probe.metric)}</b>{' '}
+        <b class={isText ? 'text' : undefined}>{formatProbeValue(probe)}</b>{' '}
         <SegmentedControl
           label={texts.value.device.timeRange}
           value={period}

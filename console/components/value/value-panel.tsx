@@ -63,7 +63,7 @@ export function ValuePanel({ deviceId, metric, onClose, onChange }: ValuePanelPr
     if (latest === undefined || latest.value === null) return null;
     const shown: ShownValue = {
       device: found,
-      probe: { metric, unit: latest.unit, value: latest.value },
+      probe: { metric, unit: latest.unit, value: latest.value, limitUnit: alerting.current()?.limit?.unit },
       at: latest.at,
       isStale: latest.stale,
       isUnreachable: loaded.error.value !== undefined,

@@ -1,3 +1,5 @@
+import { metricTitleOf } from '../../../core/text/metric-title.ts';
+
 export const excursion = {
   /** What an alert's period is called. */
   terms: {
@@ -7,7 +9,9 @@ export const excursion = {
   device: 'Device',
   metric: 'Metric',
   zone: 'Zone',
-  threshold: 'Threshold',
+  metricTitle: (metric: string) => metricTitleOf(metric, 'en'),
+  threshold: 'Limit',
+  limitWhenRaised: 'Limit when raised',
   peak: 'Peak',
   peakRate: 'Peak rate',
   lowest: 'Lowest',
@@ -36,8 +40,11 @@ export const excursion = {
     below: (limit: string) => `below ${limit}`,
     beyond: (limit: string) => `outside ±${limit}`,
   },
-  measured: (label: string, value: string, threshold: string | undefined) =>
-    `${label}: ${value}${threshold === undefined ? '' : ` (threshold: ${threshold})`}.`,
+  measured: (label: string, value: string, note?: string) =>
+    `${label}: ${value}${note === undefined ? '' : ` (${note})`}.`,
+  beyondBeforeRaise: (duration: string) =>
+    `The value had already been beyond this limit for ${duration} when the alert was raised.`,
+  thingInState: (thing: string, state: string) => `${thing} ${state}`,
   /** On and off, by the last word of the metric. */
   states: {
     door: ['Door open', 'Door closed'],
@@ -47,7 +54,6 @@ export const excursion = {
     smoke: ['Smoke detected', 'No smoke detected'],
   },
   batteryLow: 'The battery is low.',
-  reported: (metric: string, value: string) => `Reported ${metric}: ${value}.`,
   door: (state: string, duration: string, isActive: boolean) =>
     `${isActive ? 'Has been' : 'Was'} ${state} for ${duration}.`,
   silent: (limit: string) => `No readings for more than ${limit}.`,

@@ -1,3 +1,4 @@
+import { metricTitleOf } from '../../../core/text/metric-title.ts';
 import type { excursion as en } from './en.ts';
 
 export const excursion: typeof en = {
@@ -8,7 +9,9 @@ export const excursion: typeof en = {
   device: 'Dispositivo',
   metric: 'Métrica',
   zone: 'Zona',
-  threshold: 'Umbral',
+  metricTitle: (metric) => metricTitleOf(metric, 'es'),
+  threshold: 'Límite',
+  limitWhenRaised: 'Límite al activarse',
   peak: 'Pico',
   peakRate: 'Tasa máxima',
   lowest: 'Mínimo',
@@ -37,8 +40,9 @@ export const excursion: typeof en = {
     below: (limit) => `por debajo de ${limit}`,
     beyond: (limit) => `fuera de ±${limit}`,
   },
-  measured: (label, value, threshold) =>
-    `${label}: ${value}${threshold === undefined ? '' : ` (umbral: ${threshold})`}.`,
+  measured: (label, value, note) => `${label}: ${value}${note === undefined ? '' : ` (${note})`}.`,
+  beyondBeforeRaise: (duration) => `El valor ya llevaba ${duration} fuera de este límite cuando se activó la alerta.`,
+  thingInState: (thing, state) => `${thing}: ${state}`,
   states: {
     door: ['Puerta abierta', 'Puerta cerrada'],
     window: ['Ventana abierta', 'Ventana cerrada'],
@@ -47,7 +51,6 @@ export const excursion: typeof en = {
     smoke: ['Humo detectado', 'Sin humo'],
   },
   batteryLow: 'La batería está baja.',
-  reported: (metric, value) => `Indicó ${metric}: ${value}.`,
   door: (state, duration, isActive) => `${isActive ? 'Lleva' : 'Estuvo'} ${duration} ${state}.`,
   silent: (limit) => `Sin lecturas durante más de ${limit}.`,
   offline: (duration) => `El dispositivo está sin conexión${duration === undefined ? '' : ` desde hace ${duration}`}.`,

@@ -7,15 +7,17 @@ export const en = {
   since: (from: string) => `since ${from}`,
   fromTo: (from: string, to: string) => `from ${from} to ${to}`,
   began: 'Began',
+  foundLater: (time: string) =>
+    `This start comes from stored readings. The value was only found beyond the limit later (${time}), for example because the limit was new or had changed.`,
   beyondLimit: {
     value: (metric: string, limit: string) => `${metric} was ${limit}.`,
     rate: (metric: string, limit: string) => `${metric} changed at a rate ${limit}.`,
     score: (metric: string, limit: string) => `${metric} had a deviation score ${limit}.`,
   },
-  limit: (limit: string) => `Threshold: ${limit}.`,
+  limit: (limit: string) => `Limit: ${limit}.`,
   excess: {
-    above: (amount: string) => `${amount} above the threshold.`,
-    below: (amount: string) => `${amount} below the threshold.`,
+    above: (amount: string) => `${amount} above the limit.`,
+    below: (amount: string) => `${amount} below the limit.`,
   },
   severityChanged: (severity: string) => `Severity changed to ${severity}`,
   withdrawnBy: (user: string) => `Acknowledgement withdrawn by ${user}`,

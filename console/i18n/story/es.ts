@@ -8,15 +8,17 @@ export const es: StoryTexts = {
   since: (from) => `desde ${from}`,
   fromTo: (from, to) => `de ${from} a ${to}`,
   began: 'Comenzó',
+  foundLater: (time) =>
+    `Este inicio procede de las lecturas guardadas. El valor se detectó fuera del límite más tarde (${time}), por ejemplo porque el límite era nuevo o había cambiado.`,
   beyondLimit: {
     value: (metric, limit) => `${metric}: ${limit}.`,
     rate: (metric, limit) => `${metric}: tasa de cambio ${limit}.`,
     score: (metric, limit) => `${metric}: índice de desviación ${limit}.`,
   },
-  limit: (limit) => `Umbral: ${limit}.`,
+  limit: (limit) => `Límite: ${limit}.`,
   excess: {
-    above: (amount) => `${amount} por encima del umbral.`,
-    below: (amount) => `${amount} por debajo del umbral.`,
+    above: (amount) => `${amount} por encima del límite.`,
+    below: (amount) => `${amount} por debajo del límite.`,
   },
   severityChanged: (severity) => `La gravedad cambió a ${severity}`,
   withdrawnBy: (user) => `${user} retiró el reconocimiento`,

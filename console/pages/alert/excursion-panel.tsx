@@ -1,5 +1,5 @@
 import type { AlertDetails, Excursion } from '../../../contracts/api/alerts.ts';
-import { describeThreshold, formatExcursionValue, peakLabelOf } from '../../components/excursion-text.ts';
+import { describeThreshold, formatExcursionValue, limitLabelOf, peakLabelOf } from '../../components/excursion-text.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
 import { isColdStoreAlert } from '../../live/cold-store.ts';
 import { AlertChartPanel } from './alert-chart-panel.tsx';
@@ -44,7 +44,7 @@ function ExcursionFacts({
     ],
     [words.offlineSince, excursion.offline_since && formatFactTime(excursion.offline_since)],
     [words.zone, alert.transitions[0]?.evidence.zone],
-    [words.threshold, describeThreshold(excursion, t, locale)],
+    [limitLabelOf(alert.state === 'active', t), describeThreshold(excursion, t, locale)],
     describeWorstValue(),
   ];
   const startLabel = measure === 'silence' ? words.lastSeen : undefined;

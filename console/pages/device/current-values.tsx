@@ -9,9 +9,9 @@ import { Age } from '../../components/age.tsx';
 import { describeBand } from '../../components/band-text.ts';
 import { Icon } from '../../components/icon.tsx';
 import { titleOf } from '../../components/metric/metric-actions.ts';
+import { formatProbeValue } from '../../components/value/limit-text.ts';
 import { isTemperature, type Probe } from '../../components/value/probe.ts';
 import { ValuePanel } from '../../components/value/value-panel.tsx';
-import { formatValue } from '../../format/values.ts';
 import { correctionTexts } from '../../i18n/corrections.ts';
 import { limitTexts } from '../../i18n/limits.ts';
 import { overviewTexts } from '../../i18n/overview.ts';
@@ -87,16 +87,17 @@ export function CurrentValues({ device, mayChange, onChanged }: CurrentValuesPro
 
 function CurrentValue({ current, onOpen }: { readonly current: Value; readonly onOpen: () => void }) {
   const { tiles } = overviewTexts.value;
-  const { metric, label, unit, value, band = null, limit, stale, at } = current;
+  const { metric, label, value, band = null, limit, stale, at } = current;
+  const probe = { ...current, limitUnit: limit?.unit };
   const side = sideOfBand(value, band);
-  const range = typeof value === 'number' ? describeBand(band, (end) => formatValue(end, unit, metric)) : '';
+  const range = typeof value === 'number' ? describeBand(band, (end) => formatProbeValue(probe, end)) : '';
   return (
     <li data-stale={stale || undefined}>
       <button type="button" aria-haspopup="dialog" onClick={onOpen}>
         <span class="soft name" title={metric}>
           {titleOf(metric, label)} <Icon name="next" />
         </span>
-        <b class={typeof value === 'string' ? 'text' : undefined}>{formatValue(value, unit, metric)}</b>
+        <b class={typeof value === 'string' ? 'text' : undefined}>{formatProbeValue(probe)}</b>
         {stale && at !== null && (
           <span class="soft age">
             <Icon name="clock" /> <Age at={at} />

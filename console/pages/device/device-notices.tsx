@@ -6,7 +6,8 @@ import { Icon, type IconName } from '../../components/icon.tsx';
 import { formatDateTime } from '../../format/times.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
 import { applyDeviceAction } from '../devices/device-actions.ts';
-import { formatRejectionDetail, rejectionCodeOf } from '../devices/device-status.tsx';
+import { formatRejectionDetail } from '../../format/rejection-detail.ts';
+import { rejectionCodeOf } from '../devices/device-status.tsx';
 import { hasValidKey } from './replace-dialog.tsx';
 
 interface DeviceNoticesProps {
@@ -61,7 +62,10 @@ export function DeviceNotices({ device, mayChange, open, reload }: DeviceNotices
           <Notice
             icon="cross"
             title={t.rejectedTitle(reason)}
-            lines={[formatRejectionDetail(device.refused_detail ?? ''), code === 'schema-invalid' ? null : fix]}
+            lines={[
+              formatRejectionDetail(device.refused_detail ?? '', texts.value),
+              code === 'schema-invalid' ? null : fix,
+            ]}
           />
         )
       )}

@@ -9,7 +9,7 @@ import { Icon, type IconName } from '../../components/icon.tsx';
 import { AsyncList } from '../../components/async-content.tsx';
 import { gatewayTexts } from '../../i18n/gateways/texts.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
-import { formatRejectionDetail } from '../devices/device-status.tsx';
+import { formatRejectionDetail } from '../../format/rejection-detail.ts';
 
 const REFRESH_INTERVAL_MS = 15_000;
 const ICONS: Readonly<Record<string, IconName>> = { 'timestamp-skew': 'clock', 'replay-detected': 'copy' };
@@ -81,7 +81,7 @@ function RejectionRow({
       <Icon name={ICONS[code] ?? 'cross'} />
       <div>
         <h3 title={code}>{what}</h3>
-        {detail !== '' && <p>{formatRejectionDetail(detail)}</p>}
+        {detail !== '' && <p>{formatRejectionDetail(detail, t)}</p>}
         {fix !== '' && <p class="fix">{fix}</p>}
       </div>
       <span class="aside">

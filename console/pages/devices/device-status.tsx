@@ -16,17 +16,6 @@ export function rejectionCodeOf({ state, refused }: Pick<DeviceListItem, 'state'
   return state !== 'silent' && HARMLESS_REJECTIONS.has(refused) ? undefined : refused;
 }
 
-const RECORD_POINTER = /^\/(\d+)(?:\/(\w+))? /;
-
-/** Replaces the JSON pointer that starts the detail of an invalid record: `/0/t …` becomes `Reading 1, time: …`. */
-export function formatRejectionDetail(detail: string): string {
-  const t = texts.value.lifeCycle;
-  return detail.replace(RECORD_POINTER, (_, index: string, field?: string) => {
-    const parts = [t.record(Number(index) + 1), field && (t.recordFields[field] ?? field)];
-    return `${parts.filter(Boolean).join(', ')}: `;
-  });
-}
-
 /** A device's state, unless maintenance or a rejection says more. */
 export function DeviceStatus({ device }: { readonly device: DeviceListItem }) {
   const t = texts.value.lifeCycle;
@@ -38,7 +27,7 @@ export function DeviceStatus({ device }: { readonly device: DeviceListItem }) {
       </span>
     );
   }
-  if (rejectionCodeOf(device) === undefined) return <DeviceStateBadge state={device.state} />;
+  if (rejectionCodeOf(device) === undefined) return <DeviceStateBadge state={device.state} heardAt={device.heard_at} />;
   return (
     <span class="state state-silent">
       <Icon name="cross" />

@@ -1,7 +1,6 @@
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import type { TileMetric } from '../../../contracts/api/overview.ts';
 import { sideOfBand } from '../../../core/detection/rules/allowed-band.ts';
-import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
 import { metricTitleOf } from '../../../core/text/metric-title.ts';
 import { now } from '../../api/clock.ts';
 import { Age } from '../../components/age.tsx';
@@ -10,7 +9,7 @@ import { describeBand } from '../../components/band-text.ts';
 import { Icon, severityIcon } from '../../components/icon.tsx';
 import { linePath } from '../../components/trace.ts';
 import { formatBoolean } from '../../format/booleans.ts';
-import { displayUnitOf } from '../../format/display-units.ts';
+import { displayUnitForLimit, displayUnitOf } from '../../format/display-units.ts';
 import { formatDisplayValue } from '../../format/measures.ts';
 import { roundDuration } from '../../format/times.ts';
 import { homeTexts } from '../../i18n/home.ts';
@@ -69,11 +68,9 @@ export const levelOf = ({ status, severity }: Pick<Alert, 'status' | 'severity'>
 
 /** Formats all values of a metric in one unit: that of its rules if they name one, made familiar. */
 function formatterOf({ name, unit, rule_unit: ruleUnit, value, band }: TileMetric): (value: number) => string {
-  const toRuleUnit = unit === null || ruleUnit === null ? undefined : converterBetween(unit, ruleUnit);
-  const convert = toRuleUnit?.convert ?? ((each: number) => each);
   const typical = band?.max ?? (typeof value === 'number' ? value : 0);
-  const display = displayUnitOf(toRuleUnit === undefined ? (unit ?? ruleUnit) : ruleUnit, convert(typical), name);
-  return (each) => formatDisplayValue(shorten(display.convert(convert(each))), display.unit, userLocale.value.locale);
+  const display = displayUnitForLimit(unit, ruleUnit, typical, name);
+  return (each) => formatDisplayValue(shorten(display.convert(each)), display.unit, userLocale.value.locale);
 }
 
 /** A converted unit adds digits that the sensor did not measure. Whole digits are all kept. */

@@ -63,7 +63,7 @@ test('a mistyped metric and a test reading are corrected on the device page', as
   const page = await browser.open(`${DEVICE_PAGE}#welcome=${await api.createLink('ana')}`);
   await browser.go(page, `${DEVICE_PAGE}?range=hour`);
 
-  await shows(page, /Humidty 61.3 % RH 5\d min ago/, '.current-values [data-stale]');
+  await shows(page, /Humidty 61.3 % 5\d min ago/, '.current-values [data-stale]');
   await chooseAction(page, 'Humidty', 'Merge into');
   await shows(page, 'will appear in the charts of humidity', 'dialog');
   await press(page, 'Merge');

@@ -297,7 +297,7 @@ test('the value panel backtests a dragged limit, names who is notified, and remo
   const typedBound = async () => Number(await page.evaluate(`document.querySelector('.value-condition input').value`));
   await clickOn(page, HUMIDITY);
   await shows(page, /^Since .* alerted twice .* for 2 h\. .* cover less than a week/, '.value-backtest');
-  await shows(page, /In force Above 71 % RH This site · Cellar, 2 devices Above 81 % RH/, '.value-reach');
+  await shows(page, /In force Above 71 % This site · Cellar, 2 devices Above 81 %/, '.value-reach');
   await shows(page, 'secret-topic At any time', '.value-notified');
   await choose(page, 'Severity of the alert', 'Minor');
   await shows(page, /^Nobody$/, '.value-notified ul');
@@ -316,19 +316,19 @@ test('the value panel backtests a dragged limit, names who is notified, and remo
   await page.keyboard.press('Enter');
   await shows(page, /seldom above 100.* Limit saved\. Read the warnings above/, 'dialog');
   await press(page, 'Remove limit…');
-  await shows(page, /The setting for Cellar applies instead: above 81 % RH\. (?!The current)/, 'dialog');
+  await shows(page, /The setting for Cellar applies instead: above 81 %\. (?!The current)/, 'dialog');
   await press(page, 'Remove limit');
   await page.waitForSelector('.value-panel', { hidden: true });
   await api.signInAs({ handle: 'vera', role: 'viewer' });
   const viewer = await browser.open(`/#welcome=${await api.createLink('vera')}`);
   await clickOn(viewer, HUMIDITY);
-  await shows(viewer, /when it is above 81 % RH\. This limit is set for Cellar\..* App or webhook/, 'dialog');
+  await shows(viewer, /when it is above 81 %\. This limit is set for Cellar\..* App or webhook/, 'dialog');
   const controls = await visibleTexts(viewer, 'dialog :is(button, input, select, a, [role=slider])');
   assert.deepEqual(controls, ['Vaccines · Cellar', '', '1 day', '7 days', '30 days']);
 
   await page.bringToFront();
   await clickOn(page, HUMIDITY);
-  await shows(page, 'Inherited Above 81 % RH', '.value-reach');
+  await shows(page, 'Inherited Above 81 %', '.value-reach');
   await click(page, 'Exempt this device');
   await press(page, 'Save exemption');
   await shows(page, 'Exemption saved');

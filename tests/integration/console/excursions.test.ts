@@ -121,7 +121,7 @@ async function openAlert(rule: string, device: string): Promise<string> {
   return plain(await textOf(page, '.lead .why'));
 }
 
-const WARM_SUMMARY = 'Peak: 12.25 °C (threshold: above 8 °C). Lasted 11 min.';
+const WARM_SUMMARY = 'Peak: 12.25 °C (limit: above 8 °C). Lasted 11 min.';
 
 const SEISMIC_TERM =
   /.{0,40}(?:quake|seism|quorum|station|\bvot(?:e|ing)|shaking|intensity|coverage|blind spot|resident|magnitude|waveform).{0,40}/gi;
@@ -174,9 +174,9 @@ test('the list and its export give each excursion, worst first', async () => {
   assert.deepEqual(
     summaries.map((text) => text.replace(/open for .+/, 'open for …')),
     [
-      'Lowest so far: 0.5 °C (threshold: below 2 °C).',
+      'Lowest so far: 0.5 °C (limit when raised: below 2 °C).',
       'Has been open for …',
-      'Peak rate: 0.5 m/min (threshold: above 0.3 m/min). Lasted 3 min.',
+      'Peak rate: 0.5 m/min (limit: above 0.3 m/min). Lasted 3 min.',
       WARM_SUMMARY,
     ],
   );
@@ -246,14 +246,14 @@ test('an alert page has the crossing, the peak and the threshold in its chart', 
   assert.equal(await openAlert('range', 'north-1'), WARM_SUMMARY);
   const facts = (await textsOf('.excursion-facts div')).join('|');
   assert.match(facts, new RegExp(`Started[^|]*${await clockOf(16)}\\|Ended[^|]*${await clockOf(5)}\\|Duration11 min`));
-  assert.deepEqual(await textsOf('.chart .threshold'), ['Threshold 8 °C']);
+  assert.deepEqual(await textsOf('.chart .threshold'), ['Limit 8 °C']);
   assert.ok(await page.$('.band-ended'));
   assert.ok(await page.$('.excursion a[href^="/devices/north-1?from="]'));
   await assertForEverybody(page);
   await openAlert('range', 'south-1');
-  assert.deepEqual(await textsOf('.chart .threshold'), ['Threshold 2 °C']);
+  assert.deepEqual(await textsOf('.chart .threshold'), ['Limit 2 °C']);
   await openAlert('rise', 'nowhere-1');
-  assert.deepEqual(await textsOf('.chart .threshold'), ['Threshold 0.3 m/min']);
+  assert.deepEqual(await textsOf('.chart .threshold'), ['Limit 0.3 m/min']);
 });
 
 test("an alert's summary is copied without the Clipboard API, and its link to the device has the period", async () => {
@@ -278,7 +278,7 @@ test("an alert's summary is copied without the Clipboard API, and its link to th
 
 test('a device has a lane for each metric, and the pointer finds only real readings', async () => {
   await browser.go(page, '/devices/north-1?range=hour');
-  await says(page, 'Threshold 2');
+  await says(page, 'Limit 2');
   assert.deepEqual((await textsOf('.chart-lane > p')).sort(), [
     'CO2 ppm',
     'Open',
@@ -300,7 +300,7 @@ test('a device has a lane for each metric, and the pointer finds only real readi
 test('devices are compared in one chart, in the temperature unit that the user prefers', async () => {
   await page.evaluate(`localStorage.setItem('telltale-temperature-unit', 'degF')`);
   await browser.load(page, '/compare?devices=north-1,south-1,nobody&metric=temperature');
-  await says(page, 'Threshold 46.4');
+  await says(page, 'Limit 46.4');
   await says(page, 'Not found, or no access: nobody');
   assert.deepEqual(await textsOf('.compare tbody td'), [
     'north-1',
@@ -323,9 +323,7 @@ test('a saved peak outlives the readings, and without either no peak is claimed'
   // As an earlier release stored it.
   await database.query(`UPDATE alerts SET excursion = NULL; UPDATE alert_transitions SET evidence = evidence - 'peak'`);
   await browser.load(page, '/alerts?view=list');
-  assert.ok(
-    (await textsOf('.what small')).includes('Value when raised: 11.2 °C (threshold: above 8 °C). Lasted 11 min.'),
-  );
+  assert.ok((await textsOf('.what small')).includes('Value when raised: 11.2 °C (limit: above 8 °C). Lasted 11 min.'));
 });
 
 test("a formula's alert has its result and a chart of its inputs, and is no excursion of theirs", async () => {
@@ -448,7 +446,7 @@ test('the timeline of an alert that took over has the handover, and both limits'
     ]),
   );
   await openAlert('tight', 'south-1');
-  await says(page, `Threshold until then: above 8${NBSP}°C. From then on: above 6${NBSP}°C.`);
+  await says(page, `Limit until then: above 8${NBSP}°C. From then on: above 6${NBSP}°C.`);
   await clickOn(page, '.story a');
   await says(page, 'Moved to another rule');
   await says(page, 'The incident went on in a later alert. It is still active.');

@@ -28,10 +28,11 @@ test('a name that may mean something else reads yes or no', () => {
 test('a state names its metric only if that says more', () => {
   assert.equal(describeBooleanState(true, 'leak', en), 'Leak detected');
   assert.equal(describeBooleanState(true, 'water_leak', en), 'Leak detected');
-  assert.equal(describeBooleanState(false, 'back_door', en), 'Door closed (back_door)');
+  assert.equal(describeBooleanState(false, 'back_door', en), 'Door closed (Back door)');
   assert.equal(describeBooleanState(false, 'running', en), 'Not running');
   assert.equal(describeBooleanState(false, 'is_running', es), 'Parado');
-  assert.equal(describeBooleanState(true, 'ups_charging', en), 'Charging (ups_charging)');
+  assert.equal(describeBooleanState(true, 'ups_charging', en), 'UPS charging');
+  assert.equal(describeBooleanState(false, 'pump_running', en), 'Pump not running');
   assert.equal(describeBooleanState(true, 'not_running', en), undefined);
   assert.equal(describeBooleanState(true, 'constructor', en), undefined);
 });

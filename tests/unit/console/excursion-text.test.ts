@@ -29,18 +29,18 @@ test('every kind of rule has a threshold and a duration that counts from the cro
   );
   assert.equal(
     describe('deviation', { when: 'above' }, 5, { limit: 4, measure: 6.1234 }),
-    'Deviation score when raised: 6.12 (threshold: above 4). Lasted 5 min.',
+    'Deviation score when raised: 6.12 (limit: above 4). Lasted 5 min.',
   );
   assert.equal(
     describe('threshold', { when: 'above', limit: 10, levels: [{ limit: 50 }] }, 60, { limit: 50 }),
-    'Value when raised: 60 Pa (threshold: above 10 Pa). Lasted 5 min.',
+    'Value when raised: 60 Pa (limit: above 10 Pa). Lasted 5 min.',
   );
 });
 
 test('an alert whose rule is no longer known takes its side from the value', () => {
   assert.equal(
     describe('threshold', null, 95_050, { limit: 96_000 }),
-    'Value when raised: 950.5 hPa (threshold: below 960 hPa). Lasted 5 min.',
+    'Value when raised: 950.5 hPa (limit: below 960 hPa). Lasted 5 min.',
   );
 });
 

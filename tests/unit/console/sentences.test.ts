@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { formatMetricNames, formatReading } from '../../../console/format/measures.ts';
 import { describeQuorum, describePeakReading, formatAlertTitle } from '../../../console/components/alert-text.ts';
+import { formatRejectionDetail } from '../../../console/format/rejection-detail.ts';
 import { en } from '../../../console/i18n/en.ts';
 import { es } from '../../../console/i18n/es.ts';
 import { describeDevicesOnline } from '../../../console/pages/overview/devices-online.ts';
@@ -108,4 +109,38 @@ test('a reading keeps its sign and its decimals, without padding or floating-poi
     ['−5.1', '−18.4', '0', '1,013.25', '0.00012', '12,345,678'],
   );
   assert.equal(said(formatReading(-5.1, 'Cel', 'es')), '−5,1 °C');
+});
+
+test('a card names its device once, says which limit it shows, and explains a start long before the alert', () => {
+  const startedAt = '2027-01-04T08:00:00Z';
+  const excursion = {
+    measure: 'value',
+    metric: 'pressure',
+    unit: 'psi',
+    condition: 'above',
+    threshold: 30,
+    value: 31,
+    peak: { metric: 'pressure', value: 35, at: startedAt },
+    started_at: startedAt,
+    ended_at: null,
+    duration_s: null,
+  } as const;
+  const alert = { ...QUAKE, headline: 'Pump alarm', device: { id: 'p', name: 'pump' }, excursion };
+  assert.equal(formatAlertTitle(alert, en), 'Pump alarm');
+  assert.equal(formatAlertTitle({ ...alert, device: { id: 'p', name: 'Well' } }, en), 'Pump alarm at Well');
+  const describe = (beganAt: string) => said(describePeakReading({ ...alert, began_at: beganAt }, en, 'en-GB'));
+  const peak = 'Peak so far: 35 psi (limit when raised: above 30 psi).';
+  assert.equal(describe('2027-01-04T08:10:00Z'), peak);
+  assert.equal(
+    describe('2027-01-05T10:00:00Z'),
+    `${peak} The value had already been beyond this limit for 1 d 2 h when the alert was raised.`,
+  );
+});
+
+test('a rejection starts with its metric, if that is known', () => {
+  assert.equal(formatRejectionDetail('/4/u t2: is unknown', en), 't2 (reading 5, unit): is unknown');
+  assert.equal(
+    formatRejectionDetail('/0/t is too old: set the clock', en),
+    'Reading 1, time: is too old: set the clock',
+  );
 });

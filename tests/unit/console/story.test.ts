@@ -125,6 +125,13 @@ const NIGHT = incidentOf(
   ],
 );
 
+test('a start from before a limit was set says where it comes from', () => {
+  const evidence = { ...RAISED.evidence, since_us: Date.parse(at('02:25')) * 1000 };
+  const alert = { ...NIGHT.first, transitions: [{ ...RAISED, evidence }] };
+  const [began] = read({ ...NIGHT, first: alert });
+  assert.match(began ?? '', /^02:20 \| Began .* from stored readings\. .* later \(02:25\), .* limit was new/);
+});
+
 test('a night is told in order, with one line for its reminders and one for each failure', () => {
   assert.deepEqual(read(NIGHT), [
     '02:20 | Began | Temperature was above 28 °C.',
@@ -134,7 +141,7 @@ test('a night is told in order, with one line for its reminders and one for each
     '02:30 | 3 reminders sent | To On-call phone by ntfy, the last at 02:40.',
     '02:35 | Escalated to Site manager | Delivered by Telegram, 10 min after the alert was raised.',
     '02:41 | Acknowledged by ben | “Resetting it”',
-    '02:52 | Peak: 33.1 °C | 5.1 °C above the threshold.',
+    '02:52 | Peak: 33.1 °C | 5.1 °C above the limit.',
     '03:24 | Resolved | Back to 27.6 °C. Notified On-call phone by ntfy.',
     '07:00 | Comment by ana | “Filter”',
   ]);
@@ -143,12 +150,12 @@ test('a night is told in order, with one line for its reminders and one for each
 test('the summary has three lines, in both languages and whatever the names contain', () => {
   assert.deepEqual(summarise(NIGHT), [
     'Severe alert: Too warm at Server room, North building',
-    'Resolved after 1 h 4 min, from 5 Jan, 02:20 to 03:24 UTC. Peak: 33.1 °C. Threshold: above 28 °C.',
+    'Resolved after 1 h 4 min, from 5 Jan, 02:20 to 03:24 UTC. Peak: 33.1 °C. Limit: above 28 °C.',
     'Notified On-call phone by ntfy. Escalated to Site manager by Telegram. Could not reach Eva by email. Acknowledged by ben at 02:41.',
   ]);
   assert.equal(
     summarise(NIGHT, SPANISH)[1],
-    'Resuelta tras 1 h 4 min, de 5 ene, 02:20 a 03:24 UTC. Pico: 33,1 °C. Umbral: por encima de 28 °C.',
+    'Resuelta tras 1 h 4 min, de 5 ene, 02:20 a 03:24 UTC. Pico: 33,1 °C. Límite: por encima de 28 °C.',
   );
   assert.equal(summarise(incidentOf({ headline: 'Too\r\nwarm\u2028' })).length, 3);
 });
@@ -235,12 +242,12 @@ test('a withdrawn acknowledgement is no answer, and a planned escalation is not 
     [notice('start', '02:25'), notice('escalation', '08:00', { outcome: 'waiting', names: ['Eva'], via: 'push' })],
   );
   assert.deepEqual(read(active).slice(-3), [
-    '02:52 | Peak so far: 33.1 °C | 5.1 °C above the threshold.',
+    '02:52 | Peak so far: 33.1 °C | 5.1 °C above the limit.',
     '07:30 | Acknowledgement withdrawn by ben',
     '08:00 | Escalation to Eva scheduled | By web push.',
   ]);
   assert.deepEqual(summarise(active).slice(1), [
-    'Active for 5 h 22 min, since 5 Jan, 02:20 UTC. Peak so far: 33.1 °C. Threshold: above 28 °C.',
+    'Active for 5 h 22 min, since 5 Jan, 02:20 UTC. Peak so far: 33.1 °C. Limit: above 28 °C.',
     'Notified On-call phone by ntfy. Not acknowledged.',
   ]);
 });
@@ -265,9 +272,9 @@ test('alerts that follow each other are one story, with the first start and the 
   const told = read(toIncident(second, [first], undefined));
   assert.deepEqual(told, read(toIncident(first, [second], undefined)));
   assert.deepEqual(told.slice(2), [
-    '02:52 | Peak: 33.1 °C | 5.1 °C above the threshold.',
+    '02:52 | Peak: 33.1 °C | 5.1 °C above the limit.',
     '03:00 | Moved to another rule',
-    '03:00 | Took over from the alert of another rule | Threshold until then: above 28 °C. From then on: above 27.8 °C.',
+    '03:00 | Took over from the alert of another rule | Limit until then: above 28 °C. From then on: above 27.8 °C.',
     '03:00 | Raised as Severe',
     '03:24 | Resolved | Back to 27.6 °C.',
   ]);
