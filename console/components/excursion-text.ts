@@ -162,7 +162,7 @@ function describeOffline(
   nowMs: number | undefined,
 ): string | undefined {
   const { offline_since: since, silent_metrics: metrics = [], still_reporting: isReporting } = excursion;
-  if (isReporting === true) return t.excursion.stopped(metrics.map(t.excursion.metricTitle).join(', '));
+  if (isReporting === true) return t.excursion.stopped(metrics.map(t.excursion.metricPhrase).join(', '));
   if (since === undefined) return undefined;
   return isActive ? t.excursion.offline(timeSince(since, nowMs)) : t.excursion.wentOffline;
 }

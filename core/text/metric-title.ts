@@ -25,3 +25,9 @@ export function metricTitleOf(metric: string, language: string): string {
   const english = metric.replaceAll('_', ' ').replace(ABBREVIATION_OR_INITIAL, (start) => start.toUpperCase());
   return language === 'es' ? (SPANISH_TITLES.get(english) ?? english) : english;
 }
+
+const CAPITALISED_WORD = /^\p{Lu}(?=\p{Ll})/u;
+
+/** The title as it is written inside a sentence: `soil moisture`, `CO2`. */
+export const metricPhraseOf = (metric: string, language: string): string =>
+  metricTitleOf(metric, language).replace(CAPITALISED_WORD, (initial) => initial.toLowerCase());

@@ -1,4 +1,4 @@
-import { metricTitleOf } from '../../../core/text/metric-title.ts';
+import { metricPhraseOf, metricTitleOf } from '../../../core/text/metric-title.ts';
 
 export const excursion = {
   /** What an alert's period is called. */
@@ -10,6 +10,7 @@ export const excursion = {
   metric: 'Metric',
   zone: 'Zone',
   metricTitle: (metric: string) => metricTitleOf(metric, 'en'),
+  metricPhrase: (metric: string) => metricPhraseOf(metric, 'en'),
   threshold: 'Limit',
   limitWhenRaised: 'Limit when raised',
   peak: 'Peak',

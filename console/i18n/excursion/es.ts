@@ -1,4 +1,4 @@
-import { metricTitleOf } from '../../../core/text/metric-title.ts';
+import { metricPhraseOf, metricTitleOf } from '../../../core/text/metric-title.ts';
 import type { excursion as en } from './en.ts';
 
 export const excursion: typeof en = {
@@ -10,6 +10,7 @@ export const excursion: typeof en = {
   metric: 'Métrica',
   zone: 'Zona',
   metricTitle: (metric) => metricTitleOf(metric, 'es'),
+  metricPhrase: (metric) => metricPhraseOf(metric, 'es'),
   threshold: 'Límite',
   limitWhenRaised: 'Límite al activarse',
   peak: 'Pico',

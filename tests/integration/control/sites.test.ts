@@ -53,8 +53,11 @@ test('a rename, a move and a deletion each reach the projection and the history 
     found.devices.map(({ device, site_id: site, zones }) => [device, site, zones]),
     [['a', 'depot', ['depot']]],
   );
-  const listed = await listSites({ database, redis, contacts: new PresenceReader(redis) }, OF_DEPOT, { limit: 10 });
-  assert.deepEqual(valueOf(listed).items, [{ id: 'depot', name: 'Store', devices: 1, offline: 1, alerts: 0 }]);
+  const list = async () =>
+    valueOf(await listSites({ database, redis, contacts: new PresenceReader(redis) }, OF_DEPOT, { limit: 10 })).items;
+  assert.equal((await list())[0]?.offline, 0, 'it has never connected');
+  await database.query(`INSERT INTO metrics (device_id, metric_id, name, unit) VALUES ('a', 1, 'temperature', 'Cel')`);
+  assert.deepEqual(await list(), [{ id: 'depot', name: 'Store', devices: 1, offline: 1, alerts: 0 }]);
 
   assert.deepEqual(await projectedBy(() => updateDevice(stores, ADMIN, 'b', { site: 'Store' })), [
     ['b', 'Store', ['depot']],

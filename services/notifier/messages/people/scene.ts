@@ -3,7 +3,7 @@ import type { Alert } from '../../../../contracts/api/alerts.ts';
 import { familiarUnitOf } from '../../../../core/telemetry/familiar-unit.ts';
 import { converterBetween } from '../../../../core/telemetry/unit-conversion.ts';
 import { capitaliseClause } from '../../../../core/text/capitalise-clause.ts';
-import { metricTitleOf } from '../../../../core/text/metric-title.ts';
+import { metricPhraseOf } from '../../../../core/text/metric-title.ts';
 import { valueSymbol } from '../../../../core/text/unit-symbol.ts';
 import { MINUTE_MS } from '../../../../core/time/units.ts';
 import { formatTimestamp, formatValue } from '../format.ts';
@@ -47,12 +47,9 @@ export function describePeriod(statement: string, { facts, texts, began, duratio
   return duration === undefined ? texts.heldFrom(subject, began) : texts.heldFor(subject, duration, began);
 }
 
-const CAPITALISED_WORD = /^\p{Lu}(?=\p{Ll})/u;
-
 /** A metric's label, or its name as it is written inside a sentence: `soil moisture`, `CO2`. */
 export const nameMetric = (metric: string, { measurement, context }: Scene): string =>
-  measurement.metrics.labels?.get(metric) ??
-  metricTitleOf(metric, context.language).replace(CAPITALISED_WORD, (initial) => initial.toLowerCase());
+  measurement.metrics.labels?.get(metric) ?? metricPhraseOf(metric, context.language);
 
 const isTemperature = (unit: string | null | undefined): boolean => unit === 'Cel' || unit === 'degF';
 
