@@ -41,6 +41,8 @@ export class LocalStack {
   readonly #uncleanStops: string[] = [];
   #guard: OrphanProcessGuard | undefined;
   #mqttUrl: string | undefined;
+  /** Why the database is unreachable, while the services run without it. */
+  #databaseOutage: string | undefined;
   #closing = false;
   #fail: (failure: CommandFailure) => void = () => undefined;
   /** Resolves when a supervised process exits unexpectedly. */
@@ -150,6 +152,7 @@ export class LocalStack {
       await this.#migrateWhenReachable(stores);
       return false;
     }
+    this.#databaseOutage = outage;
     const { ingest, broadcaster } = this.settings.services;
     this.#print(
       [
@@ -180,6 +183,7 @@ export class LocalStack {
       while (!this.#closing && (await isDown())) await delay(DATABASE_RETRY_MS);
       try {
         await this.run('migrate', ['scripts/migrate.js'], stores);
+        this.#databaseOutage = undefined;
         this.#print('The database is available and migrated.');
         return;
       } catch (error) {
@@ -187,6 +191,12 @@ export class LocalStack {
         if (this.#closing || !(await isDown())) throw error;
       }
     }
+  }
+
+  /** Every loop of every service fails without the database, which would bury the one message that explains it. */
+  #repeatsOutage(warning: string): boolean {
+    const outage = this.#databaseOutage;
+    return outage !== undefined && (warning.includes(outage) || warning.startsWith('failed, trying again'));
   }
 
   async #startRedis(): Promise<string> {
@@ -240,7 +250,10 @@ export class LocalStack {
     this.#supervise(broker.process);
     const { process: running, logins: target } = broker;
     const reload = () => !running.hasExited && signalBrokerReload(running.pid);
-    this.onClose(new BrokerLoginSync({ target, reload, redisUrl, logError: this.#print }));
+    const logError = (line: string): void => {
+      if (!this.#repeatsOutage(line)) this.#print(line);
+    };
+    this.onClose(new BrokerLoginSync({ target, reload, redisUrl, logError }));
     this.#mqttUrl = broker.url;
     return broker.ingest;
   }
@@ -266,7 +279,7 @@ export class LocalStack {
       command: process.execPath,
       args: [...memory.nodeOptions, compiledProgramPath(program)],
       env: { ...memory.env, ...env },
-      onLine: createWarningLogForwarder(name),
+      onLine: createWarningLogForwarder(name, (warning) => this.#repeatsOutage(warning)),
     });
     // The services of a process stop one after another.
     this.#supervise(running, services.length * STOP_DEADLINE_MS);

@@ -11,13 +11,20 @@ const logRecordSchema = z.object({
   err: z.object({ message: z.string() }).optional(),
 });
 
-/** Forwards a process's warnings, errors and non-JSON output to stderr. */
-export function createWarningLogForwarder(name: string): (line: string) => void {
+/**
+ * Forwards a process's warnings, errors and non-JSON output to stderr.
+ * @param isExplained whether a warning only repeats what was already said, so that the log file is enough
+ */
+export function createWarningLogForwarder(
+  name: string,
+  isExplained: (warning: string) => boolean = () => false,
+): (line: string) => void {
   return (line) => {
     const record = parseJsonWithSchema(logRecordSchema, line);
     if (record === undefined) console.error(`[${name}] ${line}`);
     else if (record.level >= WARNING) {
-      console.error(`[${record.service ?? name}] ${[record.msg, record.err?.message].filter(Boolean).join(': ')}`);
+      const warning = [record.msg, record.err?.message].filter(Boolean).join(': ');
+      if (!isExplained(warning)) console.error(`[${record.service ?? name}] ${warning}`);
     }
   };
 }

@@ -50,7 +50,7 @@ test('npm start sends a pending all-clear while PostgreSQL is down, and becomes 
   await using start = await startProgram('scripts/start.js', ['--no-sim', '--exit-after', '1'], settings);
   await untilOutput(start, /database at DATABASE_URL is unreachable \(.+\)\. Starting without it[^]*POST http/);
   await eventually(() => assert.equal(events().at(-1), 'alert.cleared', outputOf(start)), START_DEADLINE_MS);
-  assert.doesNotMatch(outputOf(start), /Telltale is ready/);
+  assert.doesNotMatch(outputOf(start), /Telltale is ready|trying again/);
 
   await postgres.restart();
   await untilOutput(start, /The database is available and migrated[^]*Telltale is ready/);
