@@ -81,7 +81,8 @@ export function describeQuorum(
 function describeEarlyStart({ excursion, began_at: beganAt, follows }: AlertSummary, t: Texts): string | undefined {
   if (excursion?.measure !== 'value' || beganAt === undefined || follows !== undefined) return undefined;
   const leadMs = Date.parse(beganAt) - Date.parse(excursion.started_at);
-  return leadMs > HOUR_MS ? t.excursion.beyondBeforeRaise(formatExactDuration(leadMs / 1000)) : undefined;
+  if (leadMs <= HOUR_MS) return undefined;
+  return t.excursion.beyondBeforeRaise(formatExactDuration(leadMs / 1000).replaceAll(' ', NBSP));
 }
 
 export function describePeakReading(alert: AlertSummary, t: Texts, locale: string, nowMs?: number): string | undefined {
