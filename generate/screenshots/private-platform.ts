@@ -11,8 +11,12 @@ export interface RunningPlatform extends AsyncDisposable {
   readonly run: NonNullable<Awaited<ReturnType<typeof loadLocalRuntimeInfo>>>;
 }
 
-/** Runs `npm start` without the demo, on private stores. */
-export async function startPrivatePlatform(folder: string, guard: OrphanProcessGuard): Promise<RunningPlatform> {
+/** Runs `npm start` on private stores, by default without the demo. */
+export async function startPrivatePlatform(
+  folder: string,
+  guard: OrphanProcessGuard,
+  { hasDemo = false } = {},
+): Promise<RunningPlatform> {
   const postgres = await startPostgresServer({}, { guard });
   try {
     const settings = {
@@ -21,7 +25,7 @@ export async function startPrivatePlatform(folder: string, guard: OrphanProcessG
       TELLTALE_NOTIFIER_HEALTH_NOTICES: 'false',
       DATABASE_URL: await postgres.createDatabase(),
     };
-    const platform = await startLocalRun(folder, { args: ['--no-sim'], settings, guard });
+    const platform = await startLocalRun(folder, { args: hasDemo ? [] : ['--no-sim'], settings, guard });
     const run = await loadLocalRuntimeInfo(folder);
     if (run === undefined) throw new Error('the platform wrote no run file');
     await withRedis(run.redis_url, recordUnmonitored);

@@ -9,9 +9,10 @@ import { runProcess } from '../../runtime/process/running-process.ts';
 import { openChromium } from '../../testbed/browser/chromium.ts';
 import { says, untilLoaded, wear, ConsoleBrowser } from '../../testbed/browser/console-browser.ts';
 import { startProgram, programSpec } from '../../testbed/stack/program.ts';
-import { simulateFreezer } from './freezer.ts';
+import { captureFirstSteps, FIRST_STEPS_PICTURES } from './first-steps.ts';
 import { startPrivatePlatform, type RunningPlatform } from './private-platform.ts';
 import { registerReplayDevices } from './recorded-network.ts';
+import { simulateFreezer } from './simulated-sensors.ts';
 
 const SIMULATOR = 'firmware-sim/main.js';
 
@@ -158,6 +159,11 @@ await runMain(async () => {
       await simulateFreezer(platform);
       await inConsole(platform, (browser, page) => captureColdStore(browser, page, out));
       await copyFile(join(out, 'cold-store-light.png'), join(images, 'cold-store.png'));
+    }
+    if (isWanted('first-steps')) {
+      await using platform = await startPrivatePlatform(join(folder, 'first-steps'), guard, { hasDemo: true });
+      await inConsole(platform, (browser, page) => captureFirstSteps(platform, browser, page, out));
+      for (const name of FIRST_STEPS_PICTURES) await copyFile(join(out, `${name}.png`), join(images, `${name}.png`));
     }
     return 0;
   } finally {
