@@ -1,5 +1,5 @@
-import { mkdir, mkdtemp, rm, symlink } from 'node:fs/promises';
-import { join, resolve } from 'node:path';
+import { mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { join } from 'node:path';
 import { SERVICE_PORTS } from '../../contracts/services.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
 import { startOrphanProcessGuard } from '../../runtime/process/guard.ts';
@@ -10,9 +10,6 @@ import { CommandFailure } from '../../runtime/process/failure.ts';
 const READY_DEADLINE_MS = 180_000;
 const LISTENING_DEADLINE_MS = 60_000;
 const START = 'npm start';
-/** The warning of `rules apply` depends on which metrics the demo has stored. */
-const UNTIL_DEMO_STORED =
-  'until npx --no-install telltale devices show demo-51-fridge | grep ^temperature; do sleep 1; done';
 const SHOWN_OF_START = /^(\$ .*|Telltale is ready\.| {2}(telemetry|alerts) .*)$/;
 
 const DEFAULT_PORTS = {
@@ -36,7 +33,6 @@ export async function generateFirstAlertPage(
   const folder = await mkdtemp(join(process.cwd(), '.telltale', 'transcript-'));
   const workFolder = join(folder, 'desk');
   await mkdir(workFolder);
-  await symlink(resolve('examples'), join(workFolder, 'examples'));
   await using guard = startOrphanProcessGuard();
   try {
     const { environment, ports } = await choosePorts(join(folder, 'platform'));
@@ -46,8 +42,6 @@ export async function generateFirstAlertPage(
     await platform.until(/^Ctrl-C stops everything\.$/m, READY_DEADLINE_MS);
     await using listener = await open('the second terminal', listen, workFolder);
     await listener.until(/^listening to /m, LISTENING_DEADLINE_MS);
-    await using probe = await open('the demo check', [UNTIL_DEMO_STORED], workFolder);
-    await probe.until(/^temperature/m, LISTENING_DEADLINE_MS);
     await using actor = await open('the third terminal', act, workFolder);
     await actor.ended();
     await listener.until(/ raised /, LISTENING_DEADLINE_MS);
@@ -75,7 +69,7 @@ async function choosePorts(
 function formatPage(platform: string, listener: string, actor: string): string {
   return `# Your first alert
 
-What the commands of the [README](../README.md#your-own-device) print. \`npm run docs:transcript\` runs them on a private platform and
+This page shows what the commands of the [README](../README.md#your-own-device) print. \`npm run docs:transcript\` runs them on a private platform and
 writes this page. Your keys, times and ids differ.
 
 The platform runs in the first terminal, with its demo:
@@ -88,7 +82,7 @@ The second terminal shows alerts as they happen. Ctrl-C ends it:
 \`\`\`text
 ${listener}\`\`\`
 
-The third terminal acts as the device. The warning is expected, because the rule is applied before the device's first reading:
+The third terminal acts as the device. The warning is expected, because the limit is set before the first reading:
 
 \`\`\`text
 ${actor}\`\`\`

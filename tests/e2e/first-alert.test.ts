@@ -8,6 +8,6 @@ test('whoever follows the README alone has a device whose reading raises an aler
   // The same commands work on the embedded database, which takes ten seconds of a processor more: see installed.test.ts.
   await using database = await createTestDatabase();
   const page = await generateFirstAlertPage(readFileSync('README.md', 'utf8'), { DATABASE_URL: database.url });
-  assert.match(page, /raised {2}Minor \(Actual\) {2}Too warm: too-warm at my-sensor {2}temperature 45, limit 30/);
+  assert.match(page, /raised {2}Severe \(Actual\) {2}Temperature too high: .* {2}temperature 45 Cel, limit 30 Cel/);
   assert.equal(page, readFileSync('docs/first-alert.md', 'utf8'), '"npm run docs:transcript" writes it');
 });
