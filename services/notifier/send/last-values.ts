@@ -1,5 +1,5 @@
 import { withOffsets } from '../../../control/fleet/calibrations/list-calibrations.ts';
-import { listConfiguredSeries } from '../../../control/fleet/metrics/metric-settings.ts';
+import { isUnlisted, listConfiguredSeries } from '../../../control/fleet/metrics/metric-settings.ts';
 import { HOUR_US } from '../../../core/time/units.ts';
 import { readLatestReadings } from '../../../platform/postgres/readings/read-series.ts';
 import type { Queryable } from '../../../platform/postgres/readings/series-query.ts';
@@ -18,9 +18,10 @@ export async function loadLastValues(database: Queryable, device: string, offlin
     .sort((a, b) => Number(b.unit === 'Cel') - Number(a.unit === 'Cel'));
   const series = await withOffsets(database, told);
   const newest = await readLatestReadings(database, series, { fromUs: offlineUs - HOUR_US });
-  const values = series.flatMap(({ name: metric, unit }, index) => {
-    const value = newest[index]?.value;
-    return typeof value === 'number' ? [{ metric, unit, value }] : [];
+  const values = series.flatMap((each, index) => {
+    const reading = newest[index];
+    if (typeof reading?.value !== 'number' || isUnlisted(each, reading.timeUs)) return [];
+    return [{ metric: each.name, unit: each.unit, value: reading.value }];
   });
   return values.slice(0, MAX_VALUES);
 }

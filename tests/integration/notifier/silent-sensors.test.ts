@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { changeMetric } from '../../../control/fleet/metrics/change-metric.ts';
 import { listDeliveries } from '../../../control/notifications/deliveries/deliveries.ts';
 import { ReadingsStore } from '../../../services/worker/persist/readings-store.ts';
 import { rowPack } from '../../../testbed/readings/waveforms.ts';
@@ -75,8 +76,13 @@ test('a silence email names an offline gateway and each further probe, and its d
   const sinceUs = Date.now() * 1000 - 45e6;
   const stopped = { silent_metrics: [{ metric: 'top', since_us: sinceUs }], still_reporting: true };
   assert.match(await found('raised', stopped), /door: no top readings.+still sends its other values/s);
+  const typo = rowPack({ device: 'door', timesUs: [sinceUs - 60e6], metrics: { humdity: () => 41 } });
   const pack = rowPack({ device: 'door', timesUs: [sinceUs], metrics: { humidity: () => 82, top: () => 4.5 } });
-  await new ReadingsStore(database, 1).store([{ ...pack, units: ['%RH', 'Cel'] }]);
+  await new ReadingsStore(database, 1).store([
+    { ...typo, units: ['%RH'] },
+    { ...pack, units: ['%RH', 'Cel'] },
+  ]);
+  valueOf(await changeMetric({ database }, ADMIN, 'door', 'humdity', { merged_into: 'humidity' }));
   const offline = await found('updated', { offline_since_us: sinceUs });
   assert.match(offline, /door: offline since.*It last reported top 4\.5 °C, humidity 82 %\./s);
 });
