@@ -85,10 +85,17 @@ export function describeThreshold(scene: Scene): Description | undefined {
       sentences: [...sentences, hasPeak ? shared.extremeSoFar(format(peak), side === 'below') : undefined],
     };
   }
-  const last = facts.end.isCleared && strongest !== null ? format(inUnit(strongest)) : undefined;
+  const lastValue = facts.end.isCleared && strongest !== null ? inUnit(strongest) : undefined;
+  const last = lastValue === undefined ? undefined : format(lastValue);
+  // Only a wider limit lets a value recover on the wrong side of the limit that raised the alert.
+  const isLimitWidened = lastValue !== undefined && isBackToNormal(scene) && isBeyond(side, lastValue, limit);
   const recovery = withMetricName(last === undefined ? texts.backToNormal : texts.backTo(last), scene);
   return {
     statement: dateIfOld(recovery, Date.parse(alert.ended_at ?? ''), scene),
-    sentences: [...sentences, last === undefined || isBackToNormal(scene) ? undefined : shared.latest(last)],
+    sentences: [
+      ...sentences,
+      isLimitWidened ? texts.limitChanged : undefined,
+      last === undefined || isBackToNormal(scene) ? undefined : shared.latest(last),
+    ],
   };
 }

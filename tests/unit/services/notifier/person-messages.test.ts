@@ -76,6 +76,15 @@ test('a value has the name and the unit of the console, unless its unit says wha
   assert.equal(await titleOf('air', -2, { labels: { air: 'Top shelf' } }), 'Mains meter: Top shelf -2 °C');
 });
 
+test('an all-clear explains a value that is still beyond the limit that raised the alert', async () => {
+  const widened = { ...rule, version: 2, limit: 200, clear_limit: 203 };
+  const recovery = reading(206, { limit: 200, more: { rule_version: 2 } });
+  const over = track(LOW, { ...recovery, kind: 'cleared', end_reason: 'recovered' });
+  const [title, course] = await phone(over, { rule: widened, reason: 'resolved' });
+  assert.equal(title, 'Mains meter: back to 206 V');
+  assert.match(course ?? '', /It fell below 207 V at T\. That limit was changed during the alert\.$/);
+});
+
 test('every other kind of rule says what happened, and how it ended', async () => {
   const rate = { ...COMMON, kind: 'rate', when: 'below', over_s: 60, limit: -0.1, clear_limit: 0 };
   const score = { measure: 'z_score', long_s: 9, noise_floor: 1, limit: 4, clear_limit: 2 };
