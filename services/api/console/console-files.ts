@@ -104,6 +104,9 @@ async function addConsoleRoutes(
     return await (tiles.has(tile) ? reply.sendFile(join(TILES_DIRECTORY, tile)) : reply.callNotFound());
   });
   for (const path of IMPLICIT_ICONS) server.get(path, page, async (_request, reply) => await reply.status(204).send());
+  for (const path of ['/manual', '/manual/']) {
+    server.get(path, page, async (_request, reply) => await reply.redirect('/manual/index.html'));
+  }
   const paths = SECTIONS.flatMap((section) => [`/${section}`, `/${section}/*`]);
   for (const path of ['/', ...paths]) {
     server.get(path, page, async (_request, reply) => {

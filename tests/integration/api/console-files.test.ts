@@ -19,6 +19,9 @@ test('each file of the console is where its pages look for it, and no other file
   assert.match(String(forEver), /immutable/);
   const [tile, , , noCache] = await get('/map/0/0/0.pbf');
   assert.deepEqual([tile, noCache], [200, 'no-cache']);
+  for (const path of ['/manual', '/manual/']) {
+    assert.equal((await fetch(`${api.url}${path}`)).url, `${api.url}/manual/index.html`);
+  }
   for (const path of ['/map/0/0/1.pbf', '/map/0/0/..%2F..%2F..%2Findex.pbf', '/assets/none.js']) {
     const [status, problem] = await get(path);
     assert.equal(status, 404, path);
