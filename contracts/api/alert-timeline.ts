@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { capStatusSchema, severitySchema } from '../../core/alerts/alert.ts';
+import { capStatusSchema, endReasonSchema, severitySchema } from '../../core/alerts/alert.ts';
 import { alertSchema, alertsQuerySchema, alertStateSchema } from './alerts.ts';
 import { namedRefSchema, timestampSchema } from './common.ts';
 
@@ -24,6 +24,8 @@ const timelineIncidentSchema = alertSchema.pick({ excursion: true, formula: true
   id: z.string(),
   headline: z.string(),
   state: alertStateSchema,
+  /** Why it was cancelled. Only in a device's lane. */
+  end_reason: endReasonSchema.optional(),
   /** The highest severity of its alerts. */
   severity: severitySchema,
   status: capStatusSchema,

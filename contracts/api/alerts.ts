@@ -175,6 +175,7 @@ export const alertSchema = z.object({
       /** Username of the operator who acknowledged the alert, `token:<id>`, or the name of an ntfy channel. */
       by: z.string(),
       ...tokenNameField,
+      /** The alert's `raised_at` if it kept the acknowledgement at a handover, except with `group=incident`. */
       at: timestampSchema,
       /** When the acknowledgement expires; null if it lasts until the alert ends. */
       until: timestampSchema.nullable(),

@@ -6,8 +6,8 @@ import type { ReadingSkipReason } from '../sensor-health/skipped-readings.ts';
 export interface RuleStates {
   /** By rule: the devices whose alert was cancelled while its condition still holds. */
   readonly suppressed: ReadonlyMap<string, ReadonlySet<string>>;
-  /** Whether an absence rule has had a reading to count from. Read only for offline devices. */
-  hasAbsenceTimer(rule: string, device: string): boolean;
+  /** Whether an absence rule times the device's silence, or a worker is about to start that timer. */
+  countsSilence(rule: string, device: string): boolean;
 }
 
 /** An outcome with an unknown input or result, or `old-worker` if the device's worker cannot evaluate formulas. */

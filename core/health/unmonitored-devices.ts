@@ -96,10 +96,7 @@ export function checkRuleStates(
   if (rules === undefined) return [];
   const cancelled = rules.suppressed.get(rule.id);
   const suppressed = cancelled === undefined ? [] : devices.filter(({ id }) => cancelled.has(id));
-  const silent =
-    rule.kind === 'absence'
-      ? devices.filter(({ id }) => states.connection(id) === 'offline' && !rules.hasAbsenceTimer(rule.id, id))
-      : [];
+  const silent = rule.kind === 'absence' ? devices.filter(({ id }) => !rules.countsSilence(rule.id, id)) : [];
   return [...warnOfDevices('alert-suppressed', suppressed), ...warnOfDevices('already-silent', silent)];
 }
 

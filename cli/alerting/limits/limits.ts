@@ -33,8 +33,6 @@ interface SetOptions
   readonly overrideRules?: true;
 }
 
-const valueName = ({ metric }: Pick<Limit, 'metric'>): string => metric ?? '--offline';
-
 function parseNumber(option: string, text: string | undefined): number | undefined {
   if (text === undefined) return undefined;
   if (DECIMAL_NUMBER.test(text)) return Number(text);
@@ -114,7 +112,7 @@ export async function listLimits(options: TargetOptions): Promise<void> {
   const { site, device } = options;
   const limits = await withCommandStores((stores) => loadLimits(stores, { site, device }));
   const rows = limits.map((limit) => [
-    valueName(limit),
+    limit.metric ?? OFFLINE_SWITCH,
     describeTarget(limit),
     limit.enabled ? describeCondition(limit) : 'never (disabled)',
     limit.exempt ? '' : limit.severity,

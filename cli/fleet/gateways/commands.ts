@@ -11,7 +11,7 @@ export function addGatewayAdminCommands(program: Command): void {
   );
   addCommand(gateways, {
     usage: 'show <gateway>',
-    description: 'show the sensors that a gateway hears, and the last message of each topic',
+    description: 'show the sensors that a gateway receives messages from, and the last message of each topic',
     examples: ['gateways show town-hall'],
   }).action(async (id: string, options: OutputOptions) =>
     (await import('./show-gateways.ts')).runShowGateway(id, options),
@@ -23,7 +23,8 @@ export function addGatewayAdminCommands(program: Command): void {
   }).action(async (id: string, options: OutputOptions) => (await changes()).runAddGateway(id, options));
   addCommand(gateways, {
     usage: 'adopt <gateway> <sensor>',
-    description: 'register a sensor that the gateway hears as a device, or change its model or field mapping',
+    description:
+      'register as a device a sensor that the gateway receives messages from, or change its model or field mapping',
     examples: [
       'gateways adopt town-hall ds18b20-0316a2791cff --name "Vaccine fridge"',
       'gateways adopt town-hall esp32-9c04 --site Garden --field temp=temp:degF',

@@ -36,8 +36,10 @@ export async function importZones(file: string, options: ImportOptions): Promise
 const MAX_NAMED = 10;
 
 export async function deleteZone(id: string, options: OutputOptions): Promise<void> {
+  const zones = await withCommandStores((stores) => list(stores, localOperator()));
+  const isSite = zones.some((each) => each.zone === id && each.is_site);
   const { zone } = await applyRegistryChange((stores) => remove(stores, localOperator(), id));
-  printConfirmation(options, { zone, deleted: true }, `the zone ${zone} is deleted`);
+  printConfirmation(options, { zone, deleted: true }, `the ${isSite ? 'site' : 'zone'} ${zone} is deleted`);
 }
 
 export async function listZones(options: OutputOptions): Promise<void> {

@@ -21,6 +21,23 @@ interface RollbackBlocker extends RollbackCheck {
 /** The previous release reads such a limit as an ordinary rule for that device, whose alerts are exercises. */
 const IS_HARMLESS_LIMIT = `(${IS_DEMO_DEVICE_LIMIT_SQL} AND NOT ${IS_OFFLINE_SWITCH_SQL} AND NOT definition ? 'exempt')`;
 
+const IS_EXEMPTION = `definition @> '{"exempt": true}'`;
+
+const MAX_NAMED_ALERTS = 10;
+
+/** Names the devices that have an active alert of the rule `newest`. Empty if there are none. */
+const ACTIVE_ALERTS = `coalesce((
+  SELECT ' (active alerts: ' || array_to_string((array_agg(subject ORDER BY subject))[:${MAX_NAMED_ALERTS}], ', ')
+    || CASE WHEN count(*) > ${MAX_NAMED_ALERTS} THEN ' and ' || count(*) - ${MAX_NAMED_ALERTS} || ' more' ELSE '' END || ')'
+  FROM alerts WHERE rule_id = newest.id AND state = 'active' HAVING count(*) > 0), '')`;
+
+/** Selects the limits and offline switches that block a rollback and meet the condition. Both arguments are SQL. */
+const blockingLimitsSql = (name: string, condition: string): string => `
+  SELECT ${name} || ${ACTIVE_ALERTS} AS object
+  FROM (SELECT DISTINCT ON (id) id, enabled, definition FROM rules ORDER BY id, version DESC) newest
+  WHERE (definition ? 'limit_for' OR ${IS_OFFLINE_SWITCH_SQL}) AND ${condition}
+    AND NOT ${IS_HARMLESS_LIMIT} AND id NOT IN (${IDLE_OFFLINE_SWITCH_SQL}) ORDER BY id`;
+
 /** These prevent a rollback. See "Change stored data" in CONTRIBUTING.md. */
 export const ROLLBACK_BLOCKERS: readonly RollbackBlocker[] = [
   {
@@ -34,10 +51,29 @@ export const ROLLBACK_BLOCKERS: readonly RollbackBlocker[] = [
     remedy: 'write mod(x, y) in its formula as (x % y + y) % y, or delete the rule',
   },
   {
-    sql: `SELECT 'limit ' || id AS object FROM (SELECT DISTINCT ON (id) id, definition FROM rules ORDER BY id, version DESC) newest
-          WHERE (definition ? 'limit_for' OR ${IS_OFFLINE_SWITCH_SQL})
-            AND NOT ${IS_HARMLESS_LIMIT} AND id NOT IN (${IDLE_OFFLINE_SWITCH_SQL}) ORDER BY id`,
-    remedy: 'add an ordinary rule that watches its devices, then delete it with "telltale rules delete"',
+    sql: blockingLimitsSql(`'limit ' || id`, `enabled AND NOT ${IS_OFFLINE_SWITCH_SQL} AND NOT ${IS_EXEMPTION}`),
+    remedy:
+      'make it an ordinary rule, and keep its id, so that its alerts and acknowledgements stay: remove "limit_for" and "overrides" from its JSON, select its devices without a site, and run "telltale rules apply". Deleting it would end its alerts',
+  },
+  {
+    sql: blockingLimitsSql(
+      `'rule ' || id || ', an offline switch'`,
+      `enabled AND ${IS_OFFLINE_SWITCH_SQL} AND NOT ${IS_EXEMPTION}`,
+    ),
+    remedy:
+      'add an absence rule that names the metrics of its devices, wait for its "absent_s" to pass, and only then delete the switch with "telltale rules delete". Its alerts end, and those of the new rule need their own acknowledgement',
+  },
+  {
+    sql: blockingLimitsSql(`'limit ' || id || ', an exemption'`, `enabled AND ${IS_EXEMPTION}`),
+    remedy:
+      'leave its devices out of the rules that replace the other limits, then delete it with "telltale rules delete"',
+  },
+  {
+    sql: blockingLimitsSql(
+      `'rule ' || id || ', a disabled ' || CASE WHEN ${IS_OFFLINE_SWITCH_SQL} THEN 'offline switch' ELSE 'limit' END`,
+      'NOT enabled',
+    ),
+    remedy: 'delete it with "telltale rules delete"',
   },
   {
     migration: '0085_reading_voids',

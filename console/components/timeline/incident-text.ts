@@ -2,6 +2,7 @@ import type { TimelineIncident, TimelineLane } from '../../../contracts/api/aler
 import { formatNumber } from '../../format/measures.ts';
 import { formatExactDuration } from '../../format/times.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
+import { timelineTexts } from '../../i18n/timeline.ts';
 import { describeFormulaPeak, formatExcursionValue } from '../excursion-text.ts';
 import type { Level } from './scale.ts';
 
@@ -21,6 +22,13 @@ export function incidentValueOf({ excursion, formula, magnitude }: TimelineIncid
   if (magnitude !== undefined) return `M${formatNumber(magnitude, locale, 1)}`;
   if (formula !== undefined) return describeFormulaPeak(formula, texts.value, locale)?.value;
   return excursion?.peak ? formatExcursionValue(excursion, excursion.peak.value, texts.value, locale) : undefined;
+}
+
+/** `cancelled`, or why it ended without a recovery, such as `moved to another rule`. */
+export function incidentEndOf({ state, end_reason: reason }: TimelineIncident): string | undefined {
+  if (state !== 'cancelled') return undefined;
+  if (reason === undefined || reason === 'false_alarm') return timelineTexts.value.cancelled;
+  return texts.value.endReasons[reason].toLowerCase();
 }
 
 /** `1 h 4 min`. Seconds matter only in the first minute. */

@@ -7,6 +7,7 @@ import { Icon, severityIcon } from '../../components/icon.tsx';
 import { useElementWidth } from '../../components/plot.tsx';
 import {
   formatRoughDuration,
+  incidentEndOf,
   incidentTitleOf,
   incidentValueOf,
   levelOf,
@@ -87,7 +88,7 @@ function Sentence({ lane, incident, nowMs, more }: SentenceProps) {
     isDevice && title,
     incidentValueOf(incident),
     t.recap.when(formatPast(fromMs, nowMs), formatRoughDuration((toMs - fromMs) / 1000)),
-    incident.state === 'cancelled' && t.cancelled,
+    incidentEndOf(incident),
   ];
   const concerns = [incident.escalated && t.recap.escalated, incident.unacknowledged && t.recap.unacknowledged].filter(
     Boolean,

@@ -39,20 +39,28 @@ export const gatewaysApi = {
     'Add a gateway, or replace the token of a pending one; the response has its one-time token',
     { body: newGatewaySchema, reply: addedGatewaySchema, status: 201, secret: true },
   ),
-  get: operator('GET /v1/gateways/:id', 'Get a gateway with the sensors it hears and the last message of each topic', {
-    params,
-    reply: gatewayDetailsSchema,
-  }),
+  get: operator(
+    'GET /v1/gateways/:id',
+    'Get a gateway with the sensors that it receives messages from, and the last message of each topic',
+    {
+      params,
+      reply: gatewayDetailsSchema,
+    },
+  ),
   revoke: operator('DELETE /v1/gateways/:id', 'Revoke a gateway and the keys of all its devices', changed),
   adopt: operator(
     'POST /v1/gateways/:id/adoptions',
     'Adopt a sensor as a device, or change its model or field mapping',
     { params, body: adoptSensorSchema, reply: adoptionResultSchema },
   ),
-  listNewSensors: operator('GET /v1/new-sensors', 'List the sensors that gateways hear and nobody has adopted', {
-    query: newSensorsQuerySchema,
-    reply: newSensorsSchema,
-  }),
+  listNewSensors: operator(
+    'GET /v1/new-sensors',
+    'List the sensors that gateways receive messages from, and that nobody has adopted',
+    {
+      query: newSensorsQuerySchema,
+      reply: newSensorsSchema,
+    },
+  ),
   ignore: operator('POST /v1/gateways/:id/ignored-sensors', 'Ignore new sensors, or let them wait again', {
     params,
     body: ignoreSensorsSchema,

@@ -140,6 +140,11 @@ const coordinate = (axis: 'ST_X' | 'ST_Y'): string =>
 /** Earlier releases store a quorum's origin time as its end. */
 const ENDED_AT = `CASE WHEN a.ended_at IS NOT NULL AND coalesce(a.rule_kind, r.kind) = 'quorum' THEN a.updated_at ELSE a.ended_at END`;
 
+/** SQL expression for the `ending` of the alert `a`, which must have ended. */
+export const ENDING_SQL = `(
+  SELECT json_build_object('actor', t.actor, 'note', t.note, 'evidence', t.evidence - '{shaking,warning_history,readings}'::text[])
+  FROM alert_transitions t WHERE t.alert_id = a.id AND t.version = a.version)`;
+
 /** Selects `StoredAlert` rows. $1 is the actor's zones; other zones are omitted. */
 export const SELECT_ALERT_SQL = `
   SELECT a.id, a.version, a.state, a.severity, a.status, a.headline, a.rule_id, a.subject, a.past,
@@ -160,9 +165,7 @@ export const SELECT_ALERT_SQL = `
     a.incident_id, a.end_reason,
     coalesce(a.follows::text, first.evidence->'continues'->>'alert', CASE WHEN first.evidence ? 'replaces' THEN
       ${takenOverAlertSql('a.subject', `first.evidence->>'replaces'`, 'a.raised_at')}::text END) AS follows,
-    CASE WHEN a.state <> 'active' THEN
-      (SELECT json_build_object('actor', t.actor, 'note', t.note, 'evidence', t.evidence - '{shaking,warning_history,readings}'::text[])
-       FROM alert_transitions t WHERE t.alert_id = a.id AND t.version = a.version) END AS ending,
+    CASE WHEN a.state <> 'active' THEN ${ENDING_SQL} END AS ending,
     CASE WHEN a.state = 'cancelled' THEN
       (SELECT n.id FROM alert_transitions t JOIN alerts n ON n.subject = a.subject AND n.rule_id = t.evidence->>'replaced_by'
        WHERE t.alert_id = a.id AND t.version = a.version AND NOT n.past

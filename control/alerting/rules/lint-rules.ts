@@ -59,7 +59,7 @@ async function findLimitsBeside(database: Pool, rule: Rule, actorZones: ZoneScop
   );
   return rows.map(
     ({ metric }) =>
-      `${metric} has limits, and this rule applies in addition, also to exempt devices. To replace a limit, select the value on a device's page, or use "telltale limits set"`,
+      `${metric} has limits, and this rule applies in addition, also to exempt devices. If you meant to change a limit instead, select the value on a device's page, or use "telltale limits set"`,
   );
 }
 

@@ -34,6 +34,7 @@ export function toApiIncident(incident: FoundIncident, loaded: ReadonlyMap<strin
     status,
     started_at: toIsoTimestamp(incident.startedMs),
     ended_at: toIsoTimestampOrNull(incident.endedMs),
+    ...(incident.endReason !== null && { end_reason: incident.endReason }),
     ...(incident.isUnacknowledged && { unacknowledged: true }),
     ...(incident.isEscalated && { escalated: true }),
     ...detailsOf(incident.alerts.flatMap((alert) => loaded.get(alert) ?? [])),

@@ -1,7 +1,7 @@
 /** Finds the incidents of a period. It reads little of each alert, since there can be thousands. */
 import type { Pool } from 'pg';
 import type { TimelineIncident, TimelineLane } from '../../../contracts/api/alert-timeline.ts';
-import { severitySchema, type CapStatus, type Severity } from '../../../core/alerts/alert.ts';
+import { severitySchema, type CapStatus, type EndReason, type Severity } from '../../../core/alerts/alert.ts';
 import { groupBy } from '../../../core/group-by.ts';
 import { DAY_MS } from '../../../core/time/units.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
@@ -11,9 +11,12 @@ import {
   alertInZoneSql,
   alertLastsUntilSql,
   alertVisibleSql,
+  ENDING_SQL,
   IS_ACKNOWLEDGED_SQL,
   IS_ANSWER_SQL,
+  storedEndReasonOf,
   unixMsSql,
+  type StoredAlert,
 } from '../alerts/stored-alert.ts';
 import { OUTSIDE_ALERT_AFFECTS_ZONES_SQL } from '../alerts/warned-alert.ts';
 import { toIsoTimestampOrNull } from '../alerts/wire.ts';
@@ -35,11 +38,16 @@ export interface FoundIncident extends Pick<TimelineIncident, 'id' | 'headline' 
   readonly alerts: readonly string[];
   readonly startedMs: number;
   readonly endedMs: number | null;
+  /** Null unless it is a device's, and was cancelled. */
+  readonly endReason: EndReason | null;
   readonly isUnacknowledged: boolean;
   readonly isEscalated: boolean;
 }
 
-interface AlertRow extends Pick<TimelineIncident, 'id' | 'headline' | 'state' | 'severity' | 'status'> {
+interface AlertRow
+  extends
+    Pick<TimelineIncident, 'id' | 'headline' | 'state' | 'severity' | 'status'>,
+    Pick<StoredAlert, 'rule_kind' | 'end_reason' | 'ending'> {
   readonly incident: string;
   readonly rule_id: string;
   readonly device: string | null;
@@ -88,6 +96,8 @@ const SELECT_ALERTS = `
   SELECT CASE WHEN ${IS_OWN} THEN found.id ELSE a.id END AS incident,
     a.id, a.headline, a.state, a.severity, a.status, a.rule_id, d.id AS device, d.name, d.site,
     ${unixMsSql('d.created_at')} AS added_ms, ${STARTED_MS} AS started_ms, ${ENDED_MS} AS ended_ms,
+    coalesce(a.rule_kind, 'unknown') AS rule_kind, a.end_reason,
+    CASE WHEN a.state = 'cancelled' AND a.end_reason IS NULL THEN ${ENDING_SQL} END AS ending,
     ${IS_OWN} AS is_own, ${IS_ACKNOWLEDGED} AS is_acknowledged, ${IS_OWN} AND ${IS_ESCALATED} AS is_escalated
   FROM found JOIN alerts a ON ${inIncidentSql('found.id')}
   LEFT JOIN devices d ON d.id = a.subject AND a.rule_kind IS DISTINCT FROM 'quorum' AND ${deviceVisibleSql('$1')}
@@ -132,6 +142,7 @@ function toIncident(alerts: readonly AlertRow[]): FoundIncident | [] {
     alerts: alerts.map(({ id }) => id),
     startedMs,
     endedMs: endedMs === null ? null : Math.max(startedMs, endedMs),
+    endReason: state === 'cancelled' && device !== null ? storedEndReasonOf(newest) : null,
     isUnacknowledged: newest.is_own && answered?.is_acknowledged !== true,
     isEscalated: alerts.some((alert) => alert.is_escalated),
   };

@@ -40,7 +40,7 @@ export async function deleteZone(
     if (rules.length > 0) {
       return errorOutcome(
         'zone-in-use',
-        `rules use the zone ${id}: change ${rules.map((rule) => rule.id).join(', ')} first`,
+        `rules use the ${isSite ? 'site' : 'zone'} ${id}: change ${rules.map((rule) => rule.id).join(', ')} first`,
       );
     }
     const users = isSite ? await listSiteUsers(client, id) : [];

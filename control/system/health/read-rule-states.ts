@@ -12,7 +12,7 @@ const MAX_STATES = 2000;
 
 const keyOf = (rule: string, device: string): string => `${rule}|${device}`;
 
-/** Reads, from the workers' checkpoints, the states of cancelled alerts and of absence rules for offline devices. */
+/** Reads, from the workers' checkpoints, the states of cancelled alerts and of absence rules for devices without a last contact. */
 export async function readRuleStates(
   redis: Redis,
   alerts: AlertLog,
@@ -22,18 +22,17 @@ export async function readRuleStates(
   const rules = model.alerting.filter((rule) => rule.kind !== 'quorum');
   const ids = new Set(rules.map(({ id }) => id));
   const cancelled = [...(await alerts.readStatuses()).cancelled].filter((key) => ids.has(parseRuleStateKey(key).rule));
-  const offline = rules
+  // A worker starts the timer of every device whose last contact it knows, though its checkpoint shows that only later.
+  const hasContact = (device: string): boolean => devices.lastSeenMs(device) !== undefined;
+  const unseen = rules
     .filter(({ kind }) => kind === 'absence')
     .flatMap((rule) =>
       model
         .eligibleDevicesOf(rule)
-        .filter(({ id }) => devices.connection(id) === 'offline')
+        .filter(({ id }) => !hasContact(id))
         .map(({ id }) => keyOf(rule.id, id)),
     );
-  const states = await readCheckpointStates(redis, [
-    ...cancelled.slice(0, MAX_STATES),
-    ...offline.slice(0, MAX_STATES),
-  ]);
+  const states = await readCheckpointStates(redis, [...cancelled.slice(0, MAX_STATES), ...unseen.slice(0, MAX_STATES)]);
   const suppressed = new Map<string, Set<string>>();
   for (const key of cancelled) {
     const state = states.get(key);
@@ -41,10 +40,11 @@ export async function readRuleStates(
     const { rule, device } = parseRuleStateKey(key);
     suppressed.set(rule, (suppressed.get(rule) ?? new Set<string>()).add(device));
   }
-  const unread = new Set(offline.slice(MAX_STATES));
+  const unread = new Set(unseen.slice(MAX_STATES));
   return {
     suppressed,
-    hasAbsenceTimer: (rule, device) => {
+    countsSilence: (rule, device) => {
+      if (hasContact(device)) return true;
       const state = states.get(keyOf(rule, device));
       return (state?.kind === 'absence' && state.heardUs !== undefined) || unread.has(keyOf(rule, device));
     },

@@ -63,16 +63,20 @@ test('coverage does not count on a station with a stuck sensor', async () => {
   );
 });
 
-test('an absence rule names offline devices only until a worker has started their timers', async (t) => {
+test('an absence rule names an offline device only if its last contact is unknown, and no timer runs', async (t) => {
   const silence = { kind: 'absence', id: 'silence', version: 1, severity: 'Severe', headline: 'Silent', absent_s: 60 };
   await new Registry(stores.database).applyRules([ruleSchema.parse({ ...silence, scope: { metrics: ['x'] } })]);
   assert.deepEqual(await titlesOf('already-silent'), [], 'both are still online');
   t.mock.timers.enable({ apis: ['Date'], now: Date.now() + 2 * 3_600_000 });
-  assert.deepEqual((await titlesOf('already-silent')).length, 1);
+  assert.deepEqual(await titlesOf('already-silent'), [], 'a worker is about to start their timers');
   t.mock.timers.reset();
+  const loseContact = () => stores.redis.hdel(redisKeys.contacts(shardOf('north-1', SHARD_COUNT)), 'north-1');
+  await loseContact();
+  assert.deepEqual(await titlesOf('already-silent'), ['rule "Silent" raises no alert for north-1']);
   await send('north-1', 1);
-  t.mock.timers.enable({ apis: ['Date'], now: Date.now() + 2 * 3_600_000 });
+  await loseContact();
   assert.deepEqual(await titlesOf('already-silent'), []);
+  await send('north-1', 1);
 });
 
 test('a revoked signing key or API key is a finding at once', async () => {

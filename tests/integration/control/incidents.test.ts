@@ -206,6 +206,11 @@ test('an alert of an earlier release is an incident of its own, and its reason i
     items.toReversed().map((each) => [each.end_reason, each.incident === each.id]),
     endings.map(([, , reason]) => [reason, true]),
   );
+  const { lanes } = await timelineOf({ from: isoOf(-1) });
+  assert.deepEqual(
+    lanes.find(({ id }) => id === device)?.incidents.map((each) => each.end_reason),
+    [undefined, ...endings.slice(1).map(([, , reason]) => reason)],
+  );
 });
 
 test('the table of alerts history has one row for an incident, with its start and site', async () => {

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
+import { planRollback } from '../../../cli/system/migrations/plan-rollback.ts';
 import { limitInputSchema } from '../../../contracts/api/limits.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { AlertStore } from '../../../control/alerting/alerts/alert-store.ts';
 import { listLimits } from '../../../control/alerting/limits/list-limits.ts';
 import { setLimit } from '../../../control/alerting/limits/set-limit.ts';
 import { loadActiveRules } from '../../../control/alerting/rules/active-rules.ts';
@@ -15,6 +17,7 @@ import { loadRuleTargets } from '../../../control/fleet/devices/metric-watch.ts'
 import { loadLimitHistory } from '../../../control/fleet/records/limit-history.ts';
 import { saveSite } from '../../../control/fleet/zones/save-site.ts';
 import { parseInput } from '../../../control/outcome.ts';
+import { ruleSchema } from '../../../core/detection/rules/rule.ts';
 import { metricName, numberReading } from '../../../testbed/readings/packs.ts';
 import { ADMIN, actorWith, refusalOf, resultOf, valueOf } from '../../../testbed/registry/control.ts';
 import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
@@ -196,7 +199,48 @@ test('the commands set, list and remove limits, warn of a route that misses one,
   );
   assert.match(saved, /route “Damp” .* add the rule limit-humidity-barn/);
   assert.match(await telltale('limits list --device north-1'), /humidity +site barn +below -5 or above 90 %RH for 20s/);
+  await set({ offline: true });
+  assert.match(await telltale('limits list'), /^offline switch +all devices/m);
+  assert.match(await telltale('zones delete barn'), /rules use the site barn: change limit-humidity-barn first/);
+  assert.match(await telltale('zones delete cellar'), /the site cellar is deleted/);
   assert.match(await telltale('limits set humidity --above 70%'), /--above must be a number/);
   assert.match(await telltale('migrate --to 0.6.0 --dry-run'), /limit limit-humidity-barn/);
   assert.match(await telltale('limits unset humidity --site barn'), /that of all devices applies again: above 70 %RH/);
+});
+
+test('a rollback names the active alerts of a limit, and its remedy keeps them', async () => {
+  await using stores = await openWorkerStores();
+  const { region, set } = await openSites(stores);
+  await region.send(humid('north-1', 50));
+  const { rule: id } = await set({ metric: 'humidity', site: 'barn', above: 70 });
+  const exemption = await set({ metric: 'humidity', site: 'cellar', exempt: true });
+  const offline = await set({ offline: true });
+  await region.project();
+  await region.send(humid('north-1', 80));
+  const raises = (await readTransitions(stores.redis)).map(({ transition }) => ({ cursor: '1-0', transition }));
+  await new AlertStore(stores.database).store(raises);
+  const blockers = async () =>
+    (await planRollback(stores.database)).blockers.map(({ object, remedy }) => `${object}: ${remedy}`).join('\n');
+  const listed = await blockers();
+  assert.match(listed, /^limit limit-humidity-barn \(active alerts: north-1\): .*keep its id/m);
+  assert.match(listed, new RegExp(`^limit ${exemption.rule}, an exemption: `, 'm'));
+  assert.match(listed, /^rule limit-offline, an offline switch: .*wait for its "absent_s"/m);
+
+  const limit = (await loadActiveRules(stores.database)).find((rule) => rule.id === id);
+  const scope = { metrics: ['humidity'], devices: ['north-1'] };
+  resultOf(
+    await applyRules(stores, ADMIN, [ruleSchema.parse({ ...limit, limit_for: undefined, scope, clear_after_s: 0 })]),
+  );
+  resultOf(await setRuleEnabled(stores, ADMIN, offline.rule, { enabled: false }));
+  await region.project();
+  await region.send(humid('north-1', 81));
+  await region.send(humid('north-1', 50));
+  const told = (await readTransitions(stores.redis)).map(({ transition }) => [transition.alert_id, transition.kind]);
+  const alertId = raises[0]?.transition.alert_id;
+  assert.deepEqual(told, [
+    [alertId, 'raised'],
+    [alertId, 'cleared'],
+  ]);
+  assert.doesNotMatch(await blockers(), /limit-humidity-barn/);
+  assert.match(await blockers(), /^rule limit-offline, a disabled offline switch: delete it/m);
 });

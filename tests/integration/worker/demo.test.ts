@@ -283,7 +283,7 @@ test("the demo's sites and limits, and the offline switch, block a rollback only
   const { blockers } = await planRollback(stores.database);
   assert.deepEqual(
     blockers.map(({ object }) => object),
-    ['limit limit-offline', 'site demo-garden'],
+    ['rule limit-offline, an offline switch', 'site demo-garden'],
   );
 });
 

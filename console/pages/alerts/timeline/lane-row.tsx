@@ -4,6 +4,7 @@ import { Icon, severityIcon } from '../../../components/icon.tsx';
 import { describePeriod, showPeriod } from '../../../components/period-control.tsx';
 import {
   formatRoughDuration,
+  incidentEndOf,
   incidentTitleOf,
   incidentValueOf,
   laneNameOf,
@@ -109,7 +110,7 @@ function IncidentBar({ bar, name, nowMs, isSelected, onSelect }: IncidentBarProp
   const { fromMs, toMs } = spanOf(incident, nowMs);
   const title = incidentTitleOf(incident);
   const duration = state === 'active' ? t.ongoing : formatRoughDuration((toMs - fromMs) / 1000);
-  const detail = [incidentValueOf(incident), duration, state === 'cancelled' && t.cancelled].filter(Boolean).join(', ');
+  const detail = [incidentValueOf(incident), duration, incidentEndOf(incident)].filter(Boolean).join(', ');
   const description = [
     `${title} ${detail}`,
     name,

@@ -101,7 +101,7 @@ function describeSilence(scene: Scene): Description | undefined {
   const state = isOffline ? texts.offline : texts.noReadings(names);
   if (facts.end !== undefined) return { statement: texts.reportingAgain, sentences: [describePeriod(state, scene)] };
   const { offlineGateway: gateway } = facts;
-  const cadence = isReporting === true ? texts.stillReports : texts.expectedEvery(formatDuration(limit * 1000));
+  const cadence = isReporting === true ? texts.stillReports : texts.allowedSilence(formatDuration(limit * 1000));
   return {
     statement: texts.since(state, formatMinute(silentSinceMsOf(measurement, measure), context)),
     sentences: [

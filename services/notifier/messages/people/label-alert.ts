@@ -18,7 +18,7 @@ interface Labelled extends Pick<AlertDraft, 'title'> {
 }
 
 /** `Leak alarm` and `Sensor silent` say no more than `leak since 06:21` and `offline since 06:21`. */
-function hasRedundantHeadline({ headline, excursion, rule }: Alert): boolean {
+export function hasRedundantHeadline({ headline, excursion, rule }: Alert): boolean {
   if (rule.kind === 'absence') return isGeneratedHeadline(headline, 'offline', '');
   if (excursion === undefined || !isBooleanExcursion(excursion)) return false;
   return isGeneratedHeadline(headline, 'state', excursion.metric ?? '');

@@ -25,7 +25,7 @@ import { emailCallout, emailParagraphs } from '../email-layout.ts';
 import { formatTime, joinNonEmpty, stripControlCharacters } from '../format.ts';
 import type { AlertContentContext, NotificationDetails } from '../notification-details.ts';
 import { describeCondition } from './describe-condition.ts';
-import { labelAlert } from './label-alert.ts';
+import { hasRedundantHeadline, labelAlert } from './label-alert.ts';
 import { PERSON_TEXTS } from './person-texts.ts';
 import { formatMinute, type Description } from './scene.ts';
 
@@ -36,7 +36,7 @@ export function buildPersonContent(
 ): AlertMessageContent {
   const { language, timeZone, reason } = context;
   const { end, measurement } = facts;
-  const headline = headlineOf(alert, context);
+  const headline = headlineOf(alert, facts, context);
   const began = formatStart(alert, facts, context);
   const duration = end && describeDuration(alert, end, facts, language, 'minute');
   const scene = measurement && { alert, facts, measurement, context, texts: PERSON_TEXTS[language], began, duration };
@@ -91,8 +91,17 @@ const joinSentences = (sentences: readonly (string | undefined)[]): string | und
 
 const placeOf = ({ device, site }: Alert): string => joinNonEmpty([...new Set([device?.name, site])], ', ');
 
-const headlineOf = ({ headline, excursion }: Alert, { language }: AlertContentContext): string =>
-  (language === 'es' ? spanishLimitHeadlineOf(headline, excursion?.metric ?? '') : undefined) ?? headline;
+function headlineOf(
+  alert: Alert,
+  { end, measurement }: NotificationDetails,
+  { language }: AlertContentContext,
+): string {
+  const { headline, excursion, rule } = alert;
+  // No earlier message showed the generated title, so the end is named after what they did say.
+  if (end !== undefined && measurement && rule.kind === 'absence' && hasRedundantHeadline(alert))
+    return PERSON_TEXTS[language].silenceAlert(measurement.evidence.offline_since_us !== undefined);
+  return (language === 'es' ? spanishLimitHeadlineOf(headline, excursion?.metric ?? '') : undefined) ?? headline;
+}
 
 function formatStart(alert: Alert, facts: NotificationDetails, context: AlertContentContext): string {
   const time = formatMinute(Date.parse(facts.hiddenDevice?.times?.started_at ?? alertStartedAt(alert)), context);

@@ -110,7 +110,12 @@ test('every other kind of rule says what happened, and how it ended', async () =
       /: unusual V, 1 V\n.+5\.5.+limit is 4/,
       /back to normal/,
     ],
-    [silence, silent({}), /: no readings since T\n.+every 1 min 30 s/, /: reporting again\nNo readings for 7 min/],
+    [
+      silence,
+      silent({}),
+      /: no readings since T\nThe rule allows 1 min 30 s without a reading/,
+      /: reporting again\nNo readings for 7 min/,
+    ],
     [silence, silent({ offline_since_us: 1e15 }), /: offline since T\n/, /\nOffline for /],
     [silence, silent(probes), /: no soil moisture readings since T\n.+still sends/, /\nNo soil moisture readings for /],
     [fence, { more: { zone: 'south' } }, /: outside South since T\n/, /: inside South again\nOutside South for 5 min/],
@@ -152,6 +157,10 @@ test('a state reads as people say it, and a generated title is not repeated', as
     'Mains meter: offline since T',
     'Severity: Minor.',
   ]);
+  const raise = { rule_kind: 'absence', headline: 'Sensor silent', ...silence };
+  const unwatched = track(raise, { ...raise, kind: 'cancelled', end_reason: 'unwatched' });
+  const [title] = await phone(unwatched, { rule: { ...COMMON, kind: 'absence', absent_s: 90 }, reason: 'cancelled' });
+  assert.equal(title, 'No longer monitored: Offline alert: Mains meter');
 });
 
 test('a message about an acknowledged alert says so, and by whom if the recipient may see the device', async () => {
