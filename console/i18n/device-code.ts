@@ -21,7 +21,13 @@ const en = {
     `A board cannot reach ${host}. Enter this computer’s network address above and copy the code, then turn on LAN access. That needs a restart, after which the token still works.`,
   lanAccess: 'How to turn on LAN access',
   seismicNode: 'For an accelerometer, build the seismic node',
-  tryAlert: 'To try an alert, set limits that exclude this value, with a delay of 0. Set the real limits afterwards.',
+  tryAlert: {
+    number:
+      'To try an alert, set a limit: after “Alert me when it is above”, enter a number lower than the reading, and keep the delay at 0 s. Set the real limit afterwards.',
+    state:
+      'To try an alert, set a limit: choose the state that it shows now, and keep the delay at 0 s. Set the real limit afterwards.',
+  },
+  rejected: (time: string) => `A message was rejected (${time}), so its readings were not stored.`,
   ownCode: {
     title: 'Already have a script or sketch? Put this token in it.',
     steps:
@@ -54,8 +60,13 @@ const es: typeof en = {
     `Una placa no puede conectarse a ${host}. Escriba arriba la dirección de red de este equipo, copie el código y active el acceso por LAN. Hace falta reiniciar, pero el token sigue valiendo.`,
   lanAccess: 'Cómo activar el acceso por LAN',
   seismicNode: 'Para un acelerómetro, construya el nodo sísmico',
-  tryAlert:
-    'Para probar una alerta, fije límites que excluyan este valor, con una espera de 0. Después, fije los límites reales.',
+  tryAlert: {
+    number:
+      'Para probar una alerta, fije un límite: tras «Avisarme por encima de», escriba un número menor que la lectura y deje la espera en 0 s. Después, fije el límite real.',
+    state:
+      'Para probar una alerta, fije un límite: elija el estado que indica ahora y deje la espera en 0 s. Después, fije el límite real.',
+  },
+  rejected: (time) => `Se rechazó un mensaje (${time}), así que sus lecturas no se guardaron.`,
   ownCode: {
     title: '¿Ya tiene un script o un sketch? Ponga en él este token.',
     steps:

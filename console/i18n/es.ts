@@ -458,9 +458,12 @@ export const es: Texts = {
       'Compruebe que el dispositivo firme con la clave registrada aquí y envíe exactamente los bytes firmados.',
     ],
     'quota-exceeded': ['Límite de envíos superado', 'Agrupe varias lecturas en un mensaje.'],
-    'schema-invalid': ['Lecturas no válidas', 'La respuesta indica el registro no válido y el motivo.'],
+    'schema-invalid': [
+      'Lecturas no válidas',
+      'Corrija lo que envía el dispositivo. No se guarda ninguna lectura de un mensaje rechazado.',
+    ],
     'malformed-body': ['Cuerpo mal formado', 'El cuerpo no corresponde a su tipo de contenido.'],
-    'malformed-request': ['Solicitud mal formada', 'La respuesta indica el campo no válido.'],
+    'malformed-request': ['Solicitud mal formada', 'Corrija la solicitud que envía el dispositivo.'],
     'unsupported-media-type': [
       'Tipo de contenido no admitido',
       'Envíe application/senml+json o application/senml+cbor.',

@@ -63,6 +63,7 @@ const en = {
     notSet: 'No limit set',
     inForce: 'In force',
     inherited: 'Inherited',
+    cannotAlert: 'Cannot alert',
     hint: 'The most specific limit applies. Saving one leaves the others unchanged.',
     exempt: { device: 'Exempt this device', site: 'Exempt this site' },
   },
@@ -93,6 +94,9 @@ const en = {
   limitInForce: (condition: string, isState: boolean, source: string) =>
     `An alert is raised when it ${isState ? 'shows' : 'is'} ${condition}. This limit is set ${source}.`,
   exemptionInForce: (source: string) => `No limit applies, because an exemption is set ${source}.`,
+  unitMismatch: (condition: string, value: string) =>
+    `The limit (${condition}) cannot alert, because the value (${value}) is in another unit.`,
+  saveAgain: 'Check the numbers below, and save the limit again.',
   otherRules: 'Rules that also watch it',
   severity: 'Severity of the alert',
   notified: {
@@ -183,6 +187,7 @@ const es: typeof en = {
     notSet: 'Sin límite fijado',
     inForce: 'Vigente',
     inherited: 'Heredado',
+    cannotAlert: 'No puede avisar',
     hint: 'Se aplica el límite más específico. Guardar uno no cambia los demás.',
     exempt: { device: 'Eximir este dispositivo', site: 'Eximir este sitio' },
   },
@@ -213,6 +218,9 @@ const es: typeof en = {
   limitInForce: (condition, isState, source) =>
     `Se emite una alerta cuando ${isState ? 'indica' : 'está'} ${condition}. Este límite está fijado ${source}.`,
   exemptionInForce: (source) => `No se aplica ningún límite, porque hay una exención ${source}.`,
+  unitMismatch: (condition, value) =>
+    `El límite (${condition}) no puede avisar, porque el valor (${value}) está en otra unidad.`,
+  saveAgain: 'Revise los números de abajo y vuelva a guardar el límite.',
   otherRules: 'Reglas que también lo vigilan',
   severity: 'Gravedad de la alerta',
   notified: {

@@ -103,6 +103,12 @@ export class DeliverabilityChecker {
     );
   }
 
+  /** Whether an alert of the rule in this location notifies somebody at once, whenever the rule can raise it. */
+  alwaysNotifies(rule: Rule, place: AlertLocation): boolean {
+    const [outcome] = this.#outcomesOf(rule, rule.severity, [place], openMinutes(rule.schedule, this.#nowMs));
+    return outcome?.code === 'delivered';
+  }
+
   /** The minutes of the week in which the route notifies somebody of a real alert at once. */
   coveredMinutes(entry: RouteEntry, allZones: readonly string[]): bigint {
     const { route, disabled } = entry;

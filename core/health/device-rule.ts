@@ -1,6 +1,6 @@
 import { leastSeriousStatus, type CapStatus } from '../alerts/alert.ts';
 import { isLimit } from '../detection/rules/exceptions.ts';
-import { ruleUnitOf } from '../detection/rules/rule-unit.ts';
+import { canConvertToRuleUnit, ruleUnitOf } from '../detection/rules/rule-unit.ts';
 import type { DeviceRule } from '../detection/rules/rule.ts';
 import type { RuleDevicesByEligibility } from './coverage.ts';
 import type { DeviceStates } from './device-states.ts';
@@ -114,14 +114,20 @@ function checkReadings(rule: DeviceRule, devices: readonly FleetDevice[], states
   }
   const reasons = states.skipped.get(rule.id);
   if (reasons === undefined) return [];
-  // A formula's own finding names the input whose unit does not fit.
-  const isNamedElsewhere = ({ id }: FleetDevice): boolean =>
-    rule.kind === 'formula' && reasons.get(id) === 'wrong_unit';
-  const skipped = devices.filter((device) => reasons.has(device.id) && isSending(device) && !isNamedElsewhere(device));
+  // A formula's own finding names the input whose unit does not fit. A skip is also remembered after its unit is fixed.
+  const isOmitted = (device: FleetDevice): boolean =>
+    reasons.get(device.id) === 'wrong_unit' && (rule.kind === 'formula' || doUnitsFit(rule, device));
+  const skipped = devices.filter((device) => reasons.has(device.id) && isSending(device) && !isOmitted(device));
   const reason = reasons.get(skipped[0]?.id ?? '');
   if (reason === undefined) return [];
   const level = skipped.length === devices.filter(isSending).length ? 'problem' : 'warning';
   return [{ code: 'readings-skipped', level, facts: { ...truncateDeviceList(skipped), reason } }];
+}
+
+/** Whether the rule has a unit, and can convert to it each of its metrics that the device sends. */
+function doUnitsFit(rule: DeviceRule, { metrics }: FleetDevice): boolean {
+  const units = metricsOfRule(rule).map((name) => metrics.get(name) ?? null);
+  return ruleUnitOf(rule) !== undefined && units.every((unit) => canConvertToRuleUnit(rule, unit));
 }
 
 /** With one limit, a delay of hours is only a note: some vaccine alarms wait that long. */

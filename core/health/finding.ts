@@ -300,6 +300,8 @@ export interface FindingOf<Code extends FindingCode> {
   readonly isExercise?: boolean | undefined;
   /** The devices that look offline are all too new to tell, so admins get no notice yet. */
   readonly isPremature?: boolean;
+  /** People get an absence rule's alert about each of the offline devices, so admins get no notice. */
+  readonly isAlerted?: boolean;
   /** The machine is so busy that a running worker can look as if it were down. */
   readonly isOverloaded?: boolean;
   /** Absent if the finding concerns the whole installation. */

@@ -137,8 +137,8 @@ const BACKLOGS_CAUSED_BY: Partial<Record<FindingCode, readonly FindingCode[]>> =
 
 /**
  * The problems to list in a notice. New ones come first, as the first becomes the subject line. Backlogs with a known
- * cause, or one that has just ended, are omitted, and so are a database that may still be starting and new devices that
- * may only be between two reports.
+ * cause, or one that has just ended, are omitted, and so are a database that may still be starting, new devices that
+ * may only be between two reports, and offline devices that have an alert of their own.
  */
 export function problemsToReport(
   findings: readonly Finding[],
@@ -158,6 +158,6 @@ export function problemsToReport(
     draining.has(finding.code) && !known.has(findingKey(finding)) && !(findingKey(finding) in pending);
   return findings
     .filter((finding) => finding.level === 'problem' && !explained.has(finding.code) && !isDraining(finding))
-    .filter((finding) => finding.isPremature !== true || isKnown(finding))
+    .filter((finding) => (finding.isPremature !== true && finding.isAlerted !== true) || isKnown(finding))
     .sort((a, b) => Number(isKnown(a)) - Number(isKnown(b)));
 }

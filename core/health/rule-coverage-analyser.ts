@@ -118,6 +118,10 @@ export class RuleCoverageAnalyser {
     return possible.length === 0 ? places : [...new Set(possible.map((zones) => this.#placeOf(zones)))];
   }
 
+  placeOfDevice({ zones, tags }: FleetDevice): AlertLocation {
+    return this.#placeOf(zones, tags);
+  }
+
   /** The devices that can raise an alert of the rule's status. */
   eligibleDevicesOf(rule: DeviceRule): readonly FleetDevice[] {
     return this.#inputOf(rule).eligible;
@@ -217,7 +221,7 @@ export class RuleCoverageAnalyser {
           inTest: rule.status === 'Actual' ? devices.usable.filter(({ status }) => status === 'Test') : [],
           disabled: devices.disabled.filter(isReal),
         },
-        places: [...new Set(eligible.map(({ zones, tags }) => this.#placeOf(zones, tags)))],
+        places: [...new Set(eligible.map((device) => this.placeOfDevice(device)))],
       };
     });
   }

@@ -1,9 +1,13 @@
+import { findUnfittingRules } from '../../../control/alerting/limits/find-unfitting-rules.ts';
+import { isLimitLike, toLimit } from '../../../control/alerting/limits/load-limits.ts';
 import { correctMetricUnit as correct, clearFirstSeenUnit } from '../../../control/fleet/devices/correct-unit.ts';
+import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { storedUnitOf, suggestUnit } from '../../../core/telemetry/unit-conversion.ts';
 import { primaryUnitOf } from '../../../core/telemetry/units.ts';
 import { CommandFailure, UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
+import { describeCondition, describeTarget } from '../../alerting/limits/describe-limit.ts';
 import { localOperator } from '../../operator.ts';
-import { printConfirmation, type OutputOptions } from '../../output/print.ts';
+import { printConfirmation, printWarnings, type OutputOptions } from '../../output/print.ts';
 import { waitForProjection, withRedis, withCommandStores } from '../../stores/with-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
 
@@ -28,7 +32,22 @@ export async function correctUnit(device: string, metric: string, text: string, 
       { ...corrected, unit_before: before, stored_before_is_now: archivedAs },
       `${metric} of ${device} is in ${unitName(unit)} from now on${restored}. Its readings in ${unitName(before)} are kept as ${archivedAs}`,
     );
+    const unfitting = await findUnfittingRules(database, localOperator(), device, metric);
+    printWarnings(unfitting.map((rule) => describeUnfitting(rule, device, metric, text)));
   });
+}
+
+/** @param unit the metric's new unit, as it was typed */
+function describeUnfitting(rule: Rule, device: string, metric: string, unit: string): string {
+  const effect = `cannot alert on ${metric} of ${device}, because its unit does not fit ${unit}`;
+  if (!isLimitLike(rule) || rule.limit_for === undefined)
+    return `the rule "${rule.headline}" (${rule.id}) ${effect}. Fix: change the unit in the rule`;
+  const limit = toLimit(rule);
+  const sides = (['below', 'above'] as const).flatMap((side) =>
+    limit[side] === null ? [] : `--${side} ${limit[side]}`,
+  );
+  const command = `telltale limits set ${metric} --device ${device} ${sides.join(' ')} --unit ${unit}`;
+  return `the limit for ${describeTarget(limit)} (${describeCondition(limit)}) ${effect}. Fix: check the numbers, then run "${command}"`;
 }
 
 function hintOf(code: string, device: string, text: string): string | undefined {

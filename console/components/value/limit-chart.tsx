@@ -8,6 +8,7 @@ import { TimeChart } from '../chart/time-chart.tsx';
 import { convertTo, parseBound, SIDES, type LimitDraft, type Side } from './limit-draft.ts';
 import { LimitHandle, topOf } from './limit-handle.tsx';
 import { describeSource } from './limit-text.ts';
+import { isInOtherUnit } from './probe.ts';
 import type { ShownValue } from './shown-value.ts';
 
 /** The share of the span of readings and limits that is kept free on each side, so that there is room to drag a limit to. */
@@ -45,7 +46,7 @@ export function LimitChart({ shown: { device, probe }, lane, range, limit, draft
   // An axis that followed a dragged handle would move it away from the pointer.
   const [frozen, setFrozen] = useState<readonly number[]>();
   const inForce = SIDES.flatMap((side) => {
-    const bound = limit?.[side] ?? null;
+    const bound = limit === null || isInOtherUnit(limit, probe) ? null : limit[side];
     return bound === null ? [] : convertTo(lane.unit, limit?.unit ?? probe.unit, bound);
   });
   const draftedAt = (side: Side): number | undefined => {

@@ -6,7 +6,7 @@ import { sideOfBand } from '../../../core/detection/rules/allowed-band.ts';
 import { TEMPERATURE_RANGES } from '../../../core/detection/rules/rule-templates.ts';
 import { converterBetween, isKnownUnit } from '../../../core/telemetry/unit-conversion.ts';
 import { formatDurationText, isAmbiguousNumber, parseDurationText } from '../../format/duration-text.ts';
-import { displayUnitOfProbe, type Probe } from './probe.ts';
+import { displayUnitOfProbe, isInOtherUnit, type Probe } from './probe.ts';
 
 export const SIDES = ['above', 'below'] as const;
 export type Side = (typeof SIDES)[number];
@@ -76,7 +76,7 @@ export function initialDraft(probe: Probe, alerting: MetricAlerting): LimitDraft
   const shown = displayUnitOfProbe(probe).unit;
   const usual = shown !== null && isKnownUnit(shown) ? shown : null;
   if (present === undefined) return { ...empty, unit: usual };
-  const unit = alerting.limit?.exempt === false ? unitToEdit(present, usual) : usual;
+  const unit = alerting.limit?.exempt === false && !isInOtherUnit(present, probe) ? unitToEdit(present, usual) : usual;
   const textOf = (bound: number | null): string => (bound === null ? '' : String(convertTo(unit, present.unit, bound)));
   return { ...empty, unit, above: textOf(present.above), below: textOf(present.below) };
 }

@@ -20,6 +20,7 @@ import { NotifiedList } from './notified-list.tsx';
 import { OtherRules } from './other-rules.tsx';
 import { ReachFields } from './reach-fields.tsx';
 import type { ShownValue } from './shown-value.ts';
+import { UnitWarning } from './unit-warning.tsx';
 import { useLimitCheck } from './use-limit-check.ts';
 import { ValueHistory } from './value-history.tsx';
 
@@ -83,6 +84,7 @@ export function LimitEditor({ shown, alerting, corrections, onChanged, close }: 
   return (
     <>
       <div class="value-body">
+        <UnitWarning limit={alerting.limit} probe={probe} />
         <ValueHistory
           {...{ shown, draft }}
           limit={alerting.limit}

@@ -8,7 +8,7 @@ import { limitTexts } from '../../i18n/limits.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
 import { valueTexts } from '../../i18n/value.ts';
 import { convertTo } from './limit-draft.ts';
-import { displayUnitOfProbe, type Probe } from './probe.ts';
+import { displayUnitOfProbe, isInOtherUnit, type Probe } from './probe.ts';
 
 /** @param value the probe's own, or one in its unit, such as a bound */
 export function formatProbeValue(probe: Probe, value = probe.value): string {
@@ -22,7 +22,7 @@ export function describeLimit(limit: Limit, probe: Probe): string {
   const t = valueTexts.value;
   const { conditions } = limitTexts.value;
   if (limit.exempt) return t.exempt;
-  const shown = displayUnitOfProbe({ ...probe, limitUnit: limit.unit }).unit;
+  const shown = isInOtherUnit(limit, probe) ? limit.unit : displayUnitOfProbe({ ...probe, limitUnit: limit.unit }).unit;
   const format = (bound: number): string =>
     formatDisplayValue(convertTo(shown, limit.unit ?? unit, bound), shown, userLocale.value.locale);
   const condition = [
@@ -41,11 +41,15 @@ export function describeSource({ limit_for: level }: Limit, { site }: Device): s
   return level === 'site' ? t.site(site) : t[level];
 }
 
+export const describeUnitMismatch = (limit: Limit, probe: Probe): string =>
+  valueTexts.value.unitMismatch(describeLimit(limit, probe), formatProbeValue(probe));
+
 /** The limit in force, as a sentence. */
 export function describeLimitInForce(limit: Limit | null, probe: Probe, device: Device): string {
   const t = valueTexts.value;
   if (limit === null) return t.noLimit;
   const source = describeSource(limit, device);
   if (limit.exempt) return t.exemptionInForce(source);
+  if (isInOtherUnit(limit, probe)) return describeUnitMismatch(limit, probe);
   return t.limitInForce(describeLimit(limit, probe), limit.state !== null, source);
 }

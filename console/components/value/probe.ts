@@ -1,3 +1,4 @@
+import type { Limit } from '../../../contracts/api/limits.ts';
 import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
 import { displayUnitForLimit, type DisplayUnit } from '../../format/display-units.ts';
 
@@ -12,6 +13,10 @@ export interface Probe {
 
 export const displayUnitOfProbe = ({ metric, unit, value, limitUnit }: Probe): DisplayUnit =>
   displayUnitForLimit(unit, limitUnit, Number(value), metric);
+
+/** Whether the limit's unit is one of another quantity than the value's, so that it cannot alert. */
+export const isInOtherUnit = (limit: Pick<Limit, 'unit'>, { unit }: Pick<Probe, 'unit'>): boolean =>
+  limit.unit !== null && unit !== null && converterBetween(unit, limit.unit) === undefined;
 
 const TEMPERATURE_NAME = /temp/i;
 

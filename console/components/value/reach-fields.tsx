@@ -12,6 +12,7 @@ import { Dialog } from '../dialog.tsx';
 import { Checkbox } from '../form.tsx';
 import { initialDraft, isBeyondDraft } from './limit-draft.ts';
 import { describeLimit, describeLimitInForce, describeSource } from './limit-text.ts';
+import { isInOtherUnit } from './probe.ts';
 import type { ShownValue } from './shown-value.ts';
 
 interface ReachFieldsProps {
@@ -40,6 +41,10 @@ export function ReachFields({ shown, alerting, level, isExempt, ...on }: ReachFi
     if (each === 'device') return device.name ?? device.id;
     return each === 'site' ? t.extent.site(device.site ?? '', count) : t.extent.all(count);
   };
+  const describeStanding = (limit: Limit): string => {
+    if (isInOtherUnit(limit, probe)) return t.cannotAlert;
+    return limit.limit_for === 'device' ? t.inForce : t.inherited;
+  };
   return (
     <fieldset class="value-reach">
       <legend>{t.title}</legend>
@@ -50,7 +55,7 @@ export function ReachFields({ shown, alerting, level, isExempt, ...on }: ReachFi
             <b>{t.levels[each]}</b> <span class="soft">· {describeExtent(each, devices)}</span>
           </span>{' '}
           <span class="soft small">
-            {limit !== null && limit.rule === inForce?.rule && <em>{each === 'device' ? t.inForce : t.inherited}</em>}{' '}
+            {limit !== null && limit.rule === inForce?.rule && <em>{describeStanding(limit)}</em>}{' '}
             {limit === null ? t.notSet : capitalise(describeLimit(limit, probe))}
           </span>
         </label>

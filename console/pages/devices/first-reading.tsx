@@ -4,14 +4,17 @@ import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
 import { rulesApi } from '../../../contracts/api/endpoints/rules.ts';
 import { devicePathParam, devicePathSegment } from '../../../core/identity/derive-device-id.ts';
 import { callApi } from '../../api/api.ts';
+import { now } from '../../api/clock.ts';
 import { useApi } from '../../api/use-api.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { Icon } from '../../components/icon.tsx';
 import { canHaveLimits, isTemperature } from '../../components/value/probe.ts';
 import { ValuePanel } from '../../components/value/value-panel.tsx';
+import { formatRejectionDetail } from '../../format/rejection-detail.ts';
+import { formatDateTime } from '../../format/times.ts';
 import { deviceCodeTexts } from '../../i18n/device-code.ts';
 import { limitTexts } from '../../i18n/limits.ts';
-import { texts } from '../../i18n/texts.ts';
+import { texts, userLocale } from '../../i18n/texts.ts';
 import { isMotion, ValueList } from '../gateways/gateway-status.tsx';
 import { ActiveAlertLink } from './device-table.tsx';
 import { searchDevices } from './search-devices.ts';
@@ -33,10 +36,17 @@ export function FirstReading({ id, isRegistered }: FirstReadingProps) {
   const load = async (signal: AbortSignal) => {
     const listed = (await searchDevices(id, signal)).find((device) => device.id === id);
     if (listed === undefined && !isRegistered) return undefined;
-    const device = await callApi(devicesApi.get, { params: { id: devicePathParam(id) }, signal });
-    return { values: valuesOfPresentHardware(device), alert: listed?.alert };
+    const request = { params: { id: devicePathParam(id) }, signal };
+    const [device, rejections] = await Promise.all([
+      callApi(devicesApi.get, request),
+      callApi(devicesApi.listRejections, request),
+    ]);
+    const invalid = rejections.items.find(
+      ({ code, last_at: at }) => code === 'schema-invalid' && isOfPresentHardware(device, at),
+    );
+    return { values: valuesOfPresentHardware(device), alert: listed?.alert, invalid };
   };
-  const { values = [], alert } = useResource(id, load, REFRESH_INTERVAL_MS).current() ?? {};
+  const { values = [], alert, invalid } = useResource(id, load, REFRESH_INTERVAL_MS).current() ?? {};
   const hasReported = values.length > 0;
   const devicePage = `/devices/${devicePathSegment(id)}`;
   const hasMotion = values.some(({ metric }) => isMotion(metric));
@@ -47,6 +57,7 @@ export function FirstReading({ id, isRegistered }: FirstReadingProps) {
     intervalMs: REFRESH_INTERVAL_MS,
   });
   const hasNoLimits = limits.data.value?.items.every(({ band }) => !band);
+  const tryAlert = next.tryAlert[typeof probe?.value === 'boolean' ? 'state' : 'number'];
   return (
     <>
       <div class={`wait${hasReported ? ' reported' : ''}`}>
@@ -54,11 +65,19 @@ export function FirstReading({ id, isRegistered }: FirstReadingProps) {
         <b role="status">{hasReported ? t.firstReadingReceived : t.waiting}</b>
         {!hasReported && <p>{t.waitingHint}</p>}
         {hasReported && (
+          <p class="values">
+            <ValueList values={values} />
+          </p>
+        )}
+        {invalid && (
+          <p role="status">
+            {next.rejected(formatDateTime(Date.parse(invalid.last_at), userLocale.value, now.value))}{' '}
+            {formatRejectionDetail(invalid.detail, texts.value)}
+          </p>
+        )}
+        {hasReported && (
           <>
-            <p class="values">
-              <ValueList values={values} />
-            </p>
-            <p role="status">{alert ? <ActiveAlertLink alert={alert} /> : hasNoLimits && next.tryAlert}</p>
+            <p role="status">{alert ? <ActiveAlertLink alert={alert} /> : hasNoLimits && tryAlert}</p>
             <div class="next">
               {probe && (
                 <button type="button" class="btn" onClick={() => setOpened(probe.metric)}>
@@ -78,11 +97,14 @@ export function FirstReading({ id, isRegistered }: FirstReadingProps) {
   );
 }
 
+const isOfPresentHardware = ({ replaced_at: replacedAt }: Device, at: string): boolean =>
+  replacedAt === undefined || Date.parse(at) > Date.parse(replacedAt);
+
 /** A replaced device keeps its old readings, and the old hardware's clock may have been ahead. */
-function valuesOfPresentHardware({ metrics, keys, replaced_at: replacedAt }: Device) {
+function valuesOfPresentHardware(device: Device) {
+  const { metrics, keys } = device;
   if (keys.every((key) => key.revoked_at !== null)) return [];
-  const sinceMs = replacedAt === undefined ? -Infinity : Date.parse(replacedAt);
   return metrics.flatMap(({ name, unit, value, at }) =>
-    value !== null && at !== null && Date.parse(at) > sinceMs ? { metric: name, unit, value } : [],
+    value !== null && at !== null && isOfPresentHardware(device, at) ? { metric: name, unit, value } : [],
   );
 }

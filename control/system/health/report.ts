@@ -1,4 +1,5 @@
 import type { Rule } from '../../../core/detection/rules/rule.ts';
+import { markAlertedOutages } from '../../../core/health/alerted-outages.ts';
 import { findIncompleteSetup, overallHealthStatus, type RuleHealth } from '../../../core/health/assess.ts';
 import {
   sortFindingsBySeverity,
@@ -86,7 +87,8 @@ export async function buildHealthReport(
     ...(isGlobalAdmin ? checkAddresses(snapshot) : []),
     ...(await checkDevices(stores, snapshot, zones, gateways.cutOff)),
   ]);
-  const findings = withSymptoms.filter((finding) => !isSymptom(finding, snapshot));
+  const causes = withSymptoms.filter((finding) => !isSymptom(finding, snapshot));
+  const findings = markAlertedOutages(causes, snapshot);
   const ruleNames = ruleNamesOf(model.registry.rules);
   return { status: overallHealthStatus(findings), findings, withSymptoms, rules, ruleNames, snapshot };
 }

@@ -1,4 +1,5 @@
 import { describeFinding, deviceNamesIn, type RuleNames } from '../../../core/health/describe-finding.ts';
+import { groupBy } from '../../../core/group-by.ts';
 import type { Finding } from '../../../core/health/finding.ts';
 import { capitaliseClause } from '../../../core/text/capitalise-clause.ts';
 import type { SystemNotice } from '../messages/notice.ts';
@@ -48,10 +49,12 @@ export function buildHealthNotice(
     .slice(0, MAX_LISTED)
     .map((finding) => ({ ...describeFinding(finding, language, ruleNames), names: deviceNamesIn(finding) }));
   if (listed[0] === undefined) return { title: texts.recovered, text: texts.recoveredText, action };
-  const paragraphs = listed.map(
-    ({ title, cause, fix, names }) =>
-      `${capitaliseClause(title, names)}. ${capitaliseClause(cause, names)}. ${texts.fix}: ${fix}.`,
-  );
+  const paragraphs = [...groupBy(listed, ({ fix }) => fix)].map(([fix, sharing]) => {
+    const statements = sharing.map(
+      ({ title, cause, names }) => `${capitaliseClause(title, names)}. ${capitaliseClause(cause, names)}.`,
+    );
+    return `${statements.join('\n')} ${texts.fix}: ${fix}.`;
+  });
   if (findings.length > listed.length) paragraphs.push(texts.more(findings.length - listed.length));
   const others = findings.length - 1;
   const subject = others === 0 || isMachine ? listed[0].title : texts.andMore(listed[0].title, others);

@@ -116,6 +116,18 @@ test('a metric that began without its unit gets it, and its first reading stays 
   });
 });
 
+test('a correction names the limit that no longer fits, with a command that fixes it', async () => {
+  assert.equal(await send('light', '100', 'W/m2'), '202');
+  await eventually(async () => assert.deepEqual((await metrics())['light'], ['W/m2', 100]));
+  await telltale('limits', 'set', 'light', '--device', 'room', '--above', '50000');
+  const { stderr } = await telltale('devices', 'correct-unit', 'room', 'light', 'lx');
+  assert.match(stderr, /warning: the limit for device room \(above 50000 W\/m2\) cannot alert on light of room/);
+  const [, fix = ''] = /run "telltale (.+)"/.exec(stderr) ?? [];
+  await telltale(...fix.split(' '));
+  await telltale('metrics', 'set', 'room', 'light.before-1', '--hide');
+  assert.match((await telltale('limits', 'list')).stdout, /above 50000 lx/);
+});
+
 test("a formula's inputs are checked when it is saved, and health follows what detection holds", async () => {
   const file = join(folder, 'formula.json');
   const { databaseUrl, redisUrl } = platform.stores;

@@ -8,6 +8,7 @@ import { setLimit } from '../../../control/alerting/limits/set-limit.ts';
 import { findVisibleRule } from '../../../control/alerting/rules/visible-rules.ts';
 import { recordCalibration } from '../../../control/fleet/calibrations/record-calibration.ts';
 import { updateDevice } from '../../../control/fleet/devices/change-device.ts';
+import { correctMetricUnit } from '../../../control/fleet/devices/correct-unit.ts';
 import { saveSite } from '../../../control/fleet/zones/save-site.ts';
 import { HOUR_MS } from '../../../core/time/units.ts';
 import { visibleText, visibleTexts, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
@@ -333,4 +334,24 @@ test('the value panel backtests a dragged limit, names who is notified, and remo
   await press(page, 'Save exemption');
   await shows(page, 'Exemption saved');
   await eventually(async () => assert.deepEqual(await humidityLimits(), ['site 81', 'device exempt']));
+});
+
+test('the value panel says that a limit in the unit from before a correction cannot alert, until it is saved again', async () => {
+  const light = (unit: string) => ({
+    device: 'north-1',
+    readings: [numberReading('light', Date.now() * 1000, 700, unit)],
+  });
+  await region.send(light('W/m2'));
+  resultOf(await setLimit(api.stores, ADMIN, { metric: 'light', device: 'north-1', above: 900.125 }));
+  resultOf(await correctMetricUnit(api.stores, ADMIN, 'north-1', 'light', 'lx'));
+  await region.send(light('lx'));
+  await browser.go(page, '/');
+  await clickOn(page, HUMIDITY.replace('humidity', 'light'));
+  await shows(page, /^The limit \(above 900\S* W\/m.\) cannot alert, because the value \(700 lx\)/, '.value-body');
+  await shows(page, /Cannot alert Above 900\S* W\/m/, '.value-reach');
+  await press(page, 'Save limit');
+  await eventually(async () => {
+    const { items } = valueOf(await listLimits(api.stores, ADMIN, { limit: 1, metric: 'light' }));
+    assert.equal(items[0]?.unit, 'lx');
+  });
 });

@@ -7,6 +7,8 @@ import { temperatureRangeRule } from '../../../../core/detection/rules/rule-temp
 import { ruleSchema } from '../../../../core/detection/rules/rule.ts';
 import { canDetectEarthquakes } from '../../../../core/health/assess.ts';
 import { describeFinding } from '../../../../core/health/describe-finding.ts';
+import type { DeviceStates } from '../../../../core/health/device-states.ts';
+import { INITIAL_HEALTH_NOTICE_STATE, problemsToReport } from '../../../../core/health/notices.ts';
 import {
   CHANNELS,
   inHours,
@@ -28,6 +30,7 @@ interface Changes {
   readonly extraRule?: object;
   readonly route?: object;
   readonly viewer?: HealthViewer;
+  readonly states?: Partial<DeviceStates>;
 }
 
 const CO2 = { id: 'co2', version: 1, headline: 'Stale air', severity: 'Severe', scope: { metrics: ['co2'] } };
@@ -35,7 +38,7 @@ const LIMIT = { kind: 'threshold', unit: 'ppm', when: 'above', limit: 1000, clea
 const MUTE = { until: inHours(24) };
 const FOUR = [{}, {}, {}, {}];
 
-async function check({ rule, trigger, extraRule, devices = trigger ? FOUR : [{}], route, viewer }: Changes) {
+async function check({ rule, trigger, extraRule, devices = trigger ? FOUR : [{}], route, viewer, states }: Changes) {
   const [shaking, earthquake] = earthquakeRules();
   const rules = trigger
     ? [
@@ -85,7 +88,7 @@ async function check({ rule, trigger, extraRule, devices = trigger ? FOUR : [{}]
       { ...account, id: 'sol', handle: 'sol', zones: ['south'] },
     ],
   };
-  const report = await reportHealth(installation, new SimulatedFleet(installation).states, viewer);
+  const report = await reportHealth(installation, { ...new SimulatedFleet(installation).states, ...states }, viewer);
   for (const finding of report.findings)
     assert.notEqual(describeFinding(finding, 'es').fix, describeFinding(finding).fix);
   const text = report.findings
@@ -338,4 +341,44 @@ test('a quorum is in doubt if its window is shorter than the time between readin
   assert.equal(summary, 'warning unknown yes', text);
   assert.match(text, /up to 12 s apart, and window_s lets votes differ by only 2 s/);
   assert.equal((await check({ trigger: LIMIT, devices, rule: { ...rule, window_s: 15 } })).summary, 'ok yes yes');
+});
+
+test('offline devices get no health notice if, and only if, people get an alert about each of them', async () => {
+  const silence = { ...CO2, id: 'silence', kind: 'absence', absent_s: 300 };
+  const offlineSwitch = { ...silence, limit_for: 'all', per_metric: true, scope: { metrics: ['*'] } };
+  const rules = { suppressed: new Map(), hasAbsenceTimer: () => true };
+  const isNoticed = async ({ states, ...changes }: Changes): Promise<boolean> => {
+    const { report } = await check({
+      devices: [{ habit: 'stopped' }, { habit: 'stopped' }],
+      states: { rules, isTooNewToMiss: () => false, ...states },
+      ...changes,
+    });
+    assert.match(report.findings.map(({ code, level }) => `${level} ${code}`).join(), /problem devices-offline/);
+    return problemsToReport(report.findings, INITIAL_HEALTH_NOTICE_STATE).some(
+      ({ code }) => code === 'devices-offline',
+    );
+  };
+  assert.equal(await isNoticed({ extraRule: offlineSwitch }), false);
+  assert.equal(await isNoticed({ extraRule: silence }), false);
+  const unalerted: Readonly<Record<string, Changes>> = {
+    'no absence rule': {},
+    'one device of two': { extraRule: { ...silence, scope: { metrics: ['co2'], devices: ['dev-0'] } } },
+    'a long wait': { extraRule: { ...silence, absent_s: 86_400 } },
+    'an exercise rule': { extraRule: { ...silence, status: 'Exercise' } },
+    muted: { extraRule: { ...offlineSwitch, mutes: [MUTE] } },
+    'muted for one device': { extraRule: { ...offlineSwitch, mutes: [{ ...MUTE, devices: ['dev-1'] }] } },
+    'no route': { extraRule: offlineSwitch, route: { rules: ['co2'] } },
+    'no recipient': { extraRule: offlineSwitch, route: { to: { people: ['ben'] } } },
+    'a route for some hours': { extraRule: offlineSwitch, route: { schedule: daily('08:00', '10:00') } },
+    'no timer': { extraRule: silence, states: { rules: { ...rules, hasAbsenceTimer: () => false } } },
+    cancelled: {
+      extraRule: silence,
+      states: { rules: { ...rules, suppressed: new Map([['silence', new Set(['dev-0'])]]) } },
+    },
+    'a value that stopped earlier': {
+      extraRule: silence,
+      states: { overdue: new Map([['dev-0', [{ metric: 'co2', isPeriodic: true }]]]) },
+    },
+  };
+  for (const [name, changes] of Object.entries(unalerted)) assert.equal(await isNoticed(changes), true, name);
 });

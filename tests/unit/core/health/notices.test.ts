@@ -147,3 +147,16 @@ test("a sentence that starts with a device's id keeps its spelling", () => {
   const finding: Finding = { code: 'metric-missing', level: 'problem', facts, subject: { type: 'rule', id: 'low' } };
   assert.match(buildHealthNotice([finding], 'en', '').text, /^Rule low cannot fire\. cellar has never sent level/);
 });
+
+test('a notice gives a fix once, after all the problems that share it', () => {
+  const facts = { names: ['box'], total: 1 };
+  const offline = (id: string): Finding => ({
+    code: 'devices-offline',
+    level: 'problem',
+    facts,
+    subject: { type: 'rule', id },
+  });
+  const other: Finding = { code: 'no-channel', level: 'problem', facts: {} };
+  const { text } = buildHealthNotice([offline('heater'), other, offline('light')], 'en', '');
+  assert.deepEqual(text.match(/Rule \w+|Fix:/g), ['Rule heater', 'Rule light', 'Fix:', 'Fix:']);
+});

@@ -191,3 +191,15 @@ test('an offline switch watches devices with any metric, and misses none', () =>
   assert.deepEqual(assess(devices, only('pump')), ['yes']);
   assert.deepEqual(assess(devices, only('new')), ['no', 'problem: no enabled device in its scope has sent a message']);
 });
+
+test('readings that were skipped for their unit are no problem once the rule has a unit that fits', () => {
+  const box = device('box', [], {
+    metrics: new Map([
+      ['light', 'lx'],
+      ['sun', 'W/m2'],
+    ]),
+  });
+  const skipped = new Map([['warm', new Map([['box', 'wrong_unit' as const]])]]);
+  const canFire = (...metrics: string[]) => assess([box], [rule({ unit: 'lx', scope: { metrics } })], { skipped })[0];
+  assert.deepEqual([canFire('light'), canFire('light', 'sun')], ['yes', 'no']);
+});
