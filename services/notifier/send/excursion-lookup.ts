@@ -21,7 +21,7 @@ import type { LastValue } from '../messages/notification-details.ts';
 
 /** The longest that a message waits for readings. Without them it says only what the alert itself contains. */
 const ACTIVE_WAIT_MS = 300;
-/** For an alert's end, or a formula's reminder. */
+/** For an alert's end, a reminder or an escalation. */
 const LONG_WAIT_MS = 1500;
 /** After the database has failed one message, the next ones barely wait: each holds one of its channel's few slots. */
 const OUTAGE = { lastsMs: 10_000, waitMs: 50 };
@@ -39,6 +39,8 @@ export interface ExcursionRequest extends ExcursionSource {
   readonly isRuleChanged: boolean;
   /** The message reports only the alert's start. It is urgent even if the alert has ended since, as after an outage. */
   readonly isRaiseOnly: boolean;
+  /** The message repeats the alert, and would give an outdated value without stored readings. */
+  readonly isFollowUp: boolean;
   /** False if that would delay the first message of an alert. */
   readonly mayWaitForSlot: boolean;
 }
@@ -80,7 +82,8 @@ export class ExcursionLookup {
   async find(alert: ExcursionRequest): Promise<FoundExcursion | undefined> {
     const outline = outlineExcursion(alert);
     if (!isMeasurable(outline) || !needsReadings(alert, outline)) return undefined;
-    const waitMs = isAboutEnd(alert) ? LONG_WAIT_MS : ACTIVE_WAIT_MS;
+    const mayWaitLong = isAboutEnd(alert) || (alert.isFollowUp && alert.mayWaitForSlot);
+    const waitMs = mayWaitLong ? LONG_WAIT_MS : ACTIVE_WAIT_MS;
     return await this.#lookUp<FoundExcursion>(waitMs, alert.mayWaitForSlot, (lookup) => this.#measure(alert, lookup));
   }
 

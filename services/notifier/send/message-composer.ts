@@ -93,6 +93,7 @@ export class MessageComposer {
           id: alert.id,
           isRuleChanged: rule?.version !== alert.raiseEvidence?.rule_version,
           isRaiseOnly: !withOtherNews.has(alert.id),
+          isFollowUp: repeated.has(alert.id),
           mayWaitForSlot: !hasFirstMessage,
         });
         return [alert.id, { excursion }] as const;

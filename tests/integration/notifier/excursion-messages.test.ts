@@ -182,15 +182,17 @@ test('a start is exact although detection was late, unless readings are missing 
   assert.match((await compose(sparse.tracked, live())).content.began, /or earlier/);
 });
 
-test('an escalation gives the latest value and the peak so far', async () => {
+test('an escalation, and a first message that was held back, give the latest value and the peak so far', async () => {
   await send('steady-1', [7, 16], [2, 12]);
   const { tracked } = await alertOf('steady-1');
   await eventually(async () => {
     const { evidenceText = '' } = (await compose(tracked, { ...live(), reason: 'escalation' })).content;
     assert.match(evidenceText, /^Latest value: 12.* Peak so far: 16.* At .+ measured 14/);
     assert.ok(evidenceText.includes(clockOf(2)), evidenceText);
-    const { title, text } = (await composeForPeople(tracked, { ...live(), reason: 'escalation' })).content;
-    assert.match(`${title}\n${text}`, /^steady-1: temperature 12\b.*\nIt rose above 12 at .+ Peak so far: 16/);
+    for (const reason of ['escalation', 'raised'] as const) {
+      const { title, text } = (await composeForPeople(tracked, { ...live(), reason })).content;
+      assert.match(`${title}\n${text}`, /^steady-1: temperature 12\b.*\nIt rose above 12 at .+ Peak so far: 16/);
+    }
   });
 });
 

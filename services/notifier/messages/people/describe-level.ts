@@ -69,8 +69,11 @@ export function describeThreshold(scene: Scene): Description | undefined {
     // Rounding must not produce "207 V, below 207 V".
     return rounded === formatLimit(limit) && value !== limit ? display.format(shown, ALL_DIGITS) : rounded;
   };
+  // A first message is outdated too if it was held back, as for the next shift. A rise keeps the value that caused it.
   const isRepeated = facts.end === undefined && isFollowUpReason(context.reason);
-  const { value, atMs } = (isRepeated ? latest : undefined) ?? {
+  const isHeldBack = facts.end === undefined && context.reason === 'raised' && latest !== undefined;
+  const showsLatest = isRepeated || isHeldBack;
+  const { value, atMs } = (showsLatest ? latest : undefined) ?? {
     value: inUnit(reading),
     atMs: measuredMsOf(measurement),
   };
@@ -79,7 +82,7 @@ export function describeThreshold(scene: Scene): Description | undefined {
   const shared = ALERT_TEXTS[context.language];
   if (facts.end === undefined) {
     // Without stored readings, the peak dates from the last transition and may have been exceeded since.
-    const hasPeak = isRepeated && peak !== undefined && storedPeak !== undefined && peak !== value;
+    const hasPeak = showsLatest && peak !== undefined && storedPeak !== undefined && peak !== value;
     return {
       statement: dateIfOld(withMetricName(format(value), scene), atMs, scene),
       sentences: [...sentences, hasPeak ? shared.extremeSoFar(format(peak), side === 'below') : undefined],

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { ExcursionLookup } from '../../../../services/notifier/send/excursion-lookup.ts';
 import { thresholdRule } from '../../../../testbed/registry/threshold-rule.ts';
-import { compose, track } from '../../../support/composed-alert.ts';
+import { compose, track, type Setting } from '../../../support/composed-alert.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
 
 const LIMITS = { id: 'mains', scope: { metrics: ['v'] }, when: 'above', limit: 250, clear_limit: 245 };
@@ -42,20 +42,31 @@ test('first messages in a storm do not queue for the database', async () => {
   assert.equal(await countImmediate({ duration_s: 60 }, 10), 2);
 });
 
-test('once the database has failed a message, the next ones do not hold their channel by waiting for it', async () => {
+/** How long each of two messages in a row waits for a database that hangs. */
+async function measureWaitsMs(reason: Setting['reason'], ...ends: readonly object[]): Promise<readonly number[]> {
   using clock = new ManualClock('Date.now', 'performance.now', 'setTimeout');
   const setting = {
     rule: thresholdRule({ ...LIMITS, duration_s: 60 }),
     lookup: new ExcursionLookup({ query: () => new Promise<never>(() => undefined) }),
+    reason,
   };
   const readings = [{ device: 'meter', metric: 'v', time_us: Date.now() * 1000, value: 260 }];
   const evidence = { rule_version: 1, limit: 250, readings };
-  const allClear = track({ evidence }, { kind: 'cleared', evidence });
+  const alert = track({ evidence }, ...ends.map((end) => ({ ...end, evidence })));
   const waitedMs = async (): Promise<number> => {
     const [fromMs, state] = [performance.now(), { isDone: false }];
-    void compose(allClear, { ...setting, reason: 'resolved' }).then(() => (state.isDone = true));
+    void compose(alert, setting).then(() => (state.isDone = true));
     for (await nextTurn(); !state.isDone; await nextTurn().then(nextTurn)) clock.advance(50);
     return Math.round(performance.now() - fromMs);
   };
-  assert.deepEqual([await waitedMs(), await waitedMs()], [1500, 50]);
+  return [await waitedMs(), await waitedMs()];
+}
+
+test('once the database has failed a message, the next ones do not hold their channel by waiting for it', async () => {
+  assert.deepEqual(await measureWaitsMs('resolved', { kind: 'cleared' }), [1500, 50]);
+});
+
+test('an escalation waits longer than a first message, to give the current value on a busy database', async () => {
+  assert.deepEqual(await measureWaitsMs('raised'), [300, 300]);
+  assert.deepEqual(await measureWaitsMs('escalation'), [1500, 50]);
 });
