@@ -46,7 +46,7 @@ function findAlertedDevices({ model, states, delivery, nowMs }: OutageContext): 
 
 /** A cancelled alert is not raised again, and neither is one for a value that had stopped before the device did. */
 function noticesOutage(rule: AbsenceRule, { id, metrics }: FleetDevice, { rules, overdue }: DeviceStates): boolean {
-  if (rules?.hasAbsenceTimer(rule.id, id) !== true || rules.suppressed.get(rule.id)?.has(id) === true) return false;
+  if (rules?.countsSilence(rule.id, id) !== true || rules.suppressed.get(rule.id)?.has(id) === true) return false;
   const stopped = new Set(overdue.get(id)?.map(({ metric }) => metric));
   const wasArriving = (name: string): boolean =>
     metrics.has(name) && !stopped.has(name) && !isRemovedProbe(rule, id, name);

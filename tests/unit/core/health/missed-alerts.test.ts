@@ -346,7 +346,7 @@ test('a quorum is in doubt if its window is shorter than the time between readin
 test('offline devices get no health notice if, and only if, people get an alert about each of them', async () => {
   const silence = { ...CO2, id: 'silence', kind: 'absence', absent_s: 300 };
   const offlineSwitch = { ...silence, limit_for: 'all', per_metric: true, scope: { metrics: ['*'] } };
-  const rules = { suppressed: new Map(), hasAbsenceTimer: () => true };
+  const rules = { suppressed: new Map(), countsSilence: () => true };
   const isNoticed = async ({ states, ...changes }: Changes): Promise<boolean> => {
     const { report } = await check({
       devices: [{ habit: 'stopped' }, { habit: 'stopped' }],
@@ -370,7 +370,7 @@ test('offline devices get no health notice if, and only if, people get an alert 
     'no route': { extraRule: offlineSwitch, route: { rules: ['co2'] } },
     'no recipient': { extraRule: offlineSwitch, route: { to: { people: ['ben'] } } },
     'a route for some hours': { extraRule: offlineSwitch, route: { schedule: daily('08:00', '10:00') } },
-    'no timer': { extraRule: silence, states: { rules: { ...rules, hasAbsenceTimer: () => false } } },
+    'no timer': { extraRule: silence, states: { rules: { ...rules, countsSilence: () => false } } },
     cancelled: {
       extraRule: silence,
       states: { rules: { ...rules, suppressed: new Map([['silence', new Set(['dev-0'])]]) } },
