@@ -52,8 +52,8 @@ function createProgram(onDone: (exitCode: number) => void): Command {
     .option('--rate <n>', 'messages per second per device (default: 1)')
     .option('--duration <s>', 'seconds; 0: until SIGTERM or Ctrl-C (default: 30, or the whole recording)')
     .option('--samples <n>', 'samples per axis in each message (default: 10)')
-    .option('--quake-after <s>', 'time of the first quake (default: 15)')
-    .option('--quake-every <s>', 'time between quakes; 0: only one (default: 0)')
+    .option('--quake-after <s>', 'with --scenario quake or demo: time of the first quake (default: 15)')
+    .option('--quake-every <s>', 'with --scenario quake or demo: time between quakes; 0: only one (default: 0)')
     .addOption(
       new Option('--replay <file>', 'a recording, .jsonl.gz, with devices.json in the same folder').conflicts([
         ...['devices', 'rate', 'scenario', 'samples', 'quakeAfter', 'quakeEvery'],

@@ -21,7 +21,7 @@ export function Embed({ log, status }: { readonly log: EarthquakeLog; readonly s
   const missed = unwarned.find((each) => nowMs - beganMs(each) < HEADLINE_MS);
   const isDown = network !== 'working' && network !== 'loading';
   const isUrgent = quake?.purpose === 'actual' && isOngoing(quake);
-  const outage = quake && isShownBesideEarthquake(network) && <b class="outage">{t.network[network][0]}</b>;
+  const outage = quake && isShownBesideEarthquake(network, isUrgent) && <b class="outage">{t.network[network][0]}</b>;
   const chooseHeadline = (): string => {
     if (quake) return nameEarthquake(quake, status.detailsOf(quake.id));
     if (network !== 'working') return t.network[network][0];

@@ -2,10 +2,11 @@ import { beganMs, selectNews, type LocalEarthquake } from '../../../core/place-w
 import { isOngoing } from '../../../core/place-warning/decide.ts';
 import type { Network } from './network.ts';
 
-/** While an earthquake is being updated, a failing health check counts as `unverified`, which must not hide it. */
-const OUTAGES: readonly Network[] = ['offline', 'undetected', 'unverified', 'partial'];
+const OUTAGES: readonly Network[] = ['offline', 'undetected', 'partial'];
 
-export const isShownBesideEarthquake = (network: Network): boolean => OUTAGES.includes(network);
+/** An earthquake can overload the health check, and mere doubt about detection would undermine a running warning. */
+export const isShownBesideEarthquake = (network: Network, isUrgent: boolean): boolean =>
+  OUTAGES.includes(network) || (network === 'unverified' && !isUrgent);
 
 /**
  * The one earthquake that the embedded line names. It has no place to rank them by, so the newest real one leads.

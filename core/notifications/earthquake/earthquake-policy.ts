@@ -86,13 +86,25 @@ function hasShakingEnded(recipient: RoutedRecipient): boolean {
   return nowMs >= warningEndsMs(alert, outlines);
 }
 
+/**
+ * Detection can end an alert while a zone's warning still runs. A closing message would then order people under cover,
+ * and nothing would release them. A channel that needs the end, to stop ringing, gets it at once.
+ */
+function holdClosing(person: RoutedPerson, need: RequiredNotification | undefined): RequiredNotification | undefined {
+  const { routing, alert, hop } = person;
+  const isOwnEnd = alert.isPublic === true && alert.latest.actor === 'detection';
+  if (need?.reason !== 'resolved' || !isOwnEnd || hop.channel.needsEnd) return need;
+  const outlines = selectRecipientZones(alert.latest, locationOf(person)).map((zone) => routing.zoneOutline?.(zone));
+  return inZones(outlines) === undefined ? need : { ...need, dueMs: Math.ceil(warningEndsMs(alert, outlines)) };
+}
+
 function nextForPerson(person: RoutedPerson): RequiredNotification | undefined {
   const { alert, history, firstVersion } = person;
   const exposure = exposureOf(person);
   if (exposure === undefined) {
     // A severity that has fallen again was an overestimate, and not a peak that the person has missed.
     const peak = alert.end === null ? alert.latest : alert.peak;
-    return GENERAL_POLICY.nextForPerson({ ...person, alert: { ...alert, peak } });
+    return holdClosing(person, GENERAL_POLICY.nextForPerson({ ...person, alert: { ...alert, peak } }));
   }
   const need = nextEarthquakeWarningForPerson(alert, history, Math.max(firstVersion, alert.levelVersion), exposure);
   // A rise after the shaking would read as a second earthquake. The closing message has the final estimate.

@@ -62,19 +62,34 @@ export class NotificationLogCache {
     return this.#byAlert.get(id)?.alerts.find((alert) => alert.id === id);
   }
 
-  activePublicAlerts(): readonly TrackedAlert[] {
+  /** Those that are active, or whose waves are still travelling. */
+  runningPublicAlerts(nowMs: number): readonly TrackedAlert[] {
+    const isRunning = (alert: TrackedAlert): boolean =>
+      alert.end === null || nowMs < (policyOf(alert).aftermathEndsMs(alert) ?? 0);
     return [...this.#series.values()].flatMap(({ alerts }) =>
-      alerts.filter((alert) => alert.end === null && policyOf(alert).concernsSubscribers(alert)),
+      alerts.filter((alert) => policyOf(alert).concernsSubscribers(alert) && isRunning(alert)),
     );
   }
 
-  /** Whether the recipient of this delivery has got, or is about to get, a message about one of these alerts. */
-  isNotifiedOfAny(alerts: readonly TrackedAlert[], { recipient, channel }: Delivery): boolean {
+  /**
+   * Whether the recipient of this delivery has got, or is about to get, a message about another of these alerts. One
+   * that has ended counts only while its closing message is held.
+   */
+  isNotifiedOfAnother(
+    alerts: readonly TrackedAlert[],
+    { alert, recipient, channel }: Delivery,
+    nowMs: number,
+  ): boolean {
+    const isHeld = ({ state, reason, dueMs }: Delivery): boolean =>
+      state === 'waiting' && reason === 'resolved' && dueMs > nowMs;
     const isTheirs = (each: Delivery): boolean =>
       each.recipient === recipient && (recipient !== FIXED_RECIPIENT_KEY || each.channel === channel);
-    return alerts.some(({ id }) =>
+    return alerts.some(({ id, end }) =>
       [...(this.partitionOf({ alert: id, recipient })?.deliveries.values() ?? [])].some(
-        (each) => each.alert === id && each.state !== 'skipped' && isTheirs(each),
+        (each) =>
+          each.alert === id &&
+          isTheirs(each) &&
+          (end === null ? each.state !== 'skipped' : id !== alert && isHeld(each)),
       ),
     );
   }

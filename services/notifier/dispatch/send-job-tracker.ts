@@ -82,8 +82,8 @@ export class SendJobTracker {
 
   start(released: readonly Released[], nowMs: number): Pick<SendJob, 'id' | 'alerts' | 'messages'> {
     const job: JobInFlight = { id: randomUUID(), messages: new Map(), sinceMs: performance.now() };
-    let active: readonly TrackedAlert[] | undefined;
-    const activePublicAlerts = () => (active ??= this.#context.logs.activePublicAlerts());
+    let running: readonly TrackedAlert[] | undefined;
+    const runningPublicAlerts = () => (running ??= this.#context.logs.runningPublicAlerts(nowMs));
     const messages = released.map((entries): SendJob['messages'][number] => {
       const [first] = entries;
       if (!('send' in first)) {
@@ -91,7 +91,7 @@ export class SendJobTracker {
         return { id: first.id, isOutbox: true };
       }
       const sends = entries.filter((entry) => 'send' in entry);
-      const message = this.#startAlertMessage(first, sends, nowMs, activePublicAlerts);
+      const message = this.#startAlertMessage(first, sends, nowMs, runningPublicAlerts);
       const deliveries = sends.map(
         ({
           send: {
@@ -171,7 +171,7 @@ export class SendJobTracker {
     first: QueuedAlertMessage,
     sends: readonly QueuedAlertMessage[],
     nowMs: number,
-    activePublicAlerts: () => readonly TrackedAlert[],
+    runningPublicAlerts: () => readonly TrackedAlert[],
   ): SendJobDelivery {
     const { logs, routing, reconciler } = this.#context;
     const { channel, recipient, route, purpose, dueMs, addresses, groupId = first.id } = first.send.delivery;
@@ -182,7 +182,7 @@ export class SendJobTracker {
       const current = routing.of(partition.name).routes.find(({ id }) => id === route);
       const { reach } = current ?? partition.progress[delivery.alert]?.routes[route ?? ''] ?? { reach: [] };
       const alert = logs.findAlert(delivery.alert);
-      const isToldOfAnother = (): boolean => logs.isNotifiedOfAny(activePublicAlerts(), delivery);
+      const isToldOfAnother = (): boolean => logs.isNotifiedOfAnother(runningPublicAlerts(), delivery, nowMs);
       const facts = alert && isAlertEndNotification({ kind }) ? policyOf(alert).factsOfEnd(isToldOfAnother) : {};
       return { alert: delivery.alert, kind, reason, version, reach, ...facts };
     });

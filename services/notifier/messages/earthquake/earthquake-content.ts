@@ -167,6 +167,8 @@ function writeClosing(draft: EarthquakeDraft, context: EarthquakeContext): Alert
   const source = draft.alert.near === null ? undefined : `${alertTitle({ ...naming, exerciseLabel: undefined })}.`;
   const forResidents = { ...earthquake, source, isForResidents: true, places: selectPlaces(earthquake) };
   const wasMissed = reason === 'missed' && !isOngoing(earthquake.warning);
+  const hasTwoAlerts = draft.otherActive !== undefined && context.purpose !== 'drill';
+  const aboutEnded = hasTwoAlerts ? EARTHQUAKE_TEXTS[language].aboutEnded : undefined;
   const closing = {
     ...draft,
     ...wordClosing(draft, context.townInstructions, language),
@@ -174,7 +176,7 @@ function writeClosing(draft: EarthquakeDraft, context: EarthquakeContext): Alert
     earthquake: context.purpose === 'drill' ? undefined : forResidents,
     instruction: adviceOf(earthquake, language),
     outcome,
-    remark: joinSentences(wasMissed ? texts.missed : undefined, draft.otherActive),
+    remark: joinSentences(wasMissed ? texts.missed : undefined, draft.otherActive, aboutEnded),
     timeline: texts.began(draft.began),
     evidenceText: undefined,
   };

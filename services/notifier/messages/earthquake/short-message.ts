@@ -88,11 +88,15 @@ export function wordClosing(
     return { title: markPurpose(texts.rehearsalOver, warning.purpose, language), nextSteps: instructions };
   const own = places.find(({ isOwn }) => isOwn);
   const where = own?.name === undefined ? undefined : texts.inPlace(stripControlCharacters(own.name));
-  // An alert can end while its waves still travel.
-  if (isOngoing(warning)) return { title: joinNonEmpty([texts.stillPossible, where], ' '), nextSteps: [] };
   const isFelt = warning.isCutShort || (own?.warning.estimatedLevel ?? Infinity) >= MIN_WARNING_INTENSITY;
-  const nextSteps = [...instructions, ...(isFelt ? texts.nextSteps : [texts.aftershocks])];
-  return otherActive === undefined
-    ? { title: joinNonEmpty([texts.passed, where], ' '), nextSteps }
-    : { title: joinNonEmpty([texts.stillPossible, where], ' '), nextSteps: [texts.coverFirst, ...nextSteps] };
+  const steps = [...instructions, ...(isFelt ? texts.nextSteps : [texts.aftershocks])];
+  const word = (title: string, condition?: string) => ({
+    title: joinNonEmpty([title, where], ' '),
+    nextSteps: condition === undefined ? steps : [condition, ...steps],
+  });
+  // This can be the newest message during another earthquake's strongest shaking, so its title must not play that down.
+  if (otherActive !== undefined)
+    return word(texts.stayCovered, isOngoing(warning) ? texts.afterShaking : texts.coverFirst);
+  // An alert can end while its waves still travel.
+  return isOngoing(warning) ? word(texts.stillPossible, texts.afterShaking) : word(texts.passed);
 }

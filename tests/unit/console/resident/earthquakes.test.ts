@@ -56,11 +56,13 @@ test('an aftershock is warned of and listed second, but never replaces the main 
   assert.deepEqual(view(1300, ...withAftershockAt(300)).news, ['main']);
 });
 
-test('the embedded line stays with the newest earthquake, and shows doubt about detection beside it', () => {
+test('the embedded line stays with the newest earthquake, and shows doubt about detection only after its warning', () => {
   const log = new EarthquakeLog([quake('main', 7, 20), quake('aftershock', 4.5, 20, 900)].map(streamed));
   const chosenAt = (seconds: number) => chooseEmbedded(viewOf(log, seconds, null).all, [], at(seconds))?.id;
   assert.deepEqual([906, 2000, 30_000].map(chosenAt), ['aftershock', 'aftershock', undefined]);
-  assert.deepEqual((['unverified', 'working'] as const).map(isShownBesideEarthquake), [true, false]);
+  const shownBeside = (isUrgent: boolean) =>
+    (['unverified', 'undetected', 'working'] as const).filter((each) => isShownBesideEarthquake(each, isUrgent));
+  assert.deepEqual([shownBeside(true), shownBeside(false)], [['undetected'], ['unverified', 'undetected']]);
 });
 
 test('after strong shaking, a light warning gives the screen back early, but not while its waves can still come', () => {

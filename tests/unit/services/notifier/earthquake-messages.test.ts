@@ -477,8 +477,13 @@ test("the closing message says that the shaking has passed, with the town's inst
   );
   const early = await compose(track(warnsPuebla(10), { kind: 'cleared' }), setting);
   assert.equal(early.mail.subject, 'Shaking is still possible in Mexico City');
+  assert.match(early.mail.text, /Drop, cover and hold on\.\nAfter the shaking:\nMeet at.*tsunami/s);
   const during = (await compose(alert, { ...setting, hasOtherEarthquake: true })).mail;
-  assert.match(during.subject, /^Shaking is still possible in Mexico City\. Another/);
+  assert.match(during.subject, /^Stay covered in Mexico City\. Another/);
+  assert.match(
+    during.text,
+    /still active\. The details below are for the one that has ended:\nEarthquake near Ometepec/,
+  );
   assert.match(during.text, /Stay covered until the other has too\. Then:\nMeet at/);
 });
 

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Severity } from '../../../../core/alerts/alert.ts';
+import { ZoneOutline } from '../../../../core/geo/zone-outline.ts';
 import { createDrillTransition } from '../../../../core/residents/drill.ts';
 import { intensityRadiusM } from '../../../../core/seismology/intensity.ts';
 import { intensityAt, type ShakingEstimate } from '../../../../core/seismology/shaking.ts';
@@ -193,6 +194,54 @@ test('the end of an earthquake tells of another active one only those who were w
     within(1);
   }
   assert.deepEqual(ends, ['account:ana true', 'account:cleo false', 'account:ana false']);
+});
+
+/** A route for the city, 300 km from an earthquake that detection can end before its waves have passed there. */
+function openCity() {
+  const opened = open({ zones: ['city'] });
+  const { world } = opened;
+  const { lat, lon } = ZONES.city;
+  const ring = [
+    [lon, lat],
+    [lon + 0.05, lat],
+    [lon, lat + 0.05],
+    [lon, lat],
+  ] as const;
+  world.zoneShapes.set('city', {
+    name: 'City',
+    outline: new ZoneOutline({ type: 'MultiPolygon', coordinates: [[ring]] }),
+  });
+  opened.estimate(7);
+  const { evidence } = world.activeAlert('quake')!;
+  const report = (subject: string, more: object) =>
+    world.report('Severe', subject, { rule: 'earthquake', rule_kind: 'quorum', evidence, ...more });
+  return { ...opened, evidence, report };
+}
+
+test("a zone's closing message waits until its warning has ended, and holds up no new warning", () => {
+  const { world, within, report } = openCity();
+  world.act('clear', 'quake');
+  assert.deepEqual(within(100), []);
+  world.restart();
+  report('second', {});
+  assert.deepEqual(within(1), ['ana raised']);
+  assert.deepEqual(within(100), ['ana resolved']);
+});
+
+test('a closing message releases nobody while that of another earthquake is waiting', () => {
+  const { world, within, report, evidence } = openCity();
+  const ends: boolean[] = [];
+  world.onAttempt = ({ kind, hasOtherEarthquake = false }) => {
+    if (kind === 'cleared') ends.push(hasOtherEarthquake);
+  };
+  within(30);
+  const later = { ...evidence, origin: { ...evidence.origin, time_us: world.nowMs * 1000 } };
+  report('second', { evidence: later });
+  within(1);
+  report('quake', { kind: 'cleared' });
+  report('second', { kind: 'cleared', evidence: later });
+  within(300);
+  assert.deepEqual(ends, [true, false]);
 });
 
 const placesAt = (...distancesKm: readonly number[]) =>
