@@ -201,12 +201,12 @@ function openCity() {
   const opened = open({ zones: ['city'] });
   const { world } = opened;
   const { lat, lon } = ZONES.city;
-  const ring = [
+  const ring: [number, number][] = [
     [lon, lat],
     [lon + 0.05, lat],
     [lon, lat + 0.05],
     [lon, lat],
-  ] as const;
+  ];
   world.zoneShapes.set('city', {
     name: 'City',
     outline: new ZoneOutline({ type: 'MultiPolygon', coordinates: [[ring]] }),
