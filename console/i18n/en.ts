@@ -204,6 +204,7 @@ export const en = {
       'Everyone who was notified is told that it was a false alarm, with your reason. This rule then stays silent for this device until the severity rises, or the condition ends and returns. If the problem is real, acknowledge the alert instead.',
     cancelReason: 'Reason',
     cancelConfirm: 'Cancel alert',
+    currentSite: (site: string) => `Device’s current site: ${site}`,
     dismissCancelDialog: 'Keep alert',
     triggeredStationCount: (count: number) => `${count} triggered ${plural(count, 'station', 'stations')}`,
     firstTriggeredStations: (shown: number, count: number) => `First ${shown} of ${count} triggered stations`,

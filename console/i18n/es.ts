@@ -214,6 +214,7 @@ export const es: Texts = {
       'Se comunica a todos los notificados que fue una falsa alarma, con su motivo. Esta regla no volverá a avisar de este dispositivo hasta que aumente la gravedad, o la condición termine y se repita. Si el problema es real, confirme la alerta en lugar de cancelarla.',
     cancelReason: 'Motivo',
     cancelConfirm: 'Cancelar alerta',
+    currentSite: (site) => `Sitio actual del dispositivo: ${site}`,
     dismissCancelDialog: 'Mantener alerta',
     triggeredStationCount: (count) => `${count} ${plural(count, 'estación activada', 'estaciones activadas')}`,
     firstTriggeredStations: (shown, count) => `Primeras ${shown} de ${count} estaciones activadas`,

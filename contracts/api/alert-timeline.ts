@@ -24,7 +24,7 @@ const timelineIncidentSchema = alertSchema.pick({ excursion: true, formula: true
   id: z.string(),
   headline: z.string(),
   state: alertStateSchema,
-  /** Why it was cancelled. Only in a device's lane. */
+  /** Why it was cancelled. Only for an incident of one device. */
   end_reason: endReasonSchema.optional(),
   /** The highest severity of its alerts. */
   severity: severitySchema,
@@ -48,6 +48,8 @@ export type BriefIncident = z.infer<typeof briefIncidentSchema>;
 const timelineLaneSchema = namedRefSchema.extend({
   /** A rule's lane has the incidents that are not about one device that the caller may see. Its name is their headline. */
   kind: z.enum(['device', 'rule']),
+  /** Present in a rule's lane if each incident is about one device, which has left the caller's zones or was deleted. */
+  devices_hidden: z.literal(true).optional(),
   site: z.string().nullable(),
   /** When the device was added. Null for a rule. */
   added_at: timestampSchema.nullable(),

@@ -78,7 +78,7 @@ export function AlertHeader({ alert, incident, hasAllStations, onAlertChange }: 
     <header class="lead">
       <div>
         <h1>{formatAlertTitle(alert, t)}</h1>
-        {alert.site !== undefined && <p class="soft">{`${t.device.site}: ${alert.site}`}</p>}
+        {alert.site !== undefined && <p class="soft">{t.alertPage.currentSite(alert.site)}</p>}
         <p class="why">
           <b>{first}</b> {rest.join(' ')}
         </p>

@@ -2,6 +2,7 @@
 import type { Pool } from 'pg';
 import type { TimelineIncident, TimelineLane } from '../../../contracts/api/alert-timeline.ts';
 import { severitySchema, type CapStatus, type EndReason, type Severity } from '../../../core/alerts/alert.ts';
+import { isRuleKind } from '../../../core/detection/rules/rule-kinds.ts';
 import { groupBy } from '../../../core/group-by.ts';
 import { DAY_MS } from '../../../core/time/units.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
@@ -33,7 +34,7 @@ export interface TimelineScope {
 }
 
 export interface FoundIncident extends Pick<TimelineIncident, 'id' | 'headline' | 'state' | 'severity' | 'status'> {
-  readonly lane: Pick<TimelineLane, 'kind' | 'id' | 'name' | 'site' | 'added_at'>;
+  readonly lane: Pick<TimelineLane, 'kind' | 'id' | 'name' | 'site' | 'added_at' | 'devices_hidden'>;
   /** Oldest first. */
   readonly alerts: readonly string[];
   readonly startedMs: number;
@@ -128,6 +129,7 @@ function toIncident(alerts: readonly AlertRow[]): FoundIncident | [] {
   const { headline, state, status, device, name, site, ended_ms: endedMs } = newest;
   const startedMs = Math.min(...alerts.map((alert) => alert.started_ms));
   const worst = alerts.reduce((a, b) => (severityRank(b.severity) < severityRank(a.severity) ? b : a));
+  const isDeviceHidden = device === null && isRuleKind(newest.rule_kind) && newest.rule_kind !== 'quorum';
   const answered = alerts.findLast((alert) => alert.is_acknowledged !== null);
   return {
     id: first.id,
@@ -137,12 +139,19 @@ function toIncident(alerts: readonly AlertRow[]): FoundIncident | [] {
     severity: worst.severity,
     lane:
       device === null
-        ? { kind: 'rule', id: newest.rule_id, name: headline, site: null, added_at: null }
+        ? {
+            kind: 'rule',
+            id: newest.rule_id,
+            name: headline,
+            site: null,
+            added_at: null,
+            ...(isDeviceHidden && { devices_hidden: true }),
+          }
         : { kind: 'device', id: device, name: name ?? device, site, added_at: toIsoTimestampOrNull(newest.added_ms) },
     alerts: alerts.map(({ id }) => id),
     startedMs,
     endedMs: endedMs === null ? null : Math.max(startedMs, endedMs),
-    endReason: state === 'cancelled' && device !== null ? storedEndReasonOf(newest) : null,
+    endReason: state === 'cancelled' && (device !== null || isDeviceHidden) ? storedEndReasonOf(newest) : null,
     isUnacknowledged: newest.is_own && answered?.is_acknowledged !== true,
     isEscalated: alerts.some((alert) => alert.is_escalated),
   };

@@ -7,6 +7,7 @@ import { reportSchema } from '../../../contracts/api/records.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { AlertStore } from '../../../control/alerting/alerts/alert-store.ts';
 import { acknowledgeAlert } from '../../../control/alerting/alerts/operate-alerts.ts';
+import { updateDevice } from '../../../control/fleet/devices/change-device.ts';
 import { changeDevices } from '../../../control/fleet/devices/change-devices.ts';
 import type { Reading } from '../../../core/telemetry/reading.ts';
 import { storePastAlerts } from '../../../services/worker/alerts/store-past-alerts.ts';
@@ -20,6 +21,7 @@ import { assertForEverybody, clickOn, openConsoleBrowser, press, textOf } from '
 import { rateRule } from '../../support/detecting.ts';
 import { eventually } from '../../support/eventually.ts';
 import { differenceRule } from '../../support/formula-alerts.ts';
+import { insertSite } from '../../support/insert-site.ts';
 import { ObservedRegion, PLACES } from '../../support/observed-region.ts';
 import { openApi, type RunningApi } from '../../support/running-api.ts';
 import { startStoringAlerts } from '../../support/storing-alerts.ts';
@@ -450,4 +452,15 @@ test('the timeline of an alert that took over has the handover, and both limits'
   await clickOn(page, '.story a');
   await says(page, 'Moved to another rule');
   await says(page, 'The incident went on in a later alert. It is still active.');
+});
+
+test("after a move, an alert calls the site the current one, and the old zone's timeline says that the device has left", async () => {
+  await insertSite(api.stores.database, 'depot', 'Depot');
+  valueOf(await updateDevice(api.stores, ADMIN, 'south-1', { site: 'Depot', position: null }));
+  await api.signInAs({ handle: 'sol', role: 'viewer', zones: ['south'] });
+  await openAlert('tight', 'south-1');
+  await says(page, 'Device’s current site: Depot');
+  const viewer = await browser.open(`/alerts#welcome=${await api.createLink('sol')}`);
+  await viewer.waitForSelector('.timeline-lanes h2');
+  assert.match(await textOf(viewer, '.timeline-lanes'), /Devices that were moved or deleted.*Too warm/s);
 });

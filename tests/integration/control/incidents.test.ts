@@ -170,6 +170,7 @@ test("only the alerts that the caller may see are grouped, and a hidden device's
     lanes.map(({ kind, id, incidents }) => [kind, id, incidents.map((each) => [each.id, each.state, each.excursion])]),
     [['rule', 'north-rule', [[first.alert_id, 'cancelled', undefined]]]],
   );
+  assert.deepEqual([lanes[0]?.devices_hidden, lanes[0]?.incidents[0]?.end_reason], [true, 'replaced']);
   assert.deepEqual([totals.incidents, totals.active, totals.devices], [1, 0, 0]);
   const peakFor = async (actor: Actor) =>
     valueOf(await findAlert(stores, actor, first.alert_id)).transitions[0]?.evidence.peak;

@@ -1,5 +1,5 @@
 import { useMemo } from 'preact/hooks';
-import type { Timeline } from '../../../../contracts/api/alert-timeline.ts';
+import type { Timeline, TimelineLane } from '../../../../contracts/api/alert-timeline.ts';
 import { groupBy } from '../../../../core/group-by.ts';
 import { serverNowMs } from '../../../api/clock.ts';
 import { describePeriod } from '../../../components/period-control.tsx';
@@ -45,18 +45,22 @@ export function Lanes({ timeline, endsNow, selected, onSelect }: LanesProps) {
   );
 }
 
+function laneHeadingOf({ kind, site, devices_hidden: areDevicesHidden }: TimelineLane): string {
+  if (kind === 'device') return site ?? homeTexts.value.ungrouped.site;
+  return areDevicesHidden ? timelineTexts.value.hiddenDevices : timelineTexts.value.rules;
+}
+
 function Sites({ timeline, scale, endsNow, selected, onSelect }: LanesProps & { readonly scale: Scale }) {
   const nowMs = endsNow ? scale.toMs : serverNowMs();
-  const groups = [...groupBy(timeline.lanes, ({ kind, site }) => `${kind} ${site ?? ''}`)];
-  const ungrouped = { rule: timelineTexts.value.rules, device: homeTexts.value.ungrouped.site };
+  const groups = [...groupBy(timeline.lanes, (lane) => `${lane.kind} ${laneHeadingOf(lane)}`)];
   // All crowded lanes have the same cells, and formatting times is slow.
   const cellNames = cellsOf(scale).map(({ period }) => describePeriod(period, nowMs));
   return (
     <>
       {groups.map(([key, lanes]) => (
         <div key={key}>
-          {(groups.length > 1 || lanes[0]?.site !== null) && (
-            <h2>{lanes[0]?.site ?? ungrouped[lanes[0]?.kind ?? 'device']}</h2>
+          {lanes[0] && (groups.length > 1 || lanes[0].site !== null || lanes[0].devices_hidden) && (
+            <h2>{laneHeadingOf(lanes[0])}</h2>
           )}
           <ul>
             {lanes.map((lane) => (
