@@ -53,7 +53,7 @@ export const ROLLBACK_BLOCKERS: readonly RollbackBlocker[] = [
   {
     sql: blockingLimitsSql(`'limit ' || id`, `enabled AND NOT ${IS_OFFLINE_SWITCH_SQL} AND NOT ${IS_EXEMPTION}`),
     remedy:
-      'make it an ordinary rule, and keep its id, so that its alerts and acknowledgements stay: remove "limit_for" and "overrides" from its JSON, select its devices without a site, and run "telltale rules apply". Deleting it would end its alerts',
+      'make it an ordinary rule, and keep its id, so that its alerts and acknowledgements stay: remove "limit_for" and "overrides" from its JSON, select its devices by id or tag instead of by site, and run "telltale rules apply". Deleting it would end its alerts',
   },
   {
     sql: blockingLimitsSql(
