@@ -456,7 +456,7 @@ test('the timeline of an alert that took over has the handover, and both limits'
 
 test("after a move, an alert calls the site the current one, and the old zone's timeline says that the device has left", async () => {
   await insertSite(api.stores.database, 'depot', 'Depot');
-  valueOf(await updateDevice(api.stores, ADMIN, 'south-1', { site: 'Depot', position: null }));
+  valueOf(await updateDevice(api.stores, ADMIN, 'south-1', { site: 'Depot', lat: null, lon: null }));
   await api.signInAs({ handle: 'sol', role: 'viewer', zones: ['south'] });
   await openAlert('tight', 'south-1');
   await says(page, 'Device’s current site: Depot');

@@ -43,7 +43,10 @@ test('first messages in a storm do not queue for the database', async () => {
 });
 
 /** How long each of two messages in a row waits for a database that hangs. */
-async function measureWaitsMs(reason: Setting['reason'], ...ends: readonly object[]): Promise<readonly number[]> {
+async function measureWaitsMs(
+  reason: NonNullable<Setting['reason']>,
+  ...ends: readonly object[]
+): Promise<readonly number[]> {
   using clock = new ManualClock('Date.now', 'performance.now', 'setTimeout');
   const setting = {
     rule: thresholdRule({ ...LIMITS, duration_s: 60 }),
