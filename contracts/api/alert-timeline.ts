@@ -24,7 +24,7 @@ const timelineIncidentSchema = alertSchema.pick({ excursion: true, formula: true
   id: z.string(),
   headline: z.string(),
   state: alertStateSchema,
-  /** Why it was cancelled. Only for an incident of one device. */
+  /** Why it ended, unless its value recovered. Only for an incident of one device. */
   end_reason: endReasonSchema.optional(),
   /** The highest severity of its alerts. */
   severity: severitySchema,
@@ -69,7 +69,7 @@ export const timelineSchema = z.object({
     incidents: z.int(),
     active: z.int(),
     escalated: z.int(),
-    /** Cancelled incidents are neither active nor resolved. */
+    /** Incidents that were cancelled, or ended by a change of limits or a calibration, are neither active nor resolved. */
     resolved: z.int(),
     median_resolved_s: z.number().nullable(),
     devices: z.int(),

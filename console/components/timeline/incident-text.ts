@@ -26,7 +26,7 @@ export function incidentValueOf({ excursion, formula, magnitude }: TimelineIncid
 
 /** `cancelled`, or why it ended without a recovery, such as `moved to another rule`. */
 export function incidentEndOf({ state, end_reason: reason }: TimelineIncident): string | undefined {
-  if (state !== 'cancelled') return undefined;
+  if (state !== 'cancelled' && reason === undefined) return undefined;
   if (reason === undefined || reason === 'false_alarm') return timelineTexts.value.cancelled;
   return texts.value.endReasons[reason].toLowerCase();
 }

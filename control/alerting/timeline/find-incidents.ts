@@ -39,7 +39,7 @@ export interface FoundIncident extends Pick<TimelineIncident, 'id' | 'headline' 
   readonly alerts: readonly string[];
   readonly startedMs: number;
   readonly endedMs: number | null;
-  /** Null unless it is a device's, and was cancelled. */
+  /** Null unless it is a device's, and ended without a recovery. */
   readonly endReason: EndReason | null;
   readonly isUnacknowledged: boolean;
   readonly isEscalated: boolean;
@@ -130,6 +130,7 @@ function toIncident(alerts: readonly AlertRow[]): FoundIncident | [] {
   const startedMs = Math.min(...alerts.map((alert) => alert.started_ms));
   const worst = alerts.reduce((a, b) => (severityRank(b.severity) < severityRank(a.severity) ? b : a));
   const isDeviceHidden = device === null && isRuleKind(newest.rule_kind) && newest.rule_kind !== 'quorum';
+  const endReason = device !== null || isDeviceHidden ? storedEndReasonOf(newest) : null;
   const answered = alerts.findLast((alert) => alert.is_acknowledged !== null);
   return {
     id: first.id,
@@ -151,7 +152,7 @@ function toIncident(alerts: readonly AlertRow[]): FoundIncident | [] {
     alerts: alerts.map(({ id }) => id),
     startedMs,
     endedMs: endedMs === null ? null : Math.max(startedMs, endedMs),
-    endReason: state === 'cancelled' && (device !== null || isDeviceHidden) ? storedEndReasonOf(newest) : null,
+    endReason: endReason === 'recovered' ? null : endReason,
     isUnacknowledged: newest.is_own && answered?.is_acknowledged !== true,
     isEscalated: alerts.some((alert) => alert.is_escalated),
   };

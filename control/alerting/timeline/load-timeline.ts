@@ -136,7 +136,8 @@ async function loadFleet(database: Pool, { zones }: Actor, zone: string | undefi
 
 function countIncidents(incidents: readonly FoundIncident[]) {
   const durationsMs = incidents
-    .flatMap(({ state, startedMs, endedMs }) => (state === 'cleared' && endedMs !== null ? endedMs - startedMs : []))
+    .filter(({ state, endReason }) => state === 'cleared' && endReason === null)
+    .flatMap(({ startedMs, endedMs }) => (endedMs === null ? [] : endedMs - startedMs))
     .sort((a, b) => a - b);
   const middle = (durationsMs.length - 1) / 2;
   const medianMs = ((durationsMs[Math.floor(middle)] ?? 0) + (durationsMs[Math.ceil(middle)] ?? 0)) / 2;

@@ -130,6 +130,22 @@ test('alerts that are taken over, paused by maintenance, or cancelled and then w
   assert.deepEqual(await found({ from: isoOf(6.5), overlapping: 'true' }), [next.alert_id, fourth.alert_id]);
 });
 
+test('the timeline counts only a recovery as resolved, and says what else cleared an alert', async () => {
+  const { device, detect } = await openDevice();
+  const window = { from: isoOf(0), to: isoOf(9) };
+  const { totals: before } = await timelineOf(window);
+  for (const [index, reason] of (['recovered', 'limits_changed', 'calibrated'] as const).entries()) {
+    await detect(2 * index + 1, 'raised', 'warm');
+    await detect(2 * index + 2, 'cleared', 'warm', { end_reason: reason });
+  }
+  const { lanes, totals } = await timelineOf(window);
+  assert.deepEqual(
+    lanes.find(({ id }) => id === device)?.incidents.map((each) => each.end_reason),
+    [undefined, 'limits_changed', 'calibrated'],
+  );
+  assert.equal(totals.resolved - before.resolved, 1);
+});
+
 test('a leak that dries during maintenance counts once, with the time that its acknowledgement took', async () => {
   const { device, detect, operate, list } = await openDevice();
   const acknowledged = await operate(await detect(1, 'raised', 'leak'), { kind: 'updated' });
