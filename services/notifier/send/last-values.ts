@@ -1,5 +1,6 @@
 import { withOffsets } from '../../../control/fleet/calibrations/list-calibrations.ts';
 import { isUnlisted, listConfiguredSeries } from '../../../control/fleet/metrics/metric-settings.ts';
+import { archivedMetricName } from '../../../core/telemetry/archived-metric.ts';
 import { HOUR_US } from '../../../core/time/units.ts';
 import { readLatestReadings } from '../../../platform/postgres/readings/read-series.ts';
 import type { Queryable } from '../../../platform/postgres/readings/series-query.ts';
@@ -15,6 +16,7 @@ export async function loadLastValues(database: Queryable, device: string, offlin
   const all = await listConfiguredSeries(database, [device]);
   const told = all
     .filter(({ unit, isHidden }) => !isHidden && !UNTOLD_UNITS.has(unit))
+    .filter(({ name }) => archivedMetricName.originalOf(name) === undefined)
     .sort((a, b) => Number(b.unit === 'Cel') - Number(a.unit === 'Cel'));
   const series = await withOffsets(database, told);
   const newest = await readLatestReadings(database, series, { fromUs: offlineUs - HOUR_US });

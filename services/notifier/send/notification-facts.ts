@@ -1,7 +1,9 @@
 import { periodOf } from '../../../contracts/alerts/alert-period.ts';
 import type { DeviceRecord } from '../../../contracts/redis/registry.ts';
+import { directionOf } from '../../../control/alerting/excursions/excursion.ts';
 import type { ZoneScope } from '../../../control/zone-scope.ts';
 import { formulaResultOf } from '../../../core/alerts/formula-result.ts';
+import { excess, type Condition } from '../../../core/alerts/limit-side.ts';
 import { comparisonOf } from '../../../core/detection/rules/rule-limits.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { isSeverityAtLeast, overlapsZones } from '../../../core/notifications/route-match.ts';
@@ -116,7 +118,7 @@ function findMeasurement(
   const { kind, evidence, atMs } = snapshot;
   // An alert first seen at its end has only the reading that resolved it.
   if (kind === 'cleared' || kind === 'cancelled') return undefined;
-  const { device, strongest } = toZoneRestrictedAlert(alert, snapshot, sources, zones);
+  const { device, strongest, excursion } = toZoneRestrictedAlert(alert, snapshot, sources, zones);
   if (device === null) return undefined;
   const { parsedRule: rule, zoneNames } = sources;
   const { zone } = evidence;
@@ -133,7 +135,7 @@ function findMeasurement(
     result: findResult(alert, snapshot, sources.devices.get(alert.subject)),
     latest: sources.excursion?.latest,
     latestResult: findLatestResult(alert, sources),
-    storedPeak: sources.excursion?.peak?.value,
+    storedPeak: findStoredPeak(sources, directionOf(excursion?.condition ?? null)),
     hasOffset: [...evidence.readings, ...alert.latest.evidence.readings].some(({ metric, time_us: timeUs }) =>
       calibrations.some((each) => each.metric === metric && offsetAt([each], timeUs / 1000) !== 0),
     ),
@@ -141,4 +143,12 @@ function findMeasurement(
     when: rule?.kind === alert.ruleKind && 'when' in rule ? comparisonOf(rule, evidence.limit) : undefined,
     zoneName: zone !== undefined && overlapsZones(zones, [zone]) ? zoneNames.get(zone) : undefined,
   };
+}
+
+/** The newest reading is looked up after the peak, and may have passed it. */
+function findStoredPeak({ excursion }: Sources, condition: Condition): number | undefined {
+  const peak = excursion?.peak?.value;
+  const latest = excursion?.latest?.value;
+  if (peak === undefined || latest === undefined) return peak;
+  return excess(condition, latest) > excess(condition, peak) ? undefined : peak;
 }

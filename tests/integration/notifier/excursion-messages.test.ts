@@ -196,6 +196,19 @@ test('an escalation, and a first message that was held back, give the latest val
   });
 });
 
+test('a reminder gives no peak that a reading has passed since the peak was measured', async (t) => {
+  const { tracked } = await alertOf('steady-1');
+  const setting = { ...live(), reason: 'reminder' } as const;
+  const find = setting.lookup.find.bind(setting.lookup);
+  t.mock.method(setting.lookup, 'find', async (request: Parameters<typeof find>[0]) => ({
+    ...(await find(request)),
+    latest: { value: 17, atMs: NOW_MS },
+  }));
+  const { title, text } = (await composeForPeople(tracked, setting)).content;
+  assert.match(title, /temperature 17/);
+  assert.doesNotMatch(text, /Peak/);
+});
+
 test('a recovery that is first seen after a gap has no exact end', async () => {
   await send('gap-1', [600, 5], [590, 14], [580, 14], [570, 14]);
   await send('gap-1', [1, 14]);

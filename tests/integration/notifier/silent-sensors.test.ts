@@ -76,10 +76,14 @@ test('a silence email names an offline gateway and each further probe, and its d
   const sinceUs = Date.now() * 1000 - 45e6;
   const stopped = { silent_metrics: [{ metric: 'top', since_us: sinceUs }], still_reporting: true };
   assert.match(await found('raised', stopped), /door: no top readings.+still sends its other values/s);
-  const typo = rowPack({ device: 'door', timesUs: [sinceUs - 60e6], metrics: { humdity: () => 41 } });
+  const typo = rowPack({
+    device: 'door',
+    timesUs: [sinceUs - 60e6],
+    metrics: { humdity: () => 41, 'top.before-1': () => 4 },
+  });
   const pack = rowPack({ device: 'door', timesUs: [sinceUs], metrics: { humidity: () => 82, top: () => 4.5 } });
   await new ReadingsStore(database, 1).store([
-    { ...typo, units: ['%RH'] },
+    { ...typo, units: ['%RH', '%'] },
     { ...pack, units: ['%RH', 'Cel'] },
   ]);
   valueOf(await changeMetric({ database }, ADMIN, 'door', 'humdity', { merged_into: 'humidity' }));
