@@ -67,7 +67,7 @@ export interface NotificationPolicy {
   planSubscribers(context: PlanningContext, alert: TrackedAlert): void;
   /** When a message to a subscriber who lives at `home` stops being useful. */
   deadlineMs(alert: TrackedAlert, delivery: Delivery, home: Position): number | undefined;
-  /** What the message about the end needs to know. `isToldOfAnother`: of another public alert that is still active. */
+  /** What the message about the end needs to know. `isToldOfAnother`: of another public alert whose warning still runs. */
   factsOfEnd(isToldOfAnother: () => boolean): object;
 
   /** Whether a later delivery announces less than an earlier one, which must then stay in the log. */
@@ -75,8 +75,8 @@ export interface NotificationPolicy {
   /** Why the route no longer starts a machine for the active alert; undefined if it does. */
   explainMissedStart(context: PlanningContext, route: RouteEntry, alert: TrackedAlert): string | undefined;
 
-  /** Until when an alert that has ended may still sound a siren; undefined if it cannot. */
-  aftermathEndsMs(alert: TrackedAlert): number | undefined;
+  /** Until when the alert's warning runs, in these zones or anywhere, even if it has ended; undefined if it has none. */
+  aftermathEndsMs(alert: TrackedAlert, outlines?: ZoneOutlines): number | undefined;
   /** Those of a siren's zones whose outlines `toSirenAlert` needs. */
   selectSirenZones(alert: TrackedAlert, zones: readonly string[] | null): readonly string[];
   /**

@@ -60,7 +60,7 @@ export const EARTHQUAKE_POLICY: NotificationPolicy = {
     nowMs > machineStartDeadlineMs(routing, route, alert) ? 'the shaking had passed' : undefined,
 
   // The waves keep travelling after the alert has ended.
-  aftermathEndsMs: (alert) => (carriesWarning(alert) ? warningEndsMs(alert) : undefined),
+  aftermathEndsMs: (alert, outlines) => (carriesWarning(alert) ? warningEndsMs(alert, outlines) : undefined),
   selectSirenZones: ({ latest }, zones) => selectRecipientZones(latest, zones),
   toSirenAlert,
 };

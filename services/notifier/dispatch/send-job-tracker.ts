@@ -179,10 +179,15 @@ export class SendJobTracker {
       const started = markDeliveryInFlight(delivery, version, nowMs);
       logs.putDelivery(partition, sends.length > 1 ? { ...started, groupId } : started, false);
       if (delivery.fallbacks.length > 0) reconciler.wakeAt(partition, nowMs + CHANNEL_FALLBACK_DELAY_MS);
-      const current = routing.of(partition.name).routes.find(({ id }) => id === route);
+      const config = routing.of(partition.name);
+      const current = config.routes.find(({ id }) => id === route);
       const { reach } = current ?? partition.progress[delivery.alert]?.routes[route ?? ''] ?? { reach: [] };
       const alert = logs.findAlert(delivery.alert);
-      const isToldOfAnother = (): boolean => logs.isNotifiedOfAnother(runningPublicAlerts(), delivery, nowMs);
+      const isToldOfAnother = (): boolean => {
+        const outlines = (current?.route.zones ?? reach)?.map((zone) => config.zoneOutline?.(zone));
+        const isWarning = (each: TrackedAlert) => nowMs < (policyOf(each).aftermathEndsMs(each, outlines) ?? Infinity);
+        return logs.isNotifiedOfAnother(runningPublicAlerts().filter(isWarning), delivery, nowMs);
+      };
       const facts = alert && isAlertEndNotification({ kind }) ? policyOf(alert).factsOfEnd(isToldOfAnother) : {};
       return { alert: delivery.alert, kind, reason, version, reach, ...facts };
     });

@@ -244,6 +244,19 @@ test('a closing message releases nobody while that of another earthquake is wait
   assert.deepEqual(ends, [true, false]);
 });
 
+test('a closing message releases a zone whose other warning has ended, although that alert is still active', () => {
+  const { world, within, report } = openCity();
+  const ends: boolean[] = [];
+  world.onAttempt = ({ kind, hasOtherEarthquake = false }) => {
+    if (kind === 'cleared') ends.push(hasOtherEarthquake);
+  };
+  report('second', {});
+  within(1);
+  world.act('clear', 'quake');
+  within(300);
+  assert.deepEqual(ends, [false]);
+});
+
 const placesAt = (...distancesKm: readonly number[]) =>
   distancesKm.map((km) => ({ id: `km${km}`, name: `School ${km}`, position: north(km) }));
 
