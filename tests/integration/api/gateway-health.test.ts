@@ -86,6 +86,10 @@ test('a device in maintenance is one piece of information, whatever rules watch 
 test('an offline gateway is one problem, which names its sensors and the rules that depend on them', async () => {
   valueOf(await setGatewayTrust(api.stores, ADMIN, 'school', true));
   await gateway.sync();
+  // Only a sensor that has sent something can be offline: here one in each zone.
+  await api.stores.database.query(
+    `INSERT INTO metrics (device_id, metric_id, name, unit) VALUES ('shake-7', 1, 'x', 'm/s2'), ('shake-9', 1, 'x', 'm/s2')`,
+  );
   assert.equal((await findings()).filter((text) => text.includes('offline')).length, 3, 'two zones and the quorum');
   await lastSyncedLongAgo();
   assert.deepEqual(await findings(), [

@@ -384,6 +384,8 @@ test('a site is added, renamed, put in maintenance and deleted; it never gets an
   await stores.redis.hset(redisKeys.alertRecords, 'r', serialiseNextAlertRecord(undefined, raised));
   assert.match((await telltale('alerts', 'list')).stdout, /at-site +site: Main building$/m);
   await stores.redis.hdel(redisKeys.alertRecords, 'r');
+  // Only a device that has sent something can be offline.
+  await stores.database.query(`INSERT INTO metrics (device_id, metric_id, name) VALUES ('at-site', 1, 'door')`);
   assert.match((await telltale('sites', 'list')).stdout, /north-building +Main building +1 +1 +0/);
   assert.match((await telltale('zones', 'list')).stdout, /north-building +Main building +site/);
   const maintained = await json('devices', 'maintenance', '--zone', 'north-building', '--for', '1h');

@@ -160,9 +160,15 @@ test('a leak that dries during maintenance counts once, with the time that its a
   );
   const scope = { device, zones: null, stepsS: [START_MS / 1000], toS: Date.now() / 1000, group: 'incident' } as const;
   const statistics = await loadAlertStatistics(stores.database, scope);
-  const tookS = (acknowledged.decided_us - usOf(1)) / 1e6;
+  const tookUs = acknowledged.decided_us - usOf(1);
+  const { alerts, median_s: medianS, slowest_s: slowestS } = statistics.acknowledged;
   assert.deepEqual(statistics.steps, [{ step: 1, severity: 'Severe', alerts: 1 }]);
-  assert.deepEqual(statistics.acknowledged, { alerts: 1, median_s: tookS, slowest_s: tookS });
+  assert.equal(alerts, 1);
+  // PostgreSQL adds up the seconds of an interval as floats, so only whole microseconds are exact.
+  assert.deepEqual(
+    [medianS, slowestS].map((seconds) => Math.round((seconds ?? 0) * 1e6)),
+    [tookUs, tookUs],
+  );
 });
 
 test("only the alerts that the caller may see are grouped, and a hidden device's peak is left out", async () => {
