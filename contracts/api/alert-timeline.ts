@@ -48,7 +48,10 @@ export type BriefIncident = z.infer<typeof briefIncidentSchema>;
 const timelineLaneSchema = namedRefSchema.extend({
   /** A rule's lane has the incidents that are not about one device that the caller may see. Its name is their headline. */
   kind: z.enum(['device', 'rule']),
-  /** Present in a rule's lane if each incident is about one device, which has left the caller's zones or was deleted. */
+  /**
+   * Set on a rule's lane if all its incidents are about devices that the caller can no longer see, because they were
+   * deleted or have left the caller's zones.
+   */
   devices_hidden: z.literal(true).optional(),
   site: z.string().nullable(),
   /** When the device was added. Null for a rule. */

@@ -67,7 +67,11 @@ export interface NotificationPolicy {
   planSubscribers(context: PlanningContext, alert: TrackedAlert): void;
   /** When a message to a subscriber who lives at `home` stops being useful. */
   deadlineMs(alert: TrackedAlert, delivery: Delivery, home: Position): number | undefined;
-  /** What the message about the end needs to know. `isToldOfAnother`: of another public alert whose warning still runs. */
+  /**
+   * Returns the extra facts for the alert's closing message.
+   *
+   * @param isToldOfAnother whether the recipient was notified of another public alert whose warning is still in force
+   */
   factsOfEnd(isToldOfAnother: () => boolean): object;
 
   /** Whether a later delivery announces less than an earlier one, which must then stay in the log. */
@@ -75,7 +79,10 @@ export interface NotificationPolicy {
   /** Why the route no longer starts a machine for the active alert; undefined if it does. */
   explainMissedStart(context: PlanningContext, route: RouteEntry, alert: TrackedAlert): string | undefined;
 
-  /** Until when the alert's warning runs, in these zones or anywhere, even if it has ended; undefined if it has none. */
+  /**
+   * Returns when the alert's warning expires within `outlines`, or anywhere if they are omitted. That can be after the
+   * alert has ended. Undefined if the alert carries no warning.
+   */
   aftermathEndsMs(alert: TrackedAlert, outlines?: ZoneOutlines): number | undefined;
   /** Those of a siren's zones whose outlines `toSirenAlert` needs. */
   selectSirenZones(alert: TrackedAlert, zones: readonly string[] | null): readonly string[];

@@ -4,7 +4,10 @@ import type { Network } from './network.ts';
 
 const OUTAGES: readonly Network[] = ['offline', 'undetected', 'partial'];
 
-/** An earthquake can overload the health check, and mere doubt about detection would undermine a running warning. */
+/**
+ * Whether to show the network's status next to an earthquake. `unverified` is hidden during an urgent warning: the
+ * earthquake's own load can cause that status, and it would make people doubt the warning.
+ */
 export const isShownBesideEarthquake = (network: Network, isUrgent: boolean): boolean =>
   OUTAGES.includes(network) || (network === 'unverified' && !isUrgent);
 

@@ -39,7 +39,7 @@ export interface FoundIncident extends Pick<TimelineIncident, 'id' | 'headline' 
   readonly alerts: readonly string[];
   readonly startedMs: number;
   readonly endedMs: number | null;
-  /** Null unless it is a device's, and ended without a recovery. */
+  /** Set only for an incident about a device that ended for another reason than a recovery. */
   readonly endReason: EndReason | null;
   readonly isUnacknowledged: boolean;
   readonly isEscalated: boolean;

@@ -62,7 +62,7 @@ export class NotificationLogCache {
     return this.#byAlert.get(id)?.alerts.find((alert) => alert.id === id);
   }
 
-  /** Those that are active, or whose waves are still travelling. */
+  /** Returns the public alerts that are active, or that have ended while their seismic waves are still travelling. */
   runningPublicAlerts(nowMs: number): readonly TrackedAlert[] {
     const isRunning = (alert: TrackedAlert): boolean =>
       alert.end === null || nowMs < (policyOf(alert).aftermathEndsMs(alert) ?? 0);

@@ -145,7 +145,7 @@ function findMeasurement(
   };
 }
 
-/** The newest reading is looked up after the peak, and may have passed it. */
+/** Undefined if the latest reading exceeds the stored peak, which can happen because the peak is queried first. */
 function findStoredPeak({ excursion }: Sources, condition: Condition): number | undefined {
   const peak = excursion?.peak?.value;
   const latest = excursion?.latest?.value;

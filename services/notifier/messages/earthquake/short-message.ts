@@ -97,6 +97,6 @@ export function wordClosing(
   // This can be the newest message during another earthquake's strongest shaking, so its title must not play that down.
   if (otherActive !== undefined)
     return word(texts.stayCovered, isOngoing(warning) ? texts.afterShaking : texts.coverFirst);
-  // An alert can end while its waves still travel.
+  // Detection can end an alert before the seismic waves have passed this place.
   return isOngoing(warning) ? word(texts.stillPossible, texts.afterShaking) : word(texts.passed);
 }

@@ -196,7 +196,7 @@ test('the end of an earthquake tells of another active one only those who were w
   assert.deepEqual(ends, ['account:ana true', 'account:cleo false', 'account:ana false']);
 });
 
-/** A route for the city, 300 km from an earthquake that detection can end before its waves have passed there. */
+/** Sets up a route for a city 300 km from the epicentre, so that an alert can end before the shaking there does. */
 function openCity() {
   const opened = open({ zones: ['city'] });
   const { world } = opened;
