@@ -6,10 +6,11 @@ export const RELEASE_COMMITS = {
   '0.4.0': 'c3a45f01',
   '0.5.0': '8fc7c286',
   '0.6.0': '8f79e626',
+  '0.7.0': '91589acb',
 } as const;
 export type Release = keyof typeof RELEASE_COMMITS;
 
 export const RELEASES = Object.keys(RELEASE_COMMITS) as readonly Release[];
 
 /** The only release that may run beside this version, and to which it can be rolled back. */
-export const PREVIOUS_RELEASE: Release = '0.6.0';
+export const PREVIOUS_RELEASE: Release = '0.7.0';

@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, normalize } from 'node:path';
+import { fixturePath, releasesSince } from './compat/fixtures.ts';
 
 const FENCED = /^```.*?^```$/gms;
 
@@ -57,9 +58,11 @@ export function findFault({ page, target }: Link): string | undefined {
   return anchors.has(anchor) ? undefined : `${page}: ${file} has no heading #${anchor}`;
 }
 
-/** The pages and headings of release 0.6.0, such as `docs/rules.md#time`. Programs and bookmarks still point at them. */
+/** The pages and headings of the releases, such as `docs/rules.md#time`. Programs and bookmarks still point at them. */
 export function findReleasedTargets(): readonly string[] {
-  const lines = readFileSync('tests/fixtures/0.6.0/manual-anchors.txt', 'utf8').trim().split('\n');
+  const lines = releasesSince('0.6.0').flatMap((release) =>
+    readFileSync(fixturePath(release, 'manual-anchors.txt'), 'utf8').trim().split('\n'),
+  );
   return lines.flatMap((line) => {
     const [page = '', ...anchors] = line.split(' ');
     return anchors.map((anchor) => `${page}#${anchor}`);

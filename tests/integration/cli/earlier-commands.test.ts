@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -57,7 +57,8 @@ test('every released command and option exits as it did, and prints at least the
   // No command can supply these: a calibration needs a metric, and a rollout needs the device's status.
   await new Registry(stores.database).registerDevices([new SignedDevice('fridge-1').registration()]);
   await stores.database.query(
-    `INSERT INTO metrics (device_id, metric_id, name, unit) VALUES ('fridge-1', 1, 'temperature', 'Cel')`,
+    `INSERT INTO metrics (device_id, metric_id, name, unit)
+     VALUES ('fridge-1', 1, 'temperature', 'Cel'), ('fridge-1', 2, 'temprature', 'Cel')`,
   );
   await recordStatus(stores.redis, 'dev-1', { firmware: '1.0.0', board: 'linux', uptime_s: 3600 }, Date.now());
   const project = process.cwd();
@@ -65,7 +66,8 @@ test('every released command and option exits as it did, and prints at least the
   const values: Record<string, string | undefined> = { '{alert}': alert, '{centre}': centre.url };
   const unrecorded: Record<number, Result> = {};
   try {
-    for (const release of RELEASES) await cp(fixturePath(release, 'files'), folder, { recursive: true });
+    for (const files of RELEASES.map((release) => fixturePath(release, 'files')).filter(existsSync))
+      await cp(files, folder, { recursive: true });
     process.chdir(folder);
     await writeFile('siren.json', (await readFile('siren.json', 'utf8')).replace('{receiver}', receiver.url));
     for (const [index, line] of lines.entries()) {

@@ -7,17 +7,19 @@ import { misreadingsSchema, type SyncedAdoption } from '../../../../contracts/pr
 import { Inventory } from '../../../../services/gateway/control/inventory.ts';
 import type { DecoderSettings } from '../../../../services/gateway/sources/decoder.ts';
 import { createMessageDecoder } from '../../../../services/gateway/sources/message-decoder.ts';
+import type { Release } from '../../../../testbed/releases/releases.ts';
 import { fixturePath } from '../../../support/compat/fixtures.ts';
 import { parseLines } from '../../../support/gateway-decode-output.ts';
 
-const readRecording = (name: string): string => readFileSync(fixturePath('0.6.0', `gateway/${name}`), 'utf8');
+const readRecording = (name: string, release: Release = '0.6.0'): string =>
+  readFileSync(fixturePath(release, `gateway/${name}`), 'utf8');
 
 const messageSchema = z.object({
   at: z.number(),
   topic: z.string().optional(),
   path: z.string().optional(),
   payload: z.string(),
-  /** The device, metric, unit and value of each reading that 0.6.0 gave. */
+  /** The device, metric, unit and value of each reading that the release gave. */
   read: z.array(z.tuple([z.string(), z.string(), z.string().nullable(), z.union([z.number(), z.boolean()])])),
 });
 const MESSAGES = parseLines(messageSchema, readRecording('messages.jsonl'));
@@ -27,9 +29,9 @@ const RECORDED = MESSAGES.flatMap(({ read }) => read);
 const CONVERTED = new Set(['vat temperature', 'shed temperature_F', 'home temperature', 'kiln temperature_K']);
 const HEARD = z.object({ devices: z.array(z.object({ id: z.string() })) }).parse(SNAPSHOT).devices;
 
-function recordedAdoptions(): SyncedAdoption[] {
-  return [...new Set(RECORDED.map(([sensor]) => sensor))].map((sensor) => {
-    const own = RECORDED.filter(([device]) => device === sensor);
+function recordedAdoptions(recorded = RECORDED): SyncedAdoption[] {
+  return [...new Set(recorded.map(([sensor]) => sensor))].map((sensor) => {
+    const own = recorded.filter(([device]) => device === sensor);
     const metrics = Object.fromEntries(own.map(([, metric, unit]) => [metric, unit]));
     return { sensor, device: sensor, model: null, fields: null, key_id: null, metrics };
   });
@@ -89,7 +91,18 @@ test('sensors that 0.6.0 adopted keep their ids, names and units, also with a pl
   assertUnchanged(openGateway(withoutMetrics, JSON.parse(JSON.stringify(gateway.decoder.snapshot()))));
 });
 
-test('they keep them without the data folder, even if they are heard before their adoption is known', () => {
+test('sensors that 0.7.0 adopted keep their ids, names, units and values', () => {
+  const recorded = parseLines(messageSchema, readRecording('messages.jsonl', '0.7.0')).flatMap(({ read }) => read);
+  const gateway = openGateway(recordedAdoptions(recorded), JSON.parse(readRecording('sensors.json', '0.7.0')));
+  const replayed = gateway.replay().flat();
+  const given = new Set(replayed.map(({ device, metric, unit, value }) => [device, metric, unit, value].join()));
+  assert.deepEqual(
+    recorded.filter((reading) => !given.has(reading.join())),
+    [],
+  );
+});
+
+test('sensors of 0.6.0 keep them without the data folder, even if they are heard before their adoption is known', () => {
   assertUnchanged(openGateway(recordedAdoptions()), true);
   const gateway = openGateway([]);
   gateway.replay(swapSeries);
