@@ -21,7 +21,7 @@ x-hardened: &hardened
 
 x-telltale: &telltale
   <<: *hardened
-  image: &image telltale:${TELLTALE_VERSION:-0.7.0}
+  image: &image telltale:${TELLTALE_VERSION:-0.8.0}
   # Only init builds the image: parallel builds of one tag race.
   pull_policy: never
 

@@ -1,4 +1,4 @@
-version: 0.7.0
+version: 0.8.0
 description: Signs readings and sends them to Telltale, with drivers for a seismic node.
 license: Apache-2.0
 dependencies:

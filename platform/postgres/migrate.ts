@@ -6,7 +6,7 @@ import { installFunctions } from './install-functions.ts';
 import { migrationsDirectory, readFunctions, readMigration, splitMigration } from './migration-files.ts';
 import { LOCK_SCHEMA_SQL } from './migration-retry.ts';
 import { withMigrationSession } from './migration-session.ts';
-import { isNewMigration } from './rollback-target.ts';
+import { lacksMigration, ROLLBACK_TARGETS } from './rollback-target.ts';
 
 type Log = (line: string) => void;
 
@@ -57,7 +57,7 @@ async function loadMigration(path: string) {
   const sql = splitMigration(await readMigration(name));
   const up = (builder: MigrationBuilder): void => {
     // Older migrations run only while the services are stopped.
-    if (isNewMigration(name)) builder.sql(LOCK_SCHEMA_SQL);
+    if (ROLLBACK_TARGETS.some((target) => lacksMigration(target, name))) builder.sql(LOCK_SCHEMA_SQL);
     builder.sql(sql.up);
   };
   return { id: path, filePaths: [path], actions: { up } };

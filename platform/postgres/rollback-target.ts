@@ -1,8 +1,11 @@
-/** The previous release: the only one that may run on this version's schema, and to which it can be rolled back. */
-export const ROLLBACK_RELEASE = '0.6.0';
+/** The only release that may run on this version's schema. */
+export const PREVIOUS_TARGET = { release: '0.7.0', lastMigration: '0089_installation' } as const;
 
-/** That release's last migration. */
-export const LAST_RELEASED_MIGRATION = '0080_packed_minutes';
+/** The releases that `migrate --to` returns to, newest first. */
+export const ROLLBACK_TARGETS = [PREVIOUS_TARGET, { release: '0.6.0', lastMigration: '0080_packed_minutes' }] as const;
+export type RollbackTarget = (typeof ROLLBACK_TARGETS)[number];
 
-/** Whether the previous release lacks a migration. Such a migration only expands, and can be undone. */
-export const isNewMigration = (name: string): boolean => name > LAST_RELEASED_MIGRATION;
+export const ROLLBACK_RELEASES = ROLLBACK_TARGETS.map(({ release }) => release);
+
+/** Whether the release lacks a migration. Such a migration only expands, and can be undone. */
+export const lacksMigration = (target: RollbackTarget, name: string): boolean => name > target.lastMigration;

@@ -2,16 +2,15 @@ import pg from 'pg';
 import { CommandFailure } from '../lifecycle/command-failure.ts';
 import { installFunctions } from './install-functions.ts';
 import { readFunctions, readMigration, splitMigration } from './migration-files.ts';
-import { ROLLBACK_RELEASE } from './rollback-target.ts';
 
 const DEPENDENT_OBJECTS = '2BP01';
 
 /**
- * Runs the down sections in the given order, and restores the previous release's SQL functions. Avoids node-pg-migrate,
+ * Runs the down sections in the given order, and restores the release's SQL functions. Avoids node-pg-migrate,
  * which would commit the caller's transaction.
  */
-export async function undoMigrations(session: pg.Client, names: readonly string[]): Promise<void> {
-  const released = await readFunctions(ROLLBACK_RELEASE);
+export async function undoMigrations(session: pg.Client, names: readonly string[], release: string): Promise<void> {
+  const released = await readFunctions(release);
   const releasedNames = functionNamesOf(released);
   const added = functionNamesOf(await readFunctions()).filter((name) => !releasedNames.includes(name));
   try {

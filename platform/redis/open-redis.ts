@@ -4,7 +4,6 @@ import { StartupError } from '../lifecycle/startup-error.ts';
 import type { Logger } from '../log/logger.ts';
 import { corkDuringTick } from '../lifecycle/ticks.ts';
 import { followFailovers, type NodeOptions } from './cluster-watch.ts';
-import { connectionNameOf } from './connection-name.ts';
 import { sentinelOptions } from './sentinel.ts';
 
 /** A single server or a cluster. The keys of each command must share one hash tag. */
@@ -149,7 +148,8 @@ function commonOptions(
   'connectionName' | 'autoResendUnfulfilledCommands' | 'maxRetriesPerRequest' | 'socketTimeout' | 'commandTimeout'
 > {
   return {
-    connectionName: connectionNameOf(name),
+    // `requireStoppedServices` finds running services by this prefix.
+    connectionName: `telltale-${name}`,
     socketTimeout: mode === 'persistent' ? PERSISTENT_SOCKET_TIMEOUT_MS : SOCKET_TIMEOUT_MS,
     ...(mode === 'fail-fast' && { commandTimeout: COMMAND_TIMEOUT_MS }),
     ...(mode === 'persistent' ? RESEND : NO_RESEND),

@@ -18,7 +18,7 @@ test(`a ${PREVIOUS_RELEASE} worker that takes over a renewal neither ends nor do
   await assertOneRenewal(t, { 40: await loadReleasedWorker(PREVIOUS_RELEASE) });
 });
 
-for (const release of ['0.5.0', PREVIOUS_RELEASE] as const) {
+for (const release of ['0.5.0', '0.6.0', PREVIOUS_RELEASE] as const) {
   test(
     `a renewal in a checkpoint of ${release} has no magnitude and no second alert`,
     await needs(release),

@@ -2,22 +2,20 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { buildRelease } from '../../testbed/releases/build-release.ts';
 import { PREVIOUS_RELEASE } from '../../testbed/releases/releases.ts';
-import { DATA_PLANE_SERVICES } from '../../testbed/stack/data-plane.ts';
-import { runTelltale } from '../support/command-line.ts';
 import { assertHistoryIsComplete, Subscriber } from '../support/compat/alert-history.ts';
 import { ColdStore } from '../support/compat/cold-store.ts';
 import { FormulaAlert } from '../support/compat/formula-alert.ts';
-import { migrateWith, replaceWorker, restartWith, startLoad, stopCleanly } from '../support/compat/rolling-upgrade.ts';
+import { migrateWith, replaceWorker, restartWith, startLoad } from '../support/compat/rolling-upgrade.ts';
+import { Shop } from '../support/compat/shop.ts';
 import { Town } from '../support/compat/town.ts';
 import { startPlatform, type TestPlatform } from '../support/platform.ts';
 import { THIS_BUILD } from '../support/process.ts';
 import {
   assertReadingsStoredOnce,
-  assertReleaseKeepsPacking,
-  CONTROL_PLANE,
   describePacking,
   ingestPortOf,
   needs,
+  rollBack,
   runReleasedCommand,
   SETTINGS,
   startControlPlane,
@@ -36,22 +34,6 @@ async function upgradeDataPlane(
   await restartWith(platform, THIS_BUILD, 'ingest');
   await platform.accepts(100);
   await restartWith(platform, THIS_BUILD, 'broadcaster');
-  await subscriber.receives(20);
-}
-
-/** Stops everything while readings wait in the log, undoes the migrations, and starts the release. */
-async function rollBack(platform: TestPlatform, subscriber: Subscriber): Promise<void> {
-  const services = [...DATA_PLANE_SERVICES, ...CONTROL_PLANE];
-  await stopCleanly(platform, 'worker');
-  await platform.accepts(20);
-  await Promise.all(services.filter((name) => name !== 'worker').map((name) => stopCleanly(platform, name)));
-  const run = await runTelltale(['migrate', '--to', PREVIOUS_RELEASE], platform.settingsOf('api'));
-  assert.equal(run.code, 0, run.stderr);
-  assert.match(run.stderr, /the rollback drops the links between the alerts of each incident/);
-  // `npm start` and Docker Compose also migrate after a rollback, with the old release.
-  await migrateWith(platform, platform.tree);
-  await Promise.all(services.map((service) => platform.start(service, platform.tree)));
-  await platform.accepts(100);
   await subscriber.receives(20);
 }
 
@@ -78,19 +60,23 @@ test(
     await coldStore.raiseAlert();
     await using formula = new FormulaAlert(admin, platform);
     await formula.raise();
+    const oldShop = new Shop('old-shop', admin, ingestPortOf(platform));
+    await oldShop.create();
     await using fleet = await startLoad(platform);
 
     // The released API writes to the migrated tables, while workers and notifiers of both versions run.
     await using during = new Town('during', admin, ingestPortOf(platform));
+    const newShop = new Shop('new-shop', admin, ingestPortOf(platform));
     await upgradeDataPlane(platform, released, async () => {
       await using _releasedNotifier = platform.service('notifier');
       await platform.start('notifier', THIS_BUILD);
       await foundTown(during, 20);
+      // The release understands sites, limits, voids and erasure, so the new API does not wait for it to stop.
+      await restartWith(platform, THIS_BUILD, 'api');
+      await newShop.create();
     });
     // Both versions read packed days and their dropped minutes, so both continue.
     assert.deepEqual(await describePacking(platform), { packsDays: true, dropsMinutes: true });
-    await assertReleaseKeepsPacking(platform);
-    await restartWith(platform, THIS_BUILD, 'api');
     await coldStore.warmWithoutRule();
     await coldStore.assertAlertIsActive();
     await coldStore.assertIncident();
@@ -98,22 +84,25 @@ test(
       await town.assertIntact();
       await town.assertPendingAreDelivered();
     }
+    const shops = [oldShop, newShop];
+    for (const shop of shops) await shop.assertIntact();
     await using after = new Town('after', admin, ingestPortOf(platform));
     await foundTown(after, 30);
     const active = (await released.client.active()).alerts.filter(({ rule_kind: kind }) => kind === 'quorum');
     assert.deepEqual(active.map(({ rule }) => rule).sort(), ['after', 'before', 'during']);
 
-    await rollBack(platform, released);
+    assert.equal((await rollBack(platform, PREVIOUS_RELEASE)).stderr, '');
+    await released.receives(20);
     const towns = [before, during, after];
     await after.network.send('after-rollback', [1]);
     // The release replaces the value that this version holds in the checkpoint.
     await coldStore.recoverWithoutRule();
-    const acknowledged = [...towns.map(({ network }) => network), coldStore, formula].flatMap(
+    const acknowledged = [...towns.map(({ network }) => network), coldStore, formula, ...shops].flatMap(
       (each) => each.acknowledged,
     );
     await assertReadingsStoredOnce(platform, fleet, acknowledged);
     await platform.start('jobs', release);
-    for (const town of towns) await town.assertIntact();
+    for (const each of [...towns, ...shops]) await each.assertIntact();
     await after.assertPendingAreDelivered();
     await runReleasedCommand(platform, ['audit', 'verify']);
     await formula.assertReleaseContinues();

@@ -21,7 +21,7 @@ const COPIES: readonly (readonly [files: readonly string[], pattern: RegExp])[] 
   [['clients/c/ports/esp-idf/seismic-node/main/Kconfig.projbuild'], /"Firmware version"\s+default "(.+)"/g],
   [['docker-compose.yml', '.env.example'], /TELLTALE_VERSION(?::-|=)([^}\s]+)/g],
   [manifests, /(?:image: telltale:|name: telltale, newTag: )(\S+)/g],
-  [['docs/get-started.md'], /telltale-(\S+)\.tgz/g],
+  [['docs/get-started.md', 'docs/install.md'], /telltale-(\S+)\.tgz/g],
   [['CHANGELOG.md'], /^# Changelog\s+## (\S+)/g],
 ];
 

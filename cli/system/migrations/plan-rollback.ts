@@ -3,18 +3,9 @@ import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { selectRows, type Queryable } from '../../../platform/postgres/catalog.ts';
 import { listAppliedMigrations } from '../../../platform/postgres/copy-schema.ts';
 import { findUnknownMigration } from '../../../platform/postgres/migration-files.ts';
-import {
-  isNewMigration,
-  LAST_RELEASED_MIGRATION,
-  ROLLBACK_RELEASE,
-} from '../../../platform/postgres/rollback-target.ts';
+import { lacksMigration, type RollbackTarget } from '../../../platform/postgres/rollback-target.ts';
 import { commandEnvironment } from '../../terminal.ts';
-import {
-  ROLLBACK_BLOCKERS,
-  ROLLBACK_LOSSES,
-  ROLLBACK_UNKNOWN_SETTINGS,
-  type RollbackCheck,
-} from './rollback-checks.ts';
+import { checksUpTo, type RollbackCheck } from './rollback-checks.ts';
 
 interface Blocker {
   readonly object: string;
@@ -29,34 +20,38 @@ export interface RollbackPlan {
 }
 
 /** Only reads, so it is safe beside running services. */
-export async function planRollback(database: Queryable): Promise<RollbackPlan> {
-  const applied = await requireKnownSchema(database);
+export async function planRollback(database: Queryable, target: RollbackTarget): Promise<RollbackPlan> {
+  const applied = await requireKnownSchema(database, target);
+  const checks = checksUpTo(target);
   const findObjects = async ({ migration, sql }: RollbackCheck): Promise<readonly { object: string }[]> =>
     migration === undefined || applied.includes(migration) ? await selectRows(database, sql) : [];
-  const blockers = findUnknownSettings();
-  for (const check of ROLLBACK_BLOCKERS)
+  const blockers = findUnknownSettings(target);
+  for (const check of checks.flatMap((each) => each.blockers))
     for (const { object } of await findObjects(check)) blockers.push({ object, remedy: check.remedy });
   const warnings = [];
-  for (const check of ROLLBACK_LOSSES)
+  for (const check of checks.flatMap((each) => each.losses))
     for (const { object } of await findObjects(check)) warnings.push(`the rollback drops ${object}`);
-  return { migrations: applied.filter(isNewMigration).toReversed(), blockers, warnings };
+  const migrations = applied.filter((name) => lacksMigration(target, name)).toReversed();
+  return { migrations, blockers, warnings };
 }
 
-function findUnknownSettings(): Blocker[] {
+function findUnknownSettings(target: RollbackTarget): Blocker[] {
   const environment = commandEnvironment();
   const folder = dataFolderOf(environment);
   const saved = readSettingsFile(folder);
-  return ROLLBACK_UNKNOWN_SETTINGS.flatMap((name) => [name, `${name}_FILE`])
+  return checksUpTo(target)
+    .flatMap(({ unknownSettings }) => unknownSettings)
+    .flatMap((name) => [name, `${name}_FILE`])
     .filter((name) => saved[name] !== undefined || environment[name] !== undefined)
     .map((name) => {
       const place = saved[name] === undefined ? 'the environment' : settingsFilePath(folder);
-      const remedy = `remove it from ${place}, because ${ROLLBACK_RELEASE} does not start with it`;
+      const remedy = `remove it from ${place}, because ${target.release} does not start with it`;
       return { object: `setting ${name}`, remedy };
     });
 }
 
 /** Returns the applied migrations. */
-async function requireKnownSchema(database: Queryable): Promise<readonly string[]> {
+async function requireKnownSchema(database: Queryable, target: RollbackTarget): Promise<readonly string[]> {
   const missing = await selectRows(database, `SELECT WHERE to_regclass('schema_migrations') IS NULL`);
   if (missing.length > 0) throw new CommandFailure('the database has no Telltale tables: check DATABASE_URL');
   const applied = await listAppliedMigrations(database);
@@ -65,9 +60,9 @@ async function requireKnownSchema(database: Queryable): Promise<readonly string[
     throw new CommandFailure(
       `a newer Telltale has migrated the database (${unknown}): roll back with that version first`,
     );
-  if (!applied.includes(LAST_RELEASED_MIGRATION))
+  if (!applied.includes(target.lastMigration))
     throw new CommandFailure(
-      `the database is older than ${ROLLBACK_RELEASE}, so there is nothing to undo: upgrade it with that release's "telltale migrate"`,
+      `the database is older than ${target.release}, so there is nothing to undo: upgrade it with that release's "telltale migrate"`,
     );
   return applied;
 }

@@ -4,7 +4,12 @@ import { CommandFailure, UsageFailure } from '../../../platform/lifecycle/comman
 import { selectRows } from '../../../platform/postgres/catalog.ts';
 import { LOCK_SCHEMA_SQL } from '../../../platform/postgres/migration-retry.ts';
 import { withMigrationSession } from '../../../platform/postgres/migration-session.ts';
-import { ROLLBACK_RELEASE } from '../../../platform/postgres/rollback-target.ts';
+import {
+  PREVIOUS_TARGET,
+  ROLLBACK_RELEASES,
+  ROLLBACK_TARGETS,
+  type RollbackTarget,
+} from '../../../platform/postgres/rollback-target.ts';
 import { ABANDONED_AFTER } from '../../../platform/postgres/transaction.ts';
 import { undoMigrations } from '../../../platform/postgres/undo-migrations.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
@@ -15,7 +20,7 @@ import { connectToDatabase } from '../backup/database.ts';
 import { requireStoppedServices } from '../backup/restore-live-state.ts';
 import { openRunningStores, type BackupStores, type StoreOpener } from '../backup/stores.ts';
 import { planRollback, type RollbackPlan } from './plan-rollback.ts';
-import { ROLLBACK_LOSSES } from './rollback-checks.ts';
+import { checksUpTo } from './rollback-checks.ts';
 
 export interface RollbackOptions extends OutputOptions {
   readonly to?: string;
@@ -24,51 +29,52 @@ export interface RollbackOptions extends OutputOptions {
 
 export async function rollBack(options: RollbackOptions, openStores: StoreOpener = openRunningStores): Promise<void> {
   const { to, dryRun } = options;
-  if (to === undefined) throw new UsageFailure(`--dry-run needs --to ${ROLLBACK_RELEASE}`);
-  if (to !== ROLLBACK_RELEASE)
+  if (to === undefined) throw new UsageFailure(`--dry-run needs --to ${PREVIOUS_TARGET.release}`);
+  const target = ROLLBACK_TARGETS.find(({ release }) => release === to);
+  if (target === undefined)
     throw new UsageFailure(
-      `cannot roll back to "${to}": --to takes only ${ROLLBACK_RELEASE}, the previous release. For an older one, restore a backup that it made. To upgrade, start Telltale, or omit --to and set DATABASE_URL.`,
+      `cannot roll back to "${to}": --to takes only ${ROLLBACK_RELEASES.join(' or ')}. For an older release, restore a backup that it made. To upgrade, start Telltale, or omit --to and set DATABASE_URL.`,
     );
   await using stores = await openStores(dryRun ? 'rollback-check' : 'rollback');
-  const plan = await (dryRun ? checkStores(stores) : rollBackStores(stores));
+  const plan = await (dryRun ? checkStores(stores, target) : rollBackStores(stores, target));
   const isBlocked = plan.blockers.length > 0;
   printWarnings(plan.warnings);
-  printResult(options, { to, rolled_back: !dryRun && !isBlocked, ...plan }, describePlan(plan, dryRun));
+  printResult(options, { to, rolled_back: !dryRun && !isBlocked, ...plan }, describePlan(plan, to, dryRun));
   if (isBlocked)
     throw new CommandFailure(
       `${to} cannot work with what is listed. Nothing was changed: resolve each line, and run the command again.`,
     );
 }
 
-async function checkStores({ databaseUrl, redisUrl }: BackupStores): Promise<RollbackPlan> {
+async function checkStores({ databaseUrl, redisUrl }: BackupStores, target: RollbackTarget): Promise<RollbackPlan> {
   await using database = await connectToDatabase(databaseUrl);
   await withRedis(redisUrl, (redis) => requireSameInstallation(database, redis));
-  return await planRollback(database);
+  return await planRollback(database, target);
 }
 
-function rollBackStores({ databaseUrl, redisUrl }: BackupStores): Promise<RollbackPlan> {
+function rollBackStores({ databaseUrl, redisUrl }: BackupStores, target: RollbackTarget): Promise<RollbackPlan> {
   return withRedis(redisUrl, (redis) =>
-    withMigrationSession(databaseUrl, printNotice, (session) => attemptRollback(session, redis)),
+    withMigrationSession(databaseUrl, printNotice, (session) => attemptRollback(session, redis, target)),
   );
 }
 
 /** Each attempt checks again, because services may have been started during the wait. */
-async function attemptRollback(session: pg.Client, redis: Redis): Promise<RollbackPlan> {
+async function attemptRollback(session: pg.Client, redis: Redis, target: RollbackTarget): Promise<RollbackPlan> {
   await requireStoppedServices(redis);
   await requireSameInstallation(session, redis);
-  const preview = await planRollback(session);
+  const preview = await planRollback(session, target);
   if (preview.blockers.length > 0) return preview;
   await session.query(
     `BEGIN; SET LOCAL idle_in_transaction_session_timeout = '${ABANDONED_AFTER}'; ${LOCK_SCHEMA_SQL}`,
   );
   await lockOutWriters(session);
-  const plan = await planRollback(session);
+  const plan = await planRollback(session, target);
   if (plan.blockers.length > 0) {
     await session.query('ROLLBACK');
     return plan;
   }
-  await deleteLosses(session, plan);
-  await undoMigrations(session, plan.migrations);
+  await deleteLosses(session, plan, target);
+  await undoMigrations(session, plan.migrations, target.release);
   // Makes the next worker rebuild the projection. That is harmless for either release, so it precedes the commit: no
   // crash leaves the old schema with the new projection.
   await redis.del(redisKeys.registryVersion, redisKeys.registryNamedVersion);
@@ -76,8 +82,8 @@ async function attemptRollback(session: pg.Client, redis: Redis): Promise<Rollba
   return plan;
 }
 
-async function deleteLosses(session: pg.Client, { migrations }: RollbackPlan): Promise<void> {
-  for (const { migration, deletion } of ROLLBACK_LOSSES) {
+async function deleteLosses(session: pg.Client, { migrations }: RollbackPlan, target: RollbackTarget): Promise<void> {
+  for (const { migration, deletion } of checksUpTo(target).flatMap(({ losses }) => losses)) {
     const isApplied = migration === undefined || migrations.includes(migration);
     if (deletion !== undefined && isApplied) await session.query(deletion);
   }
@@ -104,13 +110,13 @@ async function lockOutWriters(session: pg.Client): Promise<void> {
   await session.query(`LOCK ${tables.map(({ name }) => `ONLY ${name}`).join(', ')} IN SHARE MODE`);
 }
 
-function describePlan({ migrations, blockers }: RollbackPlan, isDryRun: boolean): readonly string[] {
+function describePlan({ migrations, blockers }: RollbackPlan, release: string, isDryRun: boolean): readonly string[] {
   if (blockers.length > 0) return blockers.map(({ object, remedy }) => `Blocked by ${object}: ${remedy}`);
   const list = (label: string): string =>
     migrations.length === 0 ? 'The database has no migration to undo.' : `${label}: ${migrations.join(', ')}.`;
   if (isDryRun)
     return [
-      `Found no blockers for a rollback to ${ROLLBACK_RELEASE}. ${list('Migrations to undo')}`,
+      `Found no blockers for a rollback to ${release}. ${list('Migrations to undo')}`,
       ...(migrations.length === 0
         ? []
         : ['Your own SQL views were not checked: drop any that use what these migrations added.']),
@@ -118,7 +124,7 @@ function describePlan({ migrations, blockers }: RollbackPlan, isDryRun: boolean)
     ];
   const caution = migrations.length === 0 ? '' : ` Starting ${VERSION} migrates the database up again.`;
   return [
-    `The data is ready for ${ROLLBACK_RELEASE}. ${list('Migrations undone')}`,
-    `Start ${ROLLBACK_RELEASE} now, and make a backup with it.${caution}`,
+    `The data is ready for ${release}. ${list('Migrations undone')}`,
+    `Start ${release} now, and make a backup with it.${caution}`,
   ];
 }

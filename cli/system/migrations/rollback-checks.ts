@@ -4,6 +4,7 @@ import {
   IS_DEMO_DEVICE_LIMIT_SQL,
   IS_OFFLINE_SWITCH_SQL,
 } from '../../../control/system/demo/demo-belongings.ts';
+import { ROLLBACK_TARGETS, type RollbackTarget } from '../../../platform/postgres/rollback-target.ts';
 
 export interface RollbackCheck {
   /** The migration that `sql` needs, without `.sql`. The check is skipped on a database that lacks it. */
@@ -12,13 +13,28 @@ export interface RollbackCheck {
   readonly sql: string;
 }
 
-/** Data that the previous release would misread. */
+/** Data that an earlier release would misread. */
 interface RollbackBlocker extends RollbackCheck {
   /** What the operator must do with each object, such as `delete it with "telltale zones delete"`. */
   readonly remedy: string;
 }
 
-/** The previous release reads such a limit as an ordinary rule for that device, whose alerts are exercises. */
+interface RollbackLoss extends RollbackCheck {
+  /** Deletes the objects, where no down migration does. */
+  readonly deletion?: string;
+}
+
+/** See "Change stored data" in CONTRIBUTING.md. */
+interface ReleaseChecks {
+  /** These prevent a rollback. */
+  readonly blockers: readonly RollbackBlocker[];
+  /** Data that a rollback drops with a warning. */
+  readonly losses: readonly RollbackLoss[];
+  /** These prevent a rollback too, because a release refuses to start with a setting that it does not know. */
+  readonly unknownSettings: readonly string[];
+}
+
+/** Release 0.6.0 reads such a limit as an ordinary rule for that device, whose alerts are exercises. */
 const IS_HARMLESS_LIMIT = `(${IS_DEMO_DEVICE_LIMIT_SQL} AND NOT ${IS_OFFLINE_SWITCH_SQL} AND NOT definition ? 'exempt')`;
 
 const IS_EXEMPTION = `definition @> '{"exempt": true}'`;
@@ -38,8 +54,7 @@ const blockingLimitsSql = (name: string, condition: string): string => `
   WHERE (definition ? 'limit_for' OR ${IS_OFFLINE_SWITCH_SQL}) AND ${condition}
     AND NOT ${IS_HARMLESS_LIMIT} AND id NOT IN (${IDLE_OFFLINE_SWITCH_SQL}) ORDER BY id`;
 
-/** These prevent a rollback. See "Change stored data" in CONTRIBUTING.md. */
-export const ROLLBACK_BLOCKERS: readonly RollbackBlocker[] = [
+const BLOCKERS_OF_0_6: readonly RollbackBlocker[] = [
   {
     migration: '0087_erased_devices',
     sql: `SELECT 'the unfinished erasure of ' || device_id AS object FROM erased_devices WHERE finished_at IS NULL ORDER BY id`,
@@ -95,13 +110,7 @@ export const ROLLBACK_BLOCKERS: readonly RollbackBlocker[] = [
   },
 ];
 
-interface RollbackLoss extends RollbackCheck {
-  /** Deletes the objects, where no down migration does. */
-  readonly deletion?: string;
-}
-
-/** Data that a rollback drops with a warning. */
-export const ROLLBACK_LOSSES: readonly RollbackLoss[] = [
+const LOSSES_OF_0_6: readonly RollbackLoss[] = [
   {
     migration: '0089_installation',
     sql: `SELECT 'the sites of the demo' AS object WHERE EXISTS (${DEMO_ONLY_SITES_SQL})`,
@@ -137,5 +146,14 @@ export const ROLLBACK_LOSSES: readonly RollbackLoss[] = [
   },
 ];
 
-/** Settings that are new since the previous release. They prevent a rollback, because it refuses to start with them. */
-export const ROLLBACK_UNKNOWN_SETTINGS: readonly string[] = ['TELLTALE_INGEST_LINGER_MS'];
+/** For each release, what the one after it has added. */
+export const ROLLBACK_CHECKS: Record<RollbackTarget['release'], ReleaseChecks> = {
+  '0.7.0': { blockers: [], losses: [], unknownSettings: [] },
+  '0.6.0': { blockers: BLOCKERS_OF_0_6, losses: LOSSES_OF_0_6, unknownSettings: ['TELLTALE_INGEST_LINGER_MS'] },
+};
+
+/** The checks of the target, and of every release that a rollback passes on its way there. */
+export function checksUpTo(target: RollbackTarget): readonly ReleaseChecks[] {
+  const passed = ROLLBACK_TARGETS.slice(0, ROLLBACK_TARGETS.indexOf(target) + 1);
+  return passed.map(({ release }) => ROLLBACK_CHECKS[release]);
+}

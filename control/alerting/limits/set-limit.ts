@@ -5,7 +5,6 @@ import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
 import type { Outcome } from '../../outcome.ts';
-import { checkUpgradeFinished } from '../../upgrade-unfinished.ts';
 import { readSentUnits } from '../rules/lint-rules.ts';
 import { insertRuleVersions } from '../rules/write-rules.ts';
 import { findLimitWarnings } from './limit-warnings.ts';
@@ -54,12 +53,10 @@ export async function saveLimit(
   input: LimitInput,
   options: Omit<PlanOptions, 'sentUnits'>,
 ): Promise<Outcome<RegistryWriteResult<LimitPlan>>> {
-  const unfinished = await checkUpgradeFinished(stores.redis, 'a limit');
   const sentUnits = await sentUnitsFor(stores, input);
   return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, version) => {
     const plan = await loadLimitPlan(client, actor, input, { ...options, sentUnits });
     if (!plan.ok) return plan;
-    if (unfinished !== undefined) return { ok: false, error: unfinished };
     const audit = await insertRuleVersions(client, actor, [plan.value.rule], version);
     return audit.ok ? successResult({ result: plan.value, audit: audit.value }) : audit;
   });

@@ -1,5 +1,3 @@
-import { isLimit } from '../../../core/detection/rules/exceptions.ts';
-import { isOfflineSwitch } from '../../../core/detection/rules/rule-metrics.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { successResult } from '../../../core/result.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
@@ -8,7 +6,6 @@ import { changeRegistry, type RegistryWriteResult } from '../../change-registry.
 import { findRuleWarnings } from '../../system/health/save-warnings.ts';
 import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { checkUpgradeFinished } from '../../upgrade-unfinished.ts';
 import { checkRuleScope } from './check-scope.ts';
 import { lintRules } from './lint-rules.ts';
 import { insertRuleVersions, type ExpectedRuleVersions } from './write-rules.ts';
@@ -17,16 +14,6 @@ export interface AppliedRules {
   readonly applied: readonly string[];
   /** References that match nothing yet, and reasons why a rule cannot fire or would notify nobody. */
   readonly warnings: readonly { readonly rule: string; readonly warning: string }[];
-}
-
-/** Remove in 0.8.0, with its check: only release 0.6.0 and earlier cannot read such a rule. */
-const MOD_CALL = /\bmod\s*\(/;
-
-/** Names what release 0.6.0 would misread in the rule. */
-function newFeatureOf(rule: Rule): string | undefined {
-  if (rule.kind === 'formula') return MOD_CALL.test(rule.formula) ? 'mod() in a formula' : undefined;
-  if (isLimit(rule)) return 'a limit';
-  return isOfflineSwitch(rule) ? 'the offline switch' : undefined;
 }
 
 /**
@@ -42,9 +29,6 @@ export async function applyRules(
 ): Promise<Outcome<RegistryWriteResult<AppliedRules>>> {
   const forbidden = checkRole('operator', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
-  const [feature] = rules.flatMap((rule) => newFeatureOf(rule) ?? []);
-  const unfinished = feature === undefined ? undefined : await checkUpgradeFinished(stores.redis, feature);
-  if (unfinished !== undefined) return { ok: false, error: unfinished };
   const found = [...(await lintRules(rules, stores, actor.zones))];
   const misfits = found.flatMap(([id, each]) => each.errors.map((misfit) => ({ pointer: `/${id}`, detail: misfit })));
   if (misfits.length > 0) {

@@ -1,13 +1,11 @@
 import type { Pool, PoolClient } from 'pg';
 import type { ErasedDevice, ErasurePreview, NewErasure } from '../../../contracts/api/erasure.ts';
 import { successResult } from '../../../core/result.ts';
-import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { checkRole, type Actor } from '../../actor.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
 import { errorOutcome, type OperationError, type Outcome } from '../../outcome.ts';
 import { deviceAuditSubject } from '../../security/audit/audit-entry.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { checkUpgradeFinished } from '../../upgrade-unfinished.ts';
 import { deviceNotFound, loadStoredDevices, rejectErasingDevice } from '../devices/stored-device.ts';
 import { loadSiteHistory } from '../records/audited-history.ts';
 import { deviceZonesSql } from '../zones/device-in-zone.ts';
@@ -92,16 +90,15 @@ export function checkErasable(id: string, { running, demo, records }: ErasurePre
  * (services/worker/removal).
  */
 export async function eraseDevice(
-  stores: DatabaseStore & { readonly redis: Redis | undefined },
+  stores: DatabaseStore,
   actor: Actor,
   id: string,
   { reason }: NewErasure,
 ): Promise<Outcome<RegistryWriteResult<ErasedDevice>>> {
-  const unfinished = await checkUpgradeFinished(stores.redis, 'Erasing a device');
   return await changeRegistry(stores, actor, { needs: 'admin', revokesAccess: true }, async (client, version) => {
     const preview = await previewErasure({ database: client }, actor, id);
     if (!preview.ok) return preview;
-    const refusal = checkErasable(id, preview.value) ?? unfinished;
+    const refusal = checkErasable(id, preview.value);
     if (refusal !== undefined) return { ok: false, error: refusal };
     const { alerts } = preview.value;
     await retire(client, id, version);

@@ -8,7 +8,6 @@ import { changeWithAudit } from '../../change-with-audit.ts';
 import { errorOutcome, type Outcome } from '../../outcome.ts';
 import { deviceAuditSubject } from '../../security/audit/audit-entry.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { checkUpgradeFinished } from '../../upgrade-unfinished.ts';
 import { findDeviceAndCheckVersion } from '../devices/change-device.ts';
 import type { RecordStores } from '../records/retention-limits.ts';
 import { planVoid } from './check-void.ts';
@@ -27,8 +26,6 @@ export async function addVoid(
 ): Promise<Outcome<AddedVoid>> {
   const planned = await planVoid(stores, actor, device, selection);
   if (!planned.ok) return planned;
-  const unfinished = await checkUpgradeFinished(stores.redis, 'deleting readings');
-  if (unfinished !== undefined) return { ok: false, error: unfinished };
   const { series, period, check } = planned.value;
   return await changeWithAudit(stores.database, actor, 'admin', async (client) => {
     await lockVoids(client, device);

@@ -2,13 +2,11 @@ import type { PoolClient } from 'pg';
 import type { NamedRef } from '../../../contracts/api/common.ts';
 import type { SavedSite } from '../../../contracts/api/sites.ts';
 import { successResult } from '../../../core/result.ts';
-import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { checkAllZonesAccess, checkRole, type Actor } from '../../actor.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
 import { errorOutcome, fieldErrorOutcome, type Outcome } from '../../outcome.ts';
 import { deviceAuditSubject, type AuditEvent } from '../../security/audit/audit-entry.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { checkUpgradeFinished } from '../../upgrade-unfinished.ts';
 import { addZonesToEarlierAlerts } from './earlier-alerts.ts';
 import { membershipEvent } from './site-members.ts';
 
@@ -21,13 +19,12 @@ interface StoredSite extends NamedRef {
  * @param expectedVersion 0 for a new site; undefined skips the version check
  */
 export async function saveSite(
-  stores: DatabaseStore & { readonly redis?: Redis | undefined },
+  stores: DatabaseStore,
   actor: Actor,
   site: NamedRef,
   expectedVersion?: number,
 ): Promise<Outcome<RegistryWriteResult<SavedSite>>> {
-  const refusal =
-    checkRole('admin', actor) ?? checkAllZonesAccess(actor) ?? (await checkUpgradeFinished(stores.redis, 'a site'));
+  const refusal = checkRole('admin', actor) ?? checkAllZonesAccess(actor);
   if (refusal !== undefined) return { ok: false, error: refusal };
   return await changeRegistry(stores, actor, { needs: 'admin' }, async (client, registryVersion) => {
     const stored = await findSiteToSave(client, site, expectedVersion);

@@ -10,7 +10,6 @@ import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { errorOutcome, fieldErrorOutcome, type Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
-import { checkUpgradeFinished } from '../../upgrade-unfinished.ts';
 import { coversZonesSql } from '../../zone-scope.ts';
 import { channelVisibleSql } from '../channels/channel-scope.ts';
 import type { ChannelStores } from '../channels/stored-channel.ts';
@@ -48,10 +47,7 @@ export async function saveReportSchedule(
   const { devices, tags, period, channel, language = installation.language } = input;
   const timeZone = input.time_zone ?? installation.time_zone;
   const id = editedId ?? randomUUID();
-  const hasSites = input.sites !== undefined && input.sites.length > 0;
-  const unfinished = hasSites ? await checkUpgradeFinished(stores.redis, 'a schedule with sites') : undefined;
   return await changeWithAudit(stores.database, actor, 'admin', async (client) => {
-    if (unfinished !== undefined) return { ok: false, error: unfinished };
     await client.query('SELECT FROM report_schedules WHERE id = $1 FOR UPDATE', [id]);
     const [before] = await loadSchedules({ database: client, keyRing }, actor.zones, id);
     if (before === undefined && editedId !== undefined) return notFound(id);

@@ -28,7 +28,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: broadcaster
-          image: telltale:0.7.0
+          image: telltale:0.8.0
           args: [node, dist/services/broadcaster/main.js]
           env:
             - { name: TELLTALE_BROADCASTER_HOST, value: '0.0.0.0' }

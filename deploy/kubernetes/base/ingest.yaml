@@ -28,7 +28,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: ingest
-          image: telltale:0.7.0
+          image: telltale:0.8.0
           args: [node, dist/services/ingest/main.js]
           env:
             - { name: TELLTALE_INGEST_HOST, value: '0.0.0.0' }

@@ -28,7 +28,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: jobs
-          image: telltale:0.7.0
+          image: telltale:0.8.0
           args: [node, dist/services/jobs/main.js]
           env:
             - { name: TELLTALE_JOBS_HOST, value: '0.0.0.0' }

@@ -64,7 +64,7 @@ spec:
             - { name: config, mountPath: /config, readOnly: true }
         # Writes the broker's logins from the registry.
         - name: broker-logins
-          image: telltale:0.7.0
+          image: telltale:0.8.0
           args:
             - node
             - dist/scripts/broker-logins.js

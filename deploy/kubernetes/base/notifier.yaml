@@ -28,7 +28,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: notifier
-          image: telltale:0.7.0
+          image: telltale:0.8.0
           args: [node, dist/services/notifier/main.js]
           env:
             - { name: TELLTALE_NOTIFIER_HOST, value: '0.0.0.0' }

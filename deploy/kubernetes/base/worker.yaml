@@ -28,7 +28,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: worker
-          image: telltale:0.7.0
+          image: telltale:0.8.0
           args: [node, dist/services/worker/main.js]
           env:
             - { name: TELLTALE_WORKER_HOST, value: '0.0.0.0' }
@@ -59,7 +59,7 @@ spec:
         # Runs as a sidecar, because the worker must raise alerts even if the database is down. The pod is not ready until the
         # migrations have succeeded, so a failure stops the rollout. An advisory lock serialises the pods.
         - name: migrate
-          image: telltale:0.7.0
+          image: telltale:0.8.0
           args:
             - sh
             - -c

@@ -29,7 +29,6 @@ export async function runErasureBench(context: BenchContext): Promise<Report> {
   const { stop, progress, readings = DEFAULT_READINGS, embedded = false } = context;
   const calibration = Calibration.measure();
   await using stack = await openBenchStack(context, embedded ? { database: { kind: 'embedded' } } : {});
-  const { redis } = stack;
   await using database = openDatabase(stack.urls.directDatabaseUrl, { statementTimeoutMs: STATEMENT_TIMEOUT_MS });
   const alerting = createBenchFleet(ALERTING_DEVICES + 2);
   const silent = alerting.splice(ALERTING_DEVICES);
@@ -49,7 +48,7 @@ export async function runErasureBench(context: BenchContext): Promise<Report> {
   };
   const [first] = await Promise.all([
     timeAlerts(RUN_S),
-    eraseDevice({ database, redis }, ADMIN, device, { reason: 'Benchmark' }).then(valueOf),
+    eraseDevice({ database }, ADMIN, device, { reason: 'Benchmark' }).then(valueOf),
   ]);
   const busy = [first];
   while ((await readErasureS()) === null) {

@@ -17,7 +17,6 @@ import {
   loadReportIntervalsJson,
   type RegistryRows,
 } from './registry-source.ts';
-import { restoreCalibrations } from './restore-calibrations.ts';
 
 /**
  * Keeps the registry's projection in Redis in sync with the database. Each write names its base version and writer, so
@@ -70,8 +69,6 @@ export class RegistryProjector {
 
   /** Returns false if another projector interfered. */
   async #bringUpToDate(): Promise<boolean> {
-    const isFirst = this.#trust === undefined;
-    if (isFirst) await restoreCalibrations(this.#database, this.#redis);
     const [{ version, trust, audit, snapshot }, [projected = null, named = null]] = await Promise.all([
       loadRegistryVersions(this.#database),
       this.#redis.mget(redisKeys.registryVersion, redisKeys.registryNamedVersion),

@@ -15,6 +15,7 @@ import { toHealthResponse } from '../../../control/system/health/present.ts';
 import { buildHealthReport } from '../../../control/system/health/report.ts';
 import { HealthSnapshotReader } from '../../../control/system/health/snapshot.ts';
 import { HOUR_MS, MINUTE_MS } from '../../../core/time/units.ts';
+import { readMigration, splitMigration } from '../../../platform/postgres/migration-files.ts';
 import { metricName, numberReading } from '../../../testbed/readings/packs.ts';
 import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
 import { openApi, type AskedApi } from '../../support/asked-api.ts';
@@ -103,7 +104,7 @@ test('the alert, its excursion and a backtest all see the corrected value', asyn
   assert.equal(Math.max(...outcome.value.peaks.map(({ value }) => value)), 8.4);
 });
 
-test('offsets that release 0.3.0 dropped from the projection return with the next worker', async () => {
+test('offsets that release 0.3.0 dropped from the projection return with the upgrade', async () => {
   const { redis } = api.stores;
   const projected = await redis.hget(redisKeys.devices, 'north-1');
   await redis.hset(
@@ -111,6 +112,7 @@ test('offsets that release 0.3.0 dropped from the projection return with the nex
     'north-1',
     JSON.stringify({ ...JSON.parse(projected ?? ''), calibrations: undefined }),
   );
+  await api.stores.database.query(splitMigration(await readMigration('0090_calibrated_devices')).up);
   await region.project();
   assert.equal(await redis.hget(redisKeys.devices, 'north-1'), projected);
 });

@@ -3,14 +3,13 @@ import { after, before, test } from 'node:test';
 import { readingsResponseSchema } from '../../../contracts/api/devices.ts';
 import { reportSchema } from '../../../contracts/api/records.ts';
 import { addedVoidSchema, MAX_VOIDS_PER_SERIES } from '../../../contracts/api/voids.ts';
-import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { planRollback } from '../../../cli/system/migrations/plan-rollback.ts';
 import { correctMetricUnit } from '../../../control/fleet/devices/correct-unit.ts';
 import { changeMetric } from '../../../control/fleet/metrics/change-metric.ts';
 import { DAY_MS } from '../../../core/time/units.ts';
 import { publishRetentionSettings } from '../../../platform/redis/retention-report.ts';
 import { evenTimes, rowPack } from '../../../testbed/readings/waveforms.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
+import { planRollbackTo } from '../../support/compat/rollback-plan.ts';
 import { runTelltale } from '../../support/command-line.ts';
 import { CLOSED_DAY_US, packDays } from '../../support/packed-days.ts';
 import { createReadingsStore } from '../../support/persisting.ts';
@@ -78,7 +77,7 @@ test('a voided excursion stays in the report with its peak, and the review shows
     await exportRows(),
     plainExport.map((row, at) => [...row, marks[at]]),
   );
-  const { blockers } = await planRollback(api.stores.database);
+  const { blockers } = await planRollbackTo('0.6.0', api.stores.database);
   assert.ok(blockers.some(({ object }) => object === `void ${added.id} of the device fridge-1`));
 
   assert.equal((await ask('DELETE', `${VOIDS}/${added.id}`)).status, 200);
@@ -86,7 +85,7 @@ test('a voided excursion stays in the report with its peak, and the review shows
   assert.equal((await ask('DELETE', `${VOIDS}/${added.id}`)).status, 404);
 });
 
-test('a void that could hide the wrong readings, or that an older process would ignore, is refused', async () => {
+test('a void that could hide the wrong readings is refused', async () => {
   const refusal = async (change: object) => {
     const { status, body } = await ask('POST', VOIDS, { ...EXCURSION, ...change });
     return `${status} ${JSON.stringify(body)}`;
@@ -100,12 +99,7 @@ test('a void that could hide the wrong readings, or that an older process would 
   const { body } = await ask('POST', `${VOIDS}/checks`, { ...EXCURSION, to: '2099-01-01T00:00:00Z' });
   assert.ok(Date.parse(String(body['to'])) <= Date.now() + 60_000);
 
-  const { redis, database } = api.stores;
-  const older = JSON.stringify({ service: 'api', machine: 'old', version: '0.6.0' });
-  await redis.zadd(redisKeys.processes, Date.now() + 60_000, older);
-  assert.match(await refusal({}), /^409.*upgrade-unfinished/);
-  await redis.zrem(redisKeys.processes, older);
-
+  const { database } = api.stores;
   await database.query(
     `INSERT INTO reading_voids (device_id, metric_id, from_at, to_at, reason, recorded_by)
      SELECT 'fridge-1', 1, '2020-01-01', '2020-01-02', 'old', 'test' FROM generate_series(1, ${MAX_VOIDS_PER_SERIES})`,

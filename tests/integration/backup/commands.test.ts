@@ -12,7 +12,6 @@ import { HealthMonitor } from '../../../control/system/health/monitor.ts';
 import { describeFinding } from '../../../core/health/describe-finding.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { initOrVerifyShardCount } from '../../../platform/redis/check-redis.ts';
-import { connectionNameOf } from '../../../platform/redis/connection-name.ts';
 import { openRedis } from '../../../platform/redis/open-redis.ts';
 import { compiledProgramPath } from '../../../runtime/settings/compiled.ts';
 import { findPlatformPorts } from '../../support/platform-ports.ts';
@@ -68,7 +67,7 @@ async function openInstallation() {
 test('a restore names the demo if that still runs', async () => {
   await using site = await openInstallation();
   const archive = await site.backUp();
-  await site.redis.client('SETNAME', connectionNameOf('demo-requests'));
+  await site.redis.client('SETNAME', 'telltale-demo-requests');
   await fails(site.telltale('restore', archive, '--yes'), /including the demo.*docker compose stop demo/);
 });
 

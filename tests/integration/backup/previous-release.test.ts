@@ -30,10 +30,12 @@ import {
   createExpandedBuild,
   readSchema,
   TEST_MIGRATION,
+  TEST_SETTING,
   type ExpandedBuild,
 } from '../../support/compat/expanded-build.ts';
 import { needs } from '../../support/compat/upgrade-checks.ts';
 import { eventually } from '../../support/eventually.ts';
+import { insertSite } from '../../support/insert-site.ts';
 import { PGBOUNCER, startPooler } from '../../support/pgbouncer.ts';
 import { findPlatformPorts } from '../../support/platform-ports.ts';
 import { createEmptyDatabase } from '../../support/postgres.ts';
@@ -54,8 +56,8 @@ let build: ExpandedBuild;
 let release: string;
 
 /** Only the release's own operations are sure to fit its schema. */
-async function applyRules(database: Pool, rules: readonly Rule[]): Promise<void> {
-  const own = (await import(join(release, 'control/alerting/rules/apply-rules.js'))) as typeof applying;
+async function applyRules(database: Pool, rules: readonly Rule[], tree = release): Promise<void> {
+  const own = (await import(join(tree, 'control/alerting/rules/apply-rules.js'))) as typeof applying;
   valueOf(await own.applyRules({ database }, ADMIN, rules));
 }
 
@@ -66,16 +68,16 @@ async function registerDevices(database: Pool, ...ids: string[]): Promise<string
   return valueOf(await own.registerDevices({ database }, ADMIN, devices)).registryVersion;
 }
 
-/** Stores that the previous release has created, with one rule, and both versions' command lines. */
-async function openReleasedStores() {
+/** Stores that a release has created, with one rule, and both versions' command lines. */
+async function openReleasedStores(creator = release) {
   const { url } = await createEmptyDatabase();
   const stores = await openWorkerStores(url);
   // Other connection names count as running services.
   await stores.redis.client('SETNAME', 'test');
   const settings = { DATABASE_URL: url, REDIS_URL: stores.server.url, TELLTALE_SHARDS: String(SHARD_COUNT) };
-  const released = commandLineOf(release, settings);
+  const released = commandLineOf(creator, settings);
   await succeeds(released('migrate'));
-  await applyRules(stores.database, [thresholdRule()]);
+  await applyRules(stores.database, [thresholdRule()], creator);
   return Object.assign(stores, { settings, released, current: commandLineOf(build.tree, settings) });
 }
 
@@ -208,14 +210,50 @@ describe(`migrations and ${PREVIOUS_RELEASE}`, await needs(PREVIOUS_RELEASE), ()
     await using scratch = await createScratchFolder();
     const withSettings = (settings: Record<string, string>) =>
       commandLineOf(build.tree, { ...stores.settings, TELLTALE_DEV_DIR: scratch.path, ...settings })(...ROLL_BACK);
-    const inEnvironment = await withSettings({ TELLTALE_INGEST_LINGER_MS: '0' });
+    const inEnvironment = await withSettings({ [TEST_SETTING]: '0' });
     assert.equal(inEnvironment.code, 1);
-    assert.match(inEnvironment.stdout, /setting TELLTALE_INGEST_LINGER_MS: remove it from the environment/);
+    assert.match(inEnvironment.stdout, /setting TELLTALE_SHELVES: remove it from the environment/);
     const file = join(scratch.path, 'settings.env');
-    await writeFile(file, 'TELLTALE_INGEST_LINGER_MS=100\n');
+    await writeFile(file, `${TEST_SETTING}=100\n`);
     assert.ok((await withSettings({})).stdout.includes(`remove it from ${file}`));
-    await writeFile(file, '');
+    await writeFile(file, 'TELLTALE_INGEST_LINGER_MS=100\n');
     await succeeds(withSettings({}));
+  });
+
+  test('a rollback to 0.6.0 checks the blockers of both releases, and undoes the migrations of both', async () => {
+    await using stores = await openReleasedStores(await buildRelease('0.6.0'));
+    const { database, databaseUrl, settings, current } = stores;
+    const toOlder = ['migrate', '--to', '0.6.0'];
+    const schema = await readSchema(databaseUrl);
+    await fails(current(...ROLL_BACK), /database is older than 0\.7\.0/);
+    await succeeds(current('migrate'));
+    await registerDevices(database, 'a');
+    await insertSite(database, 'barn', 'Barn');
+    await database.query(`INSERT INTO shelves (name) VALUES ('top'); UPDATE devices SET shelf = 1`);
+    const withSettings = commandLineOf(build.tree, {
+      ...settings,
+      TELLTALE_INGEST_LINGER_MS: '0',
+      [TEST_SETTING]: '0',
+    });
+    const listBlockers = async (args: readonly string[]) =>
+      Array.from((await withSettings(...args)).stdout.matchAll(/^Blocked by (.+?):/gm), ([, object]) => object);
+    assert.deepEqual(await listBlockers(ROLL_BACK), [`setting ${TEST_SETTING}`, 'device a']);
+    assert.deepEqual(await listBlockers(toOlder), [
+      `setting ${TEST_SETTING}`,
+      'setting TELLTALE_INGEST_LINGER_MS',
+      'device a',
+      'site barn',
+    ]);
+
+    await database.query(`UPDATE devices SET shelf = NULL; DELETE FROM zones WHERE id = 'barn'`);
+    assert.match(await succeeds(current(...toOlder)), /undone: 9000_shelves, .*0090_.*, 0081_incidents\./);
+    assert.equal(await readSchema(databaseUrl), schema);
+
+    // One release at a time.
+    await succeeds(current('migrate'));
+    await succeeds(current(...ROLL_BACK));
+    assert.match(await succeeds(current(...toOlder)), /undone: 0089_installation, .*, 0081_incidents\./);
+    assert.equal(await readSchema(databaseUrl), schema);
   });
 
   test('a blocker that is committed while the rollback waits for its table still blocks it', async () => {

@@ -3,12 +3,12 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { planRollback } from '../../../cli/system/migrations/plan-rollback.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { readRuleRevisions } from '../../../control/fleet/gateways/rule-revisions.ts';
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import { Registry } from '../../../testbed/registry/registry.ts';
 import { transitionRequest } from '../../../testbed/alerts/alert-requests.ts';
+import { planRollbackTo } from '../../support/compat/rollback-plan.ts';
 import { runTelltale, type CommandRun } from '../../support/command-line.ts';
 import { loadFixture } from '../../support/compat/fixtures.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -326,24 +326,10 @@ test('a formula with mod() blocks a rollback until it is rewritten', async () =>
   const inputs = { a: { metric: 'wind' }, mod: { metric: 'mode' } };
   const blockersAfter = async (formula: string): Promise<readonly string[]> => {
     assert.equal((await apply({ ...DRY_PUMP, id: 'veer', formula, inputs })).code, 0);
-    return (await planRollback(stores.database)).blockers.map(({ object }) => object);
+    return (await planRollbackTo('0.6.0', stores.database)).blockers.map(({ object }) => object);
   };
   assert.deepEqual(await blockersAfter('mod + mod (a, 360)'), ['rule veer']);
   assert.deepEqual(await blockersAfter('mod + (a % 360 + 360) % 360'), []);
-});
-
-test('a formula with mod() is refused while a process of an older release runs', async () => {
-  const older = JSON.stringify({ service: 'worker', machine: 'old', version: '0.6.0' });
-  await stores.redis.zadd(redisKeys.processes, Date.now() + 60_000, older);
-  const { code, stderr } = await apply({
-    ...DRY_PUMP,
-    id: 'veer',
-    formula: 'mod(a, 7)',
-    inputs: { a: { metric: 'wind' } },
-  });
-  await stores.redis.zrem(redisKeys.processes, older);
-  assert.notEqual(code, 0);
-  assert.match(stderr, /mod\(\) in a formula needs release .* still run an older one: worker\./);
 });
 
 test('gateways learn that a formula watches its inputs', async () => {

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
-import { planRollback } from '../../../cli/system/migrations/plan-rollback.ts';
 import { limitInputSchema } from '../../../contracts/api/limits.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { AlertStore } from '../../../control/alerting/alerts/alert-store.ts';
@@ -21,6 +20,7 @@ import { ruleSchema } from '../../../core/detection/rules/rule.ts';
 import { metricName, numberReading } from '../../../testbed/readings/packs.ts';
 import { ADMIN, actorWith, refusalOf, resultOf, valueOf } from '../../../testbed/registry/control.ts';
 import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
+import { planRollbackTo } from '../../support/compat/rollback-plan.ts';
 import { readTransitions } from '../../support/detecting.ts';
 import { ObservedRegion } from '../../support/observed-region.ts';
 import { runTelltale } from '../../support/command-line.ts';
@@ -220,7 +220,9 @@ test('a rollback names the active alerts of a limit, and its remedy keeps them',
   const raises = (await readTransitions(stores.redis)).map(({ transition }) => ({ cursor: '1-0', transition }));
   await new AlertStore(stores.database).store(raises);
   const blockers = async () =>
-    (await planRollback(stores.database)).blockers.map(({ object, remedy }) => `${object}: ${remedy}`).join('\n');
+    (await planRollbackTo('0.6.0', stores.database)).blockers
+      .map(({ object, remedy }) => `${object}: ${remedy}`)
+      .join('\n');
   const listed = await blockers();
   assert.match(listed, /^limit limit-humidity-barn \(active alerts: north-1\): .*keep its id/m);
   assert.match(listed, new RegExp(`^limit ${exemption.rule}, an exemption: `, 'm'));

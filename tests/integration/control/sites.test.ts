@@ -137,7 +137,7 @@ test("an operator moves no device into or out of another's site, and claims none
   );
 });
 
-test('a geofence refuses a site, and no site or limit is saved while an older process runs', async () => {
+test('a geofence refuses a site, and sites and limits are saved while a process of 0.7.0 runs', async () => {
   await using stores = await openWorkerStores();
   await addSites(stores);
   const fence = {
@@ -153,15 +153,12 @@ test('a geofence refuses a site, and no site or limit is saved while an older pr
   const fenced = refusalOf(await applyRules(stores, ADMIN, [ruleSchema.parse(fence)]));
   assert.match(fenced.detail, /depot is a site, which has no area/);
 
-  const older = JSON.stringify({ service: 'worker', machine: 'old', version: '0.6.0' });
+  const older = JSON.stringify({ service: 'worker', machine: 'old', version: '0.7.0' });
   await stores.redis.zadd(redisKeys.processes, Date.now() + 60_000, older);
   const limit = limitInputSchema.parse({ metric: 'humidity', site: 'depot', above: 70, unit: '%RH' });
-  const refusals = [
-    refusalOf(await saveSite(stores, ADMIN, { id: 'barn', name: 'Barn' })),
-    refusalOf(await setLimit(stores, ADMIN, limit)),
-    refusalOf(await setDeviceLimits(stores, ADMIN, 'a', { metric: 'temperature', range: { min: 2, max: 8 } })),
-  ];
-  assert.deepEqual(new Set(refusals.map(({ code }) => code)), new Set(['upgrade-unfinished']));
+  valueOf(await saveSite(stores, ADMIN, { id: 'barn', name: 'Barn' }));
+  valueOf(await setLimit(stores, ADMIN, limit));
+  valueOf(await setDeviceLimits(stores, ADMIN, 'a', { metric: 'temperature', range: { min: 2, max: 8 } }));
   const { rows } = await stores.database.query(`SELECT id FROM rules UNION SELECT id FROM zones WHERE id = 'barn'`);
-  assert.deepEqual(rows, []);
+  assert.equal(rows.length, 3);
 });

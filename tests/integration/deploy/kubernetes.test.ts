@@ -255,7 +255,7 @@ describe(
       assert.match(secret('worker/database-url'), /@(postgres-[012]\.postgres:5432[,/]){3}telltale$/);
     });
 
-    for (const release of ['0.4.0', '0.5.0', PREVIOUS_RELEASE] as const) {
+    for (const release of ['0.4.0', '0.5.0', '0.6.0', PREVIOUS_RELEASE] as const) {
       for (const overlay of ['small', 'large']) {
         test(
           `${overlay}: the documented upgrade from ${release} replaces the image, and keeps the secrets and the replicas`,

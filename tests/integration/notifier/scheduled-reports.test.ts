@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { mock, test } from 'node:test';
 import type { SMTPServerOptions } from 'smtp-server';
-import { planRollback } from '../../../cli/system/migrations/plan-rollback.ts';
 import type { ReportSchedule } from '../../../contracts/api/report-schedules.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { releaseReferences } from '../../../control/fleet/erasure/release-references.ts';
@@ -15,6 +14,7 @@ import { createTopicLedger } from '../../../services/notifier/channels/fcm/topic
 import { createChannelSenders } from '../../../services/notifier/channels/open-senders.ts';
 import { loadNotifierConfig } from '../../../services/notifier/config.ts';
 import { ReportMailer } from '../../../services/notifier/reports/report-mailer.ts';
+import { planRollbackTo } from '../../support/compat/rollback-plan.ts';
 import { eventually } from '../../support/eventually.ts';
 import { insertSite } from '../../support/insert-site.ts';
 import { MailServer, smtpReply } from '../../../testbed/stack/mail-server.ts';
@@ -324,15 +324,11 @@ test('an edit by an admin of all zones does not widen the zones of a schedule', 
   await assert.rejects(site.edit({ devices: ['fridge-1'] }), /fridge-1/);
 });
 
-test('a schedule with a site reports only on it, needs a finished upgrade, and blocks a rollback', async () => {
+test('a schedule with a site reports only on it, and blocks a rollback', async () => {
   await using site = await openSchedule();
-  const { database, stores } = site;
+  const { database } = site;
   await insertSite(database, 'kitchen', 'Kitchen');
   await assert.rejects(site.edit({ sites: ['cellar'] }), /sites must be the id of a site/);
-  const older = JSON.stringify({ service: 'jobs', machine: 'old', version: '0.6.0' });
-  await stores.redis.zadd(redisKeys.processes, Date.now() + 60_000, older);
-  await assert.rejects(site.edit({ sites: ['kitchen'] }), /upgrade-unfinished/);
-  await stores.redis.zrem(redisKeys.processes, older);
 
   await site.edit({ sites: ['kitchen'] });
   // A program of an earlier release does not know the field.
@@ -345,7 +341,9 @@ test('a schedule with a site reports only on it, needs a finished upgrade, and b
   assert.match(new Map(mail.headers).get('subject') ?? '', /report: Kitchen, /);
 
   const blockers = async () =>
-    (await planRollback(database)).blockers.map(({ object }) => object).filter((each) => each.includes('schedule'));
+    (await planRollbackTo('0.6.0', database)).blockers
+      .map(({ object }) => object)
+      .filter((each) => each.includes('schedule'));
   assert.deepEqual(await blockers(), ['the report schedule for kitchen']);
   await site.edit({ sites: [] });
   assert.deepEqual(await blockers(), []);

@@ -4,8 +4,9 @@ import { existsSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { parseEnv, promisify } from 'node:util';
 import { z } from 'zod';
-import { ROLLBACK_UNKNOWN_SETTINGS } from '../../../cli/system/migrations/rollback-checks.ts';
+import { ROLLBACK_CHECKS } from '../../../cli/system/migrations/rollback-checks.ts';
 import { commandLineSettings } from '../../../platform/config/fragments.ts';
+import { PREVIOUS_TARGET } from '../../../platform/postgres/rollback-target.ts';
 import { COMMANDS } from '../../../scripts/bootstrap/commands.mjs';
 import { programIn } from '../../../scripts/bootstrap/sources.mjs';
 import { parseStackSettings, stackSettingsShape } from '../../../runtime/settings/settings.ts';
@@ -53,7 +54,7 @@ test('a rollback knows every setting that no release has', () => {
     Object.keys(parseEnv(readFileSync(path, 'utf8').replaceAll(/^#(?=[A-Z_]+=)/gm, '')));
   const released = new Set(releases.flatMap(({ release }) => namesIn(fixturePath(release, 'env-example.txt'))));
   const added = namesIn('.env.example').filter((name) => name.startsWith('TELLTALE_') && !released.has(name));
-  assert.deepEqual(added.toSorted(), ROLLBACK_UNKNOWN_SETTINGS.toSorted());
+  assert.deepEqual(added.toSorted(), ROLLBACK_CHECKS[PREVIOUS_TARGET.release].unknownSettings.toSorted());
 });
 
 test('every released npm script exists, and its help lists the released flags', async () => {

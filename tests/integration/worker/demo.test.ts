@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
 import { readRulesToApply } from '../../../cli/rules-file.ts';
-import { planRollback } from '../../../cli/system/migrations/plan-rollback.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { hasOnlyDemo, loadDemoInstallation } from '../../../control/system/demo/demo-manifest.ts';
 import { adoptDemo, installDemo } from '../../../control/system/demo/install-demo.ts';
@@ -26,6 +25,7 @@ import { DeviceRemover } from '../../../services/worker/removal/device-remover.t
 import { numberReading } from '../../../testbed/readings/packs.ts';
 import { chunkPack, evenTimes, noise } from '../../../testbed/readings/waveforms.ts';
 import { RELEASE_COMMITS } from '../../../testbed/releases/releases.ts';
+import { planRollbackTo } from '../../support/compat/rollback-plan.ts';
 import { packOf } from '../../support/admitted-packs.ts';
 import { TestAlertLog } from '../../support/alert-log.ts';
 import { runTelltale } from '../../support/command-line.ts';
@@ -275,12 +275,12 @@ test("the demo's sites and limits, and the offline switch, block a rollback only
   valueOf(await saveLimit(stores, ADMIN, { offline: true }, {}));
   valueOf(await saveLimit(stores, ADMIN, { device: 'demo-54-office', metric: 'humidity', above: 60, unit: '%' }, {}));
   assert.equal(await hasOnlyDemo(stores.database), true);
-  const plan = await planRollback(stores.database);
+  const plan = await planRollbackTo('0.6.0', stores.database);
   assert.deepEqual(plan.blockers, []);
   assert.match(plan.warnings.join('\n'), /the sites of the demo\n.*the offline switch limit-offline/);
 
   valueOf(await registerDevices(stores, ADMIN, [deviceRegistration('mine', { site: 'Garden (demo)' })]));
-  const { blockers } = await planRollback(stores.database);
+  const { blockers } = await planRollbackTo('0.6.0', stores.database);
   assert.deepEqual(
     blockers.map(({ object }) => object),
     ['rule limit-offline, an offline switch', 'site demo-garden'],

@@ -203,7 +203,7 @@ test('a worker that has cached the metrics of an erased device stores those of i
   assert.deepEqual(await column(stores.database, 'SELECT name FROM metrics'), ['x']);
 });
 
-test('a device with a review, a calibration or a quorum vote is not erased, nor any during an upgrade', async () => {
+test('a device with a review, a calibration or a quorum vote is not erased', async () => {
   await using stores = await openWorkerStores();
   const { database, redis } = stores;
   await new Registry(database).registerDevices([deviceRegistration(ID), deviceRegistration('plain')]);
@@ -220,10 +220,6 @@ test('a device with a review, a calibration or a quorum vote is not erased, nor 
   const { code, detail } = refusalOf(await eraseDevice(stores, ADMIN, ID, REASON));
   assert.equal(code, 'device-has-records');
   assert.match(detail, /1 report review, 1 calibration, 1 quorum vote\. Retire it instead/);
-
-  const older = JSON.stringify({ service: 'worker', machine: 'old', version: '0.6.0' });
-  await redis.zadd(redisKeys.processes, Date.now() + 60_000, older);
-  assert.equal(refusalOf(await eraseDevice(stores, ADMIN, 'plain', REASON)).code, 'upgrade-unfinished');
   assert.deepEqual(await column(database, 'SELECT id FROM devices WHERE disabled'), []);
 });
 

@@ -3,12 +3,14 @@ import { join, resolve } from 'node:path';
 import type * as commandLine from '../../../cli/run-command-line.ts';
 import { dumpSchemaAt } from '../../../scripts/postgres/dump-schema.ts';
 import { findPostgresInstallations } from '../../../scripts/postgres/find-postgres.ts';
+import { PREVIOUS_RELEASE } from '../../../testbed/releases/releases.ts';
 import { createScratchFolder } from '../backups.ts';
 import { runHere, type CommandRun } from '../command-line.ts';
 import { THIS_BUILD, type ServiceSettings } from '../process.ts';
 
 /** Sorts after every real migration. */
 export const TEST_MIGRATION = '9000_shelves';
+export const TEST_SETTING = 'TELLTALE_SHELVES';
 
 const MIGRATION = `-- Up Migration
 CREATE TABLE shelves (id serial PRIMARY KEY, name text NOT NULL);
@@ -27,9 +29,10 @@ CREATE OR REPLACE FUNCTION add_offset(raw double precision, value_offset double 
   RETURNS double precision LANGUAGE sql AS $$ SELECT raw + count(*) FROM list_shelves() $$;
 `;
 const CHECKS = `
-ROLLBACK_BLOCKERS.push({ migration: '${TEST_MIGRATION}', remedy: 'take it off its shelf',
+ROLLBACK_CHECKS['${PREVIOUS_RELEASE}'].blockers.push({ migration: '${TEST_MIGRATION}', remedy: 'take it off its shelf',
   sql: "SELECT 'device ' || id AS object FROM devices WHERE shelf IS NOT NULL ORDER BY id" });
-ROLLBACK_LOSSES.push({ migration: '${TEST_MIGRATION}', sql: "SELECT 'shelf ' || name AS object FROM shelves" });
+ROLLBACK_CHECKS['${PREVIOUS_RELEASE}'].losses.push({ migration: '${TEST_MIGRATION}', sql: "SELECT 'shelf ' || name AS object FROM shelves" });
+ROLLBACK_CHECKS['${PREVIOUS_RELEASE}'].unknownSettings.push('${TEST_SETTING}');
 `;
 const NOT_SHIPPED = /^dist\/(tests|testbed|measure|generate|console)$|\.map$/;
 
@@ -40,8 +43,8 @@ export interface ExpandedBuild extends AsyncDisposable {
 }
 
 /**
- * Copies this build in the layout of the package, and adds a migration, a new and a changed SQL function, a blocker and a
- * warning. The bundles lack the last two.
+ * Copies this build in the layout of the package, and adds a migration, a new and a changed SQL function, a blocker, a
+ * warning and a setting. The bundles lack the last three.
  */
 export async function createExpandedBuild(): Promise<ExpandedBuild> {
   const scratch = await createScratchFolder();

@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
-import { withRedis } from '../../../cli/stores/with-stores.ts';
 import { loadMinuteDroppingEnabled, loadPackingEnabled } from '../../../control/system/chunks/chunk-setting.ts';
-import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { readLedger, type AcknowledgedReading } from '../../../runtime/audit/ledger.ts';
 import { findCommit } from '../../../testbed/releases/build-release.ts';
 import type { Release } from '../../../testbed/releases/releases.ts';
 import { openDatabase } from '../../../testbed/stack/clients.ts';
+import { DATA_PLANE_SERVICES } from '../../../testbed/stack/data-plane.ts';
 import { assertNoStack } from '../assert-nothing-unusual.ts';
 import { ApiClient } from './api-client.ts';
-import { runTelltale } from '../command-line.ts';
+import { runTelltale, type CommandRun } from '../command-line.ts';
 import type { TestPlatform } from '../platform.ts';
 import { assertNoReplyLost, type SimulatedFleet } from '../simulated-fleet.ts';
 import { openExpected } from '../stored-as-expected.ts';
+import { migrateWith, stopCleanly } from './rolling-upgrade.ts';
 
 export const CONTROL_PLANE = ['api', 'notifier'] as const;
 
@@ -51,13 +51,19 @@ export async function describePacking({ stores }: TestPlatform): Promise<object>
   };
 }
 
-/** Remove in 0.8.0: only release 0.6.0 and earlier stop packing for a service that they take for an older one. */
-export async function assertReleaseKeepsPacking({ stores, tree }: TestPlatform): Promise<void> {
-  const { findOutdatedReader } = (await import(`${tree}/platform/redis/outdated-readers.js`)) as {
-    findOutdatedReader: (redis: Redis, release: Release) => Promise<string | undefined>;
-  };
-  for (const release of ['0.3.0', '0.4.0'] as const)
-    assert.equal(await withRedis(stores.redisUrl, (redis) => findOutdatedReader(redis, release)), undefined);
+/** Stops everything while readings wait in the log, undoes the migrations, and starts the platform's release. */
+export async function rollBack(platform: TestPlatform, release: Release): Promise<CommandRun> {
+  const services = [...DATA_PLANE_SERVICES, ...CONTROL_PLANE];
+  await stopCleanly(platform, 'worker');
+  await platform.accepts(20);
+  await Promise.all(services.filter((name) => name !== 'worker').map((name) => stopCleanly(platform, name)));
+  const run = await runTelltale(['migrate', '--to', release], platform.settingsOf('api'));
+  assert.equal(run.code, 0, run.stderr);
+  // `npm start` and Docker Compose also migrate after a rollback, with the old release.
+  await migrateWith(platform, platform.tree);
+  await Promise.all(services.map((service) => platform.start(service, platform.tree)));
+  await platform.accepts(100);
+  return run;
 }
 
 /** Starts the API and the notifier of the platform's release, and signs in. */

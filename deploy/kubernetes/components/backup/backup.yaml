@@ -29,7 +29,7 @@ spec:
             seccompProfile: { type: RuntimeDefault }
           containers:
             - name: backup
-              image: telltale:0.7.0
+              image: telltale:0.8.0
               args: [node, dist/cli/main.js, backup, /backups, --secrets=/secrets, --keep=7, --every=1d]
               env:
                 - { name: REDIS_URL_FILE, value: '/secrets/redis-url' }

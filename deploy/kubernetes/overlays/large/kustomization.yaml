@@ -9,5 +9,5 @@ resources:
 # make-secrets.sh writes this folder, with the components that the installation uses. Run it again after each upgrade.
 components: [secrets]
 images:
-  - { name: telltale, newTag: 0.7.0 }
+  - { name: telltale, newTag: 0.8.0 }
 patches: [{ path: sizes.yaml }]

@@ -6,7 +6,7 @@ resources: [../../base]
 # make-secrets.sh writes this folder, with the components that the installation uses. Run it again after each upgrade.
 components: [secrets]
 images:
-  - { name: telltale, newTag: 0.7.0 }
+  - { name: telltale, newTag: 0.8.0 }
 # Stable secret names let services pick up new keys without a restart.
 generatorOptions: { disableNameSuffixHash: true }
 secretGenerator:

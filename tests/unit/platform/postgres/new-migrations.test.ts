@@ -2,15 +2,15 @@ import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { basename } from 'node:path';
 import { test } from 'node:test';
-import { ROLLBACK_BLOCKERS, ROLLBACK_LOSSES } from '../../../../cli/system/migrations/rollback-checks.ts';
+import { ROLLBACK_CHECKS } from '../../../../cli/system/migrations/rollback-checks.ts';
 import { migrationsDirectory, readMigration } from '../../../../platform/postgres/migration-files.ts';
-import { isNewMigration, ROLLBACK_RELEASE } from '../../../../platform/postgres/rollback-target.ts';
+import { lacksMigration, PREVIOUS_TARGET, ROLLBACK_TARGETS } from '../../../../platform/postgres/rollback-target.ts';
 import { PREVIOUS_RELEASE } from '../../../../testbed/releases/releases.ts';
 import { findMigrationProblems } from '../../../support/compat/expand-only.ts';
 
 const names = readdirSync(migrationsDirectory())
   .map((file) => basename(file, '.sql'))
-  .filter(isNewMigration);
+  .filter((name) => ROLLBACK_TARGETS.some((target) => lacksMigration(target, name)));
 
 const problemsOf = (up: string, down = 'DROP TABLE a'): string =>
   findMigrationProblems(`-- Up Migration\n${up};\n-- Down Migration\n${down}`).join('\n');
@@ -20,9 +20,13 @@ test('every new migration only expands, and has a down section', async () => {
 });
 
 test('a rollback leads to the previous release, and its checks name new migrations', () => {
-  assert.equal(ROLLBACK_RELEASE, PREVIOUS_RELEASE);
-  for (const { migration } of [...ROLLBACK_BLOCKERS, ...ROLLBACK_LOSSES])
-    assert.ok(migration === undefined || names.includes(migration), `${migration} is not a new migration`);
+  assert.equal(PREVIOUS_TARGET.release, PREVIOUS_RELEASE);
+  for (const target of ROLLBACK_TARGETS) {
+    const { blockers, losses } = ROLLBACK_CHECKS[target.release];
+    const lacking = names.filter((name) => lacksMigration(target, name));
+    for (const { migration } of [...blockers, ...losses])
+      assert.ok(migration === undefined || lacking.includes(migration), `${migration} is not a new migration`);
+  }
 });
 
 test('tables, indexes, constraints and optional columns count as expanding', () => {
@@ -38,6 +42,8 @@ test('whatever would break the previous release, a backup or a rollback is found
   for (const [up, problem] of [
     ['DROP TABLE zones', /not a plain/],
     ['UPDATE rules SET enabled = false', /not a plain/],
+    ['UPDATE devices SET registry_version = (SELECT 1), disabled = true WHERE true', /not a plain/],
+    ['CREATE OR REPLACE VIEW all_readings AS TABLE readings', /not a plain/],
     ['INSERT INTO rules VALUES (1)', /not a plain/],
     ['CREATE TABLE IF NOT EXISTS a ()', /not a plain/],
     ['CREATE TABLE public.a ()', /not a plain/],
