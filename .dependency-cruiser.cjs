@@ -1,3 +1,13 @@
+const earthquakes = require('./scripts/lint/earthquake-code.json');
+
+const PRODUCT = '^(core|contracts|platform|control|services|cli|runtime|console)/';
+/** Its own folders, and whatever is named after it in other folders. The general question `is-earthquake` is not. */
+const EARTHQUAKE_CODE = [
+  `^(${earthquakes.folders.join('|')})/`,
+  `${PRODUCT}(?!alerts/is-earthquake).*(${earthquakes.names.join('|')})`,
+];
+const EARTHQUAKE_IMPORTERS = earthquakes.importers.map((path) => `^${path}$`);
+
 /** The folders of core/detection that evaluate device rules, from the bottom up. */
 const DETECTION_LAYERS = ['state', 'series', 'kinds', 'evaluation', 'late', 'engine'];
 
@@ -99,6 +109,13 @@ module.exports = {
       to: { path: '^tests/' },
     },
     {
+      name: 'general-code-does-not-see-earthquakes',
+      comment: 'Move this to an earthquake/ folder, and reach it from a file that already imports earthquake code.',
+      severity: 'error',
+      from: { path: PRODUCT, pathNot: [...EARTHQUAKE_CODE, ...EARTHQUAKE_IMPORTERS] },
+      to: { path: EARTHQUAKE_CODE },
+    },
+    {
       name: 'general-planning-does-not-see-earthquakes',
       comment: 'Ask the NotificationPolicy that choose-policy.ts returns.',
       severity: 'error',
@@ -134,6 +151,15 @@ module.exports = {
       severity: 'error',
       from: { pathNot: '^platform/http/' },
       to: { path: '^node_modules/uWebSockets.js/' },
+    },
+  ],
+  required: [
+    {
+      name: 'earthquake-importer-no-longer-needs-its-exception',
+      comment: 'Remove this file from the importers in scripts/lint/earthquake-code.json.',
+      severity: 'error',
+      module: { path: EARTHQUAKE_IMPORTERS },
+      to: { path: EARTHQUAKE_CODE },
     },
   ],
   options: {
