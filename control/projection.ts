@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { redisKeys } from '../contracts/redis/redis-keys.ts';
 import type { Redis } from '../platform/redis/open-redis.ts';
+import { stretchable } from '../platform/lifecycle/deadlines.ts';
 
 const POLL_INTERVAL_MS = 50;
 
@@ -9,7 +10,7 @@ const POLL_INTERVAL_MS = 50;
  * runs.
  */
 export async function waitForProjection(redis: Redis, registryVersion: string, timeoutMs: number): Promise<boolean> {
-  const deadlineMs = Date.now() + timeoutMs;
+  const deadlineMs = Date.now() + stretchable(timeoutMs);
   while (BigInt((await redis.get(redisKeys.registryVersion)) ?? '0') < BigInt(registryVersion)) {
     if (Date.now() > deadlineMs) return false;
     await delay(POLL_INTERVAL_MS);

@@ -1,4 +1,5 @@
 import { awaitWithTimeout } from '../platform/lifecycle/await-with-timeout.ts';
+import { stretchable } from '../platform/lifecycle/deadlines.ts';
 import type { Redis } from '../platform/redis/open-redis.ts';
 import { readProcessReports } from '../platform/redis/process-report.ts';
 import type { OperationError } from './outcome.ts';
@@ -18,7 +19,9 @@ export async function checkUpgradeFinished(
   what: string,
 ): Promise<OperationError | undefined> {
   if (redis === undefined) return undefined;
-  const processes = await awaitWithTimeout(REDIS_WAIT_MS, readProcessReports(redis)).catch(() => undefined);
+  const processes = await awaitWithTimeout(stretchable(REDIS_WAIT_MS), readProcessReports(redis)).catch(
+    () => undefined,
+  );
   const isOlder = (version = '0'): boolean => version.localeCompare(release, 'en', { numeric: true }) < 0;
   const older = new Set(processes?.filter(({ version }) => isOlder(version)).map(({ service }) => service));
   if (older.size === 0) return undefined;

@@ -28,6 +28,7 @@ import { waitForService } from './services/wait-for-service.ts';
 import { planSeparateProcesses, planSharedProcess, type ServiceProcessPlan } from './services/plan-processes.ts';
 import { sayWhileWaiting } from './process/while-waiting.ts';
 import { toConnectableUrl, withoutCredentials } from './settings/urls.ts';
+import { stretchable } from '../platform/lifecycle/deadlines.ts';
 
 const STOP_DEADLINE_MS = 10_000;
 const DATABASE_RETRY_MS = 1000;
@@ -292,7 +293,7 @@ export class LocalStack {
     });
     this.onClose({
       [Symbol.asyncDispose]: async () => {
-        const status = await running.stop(stopDeadlineMs);
+        const status = await running.stop(stretchable(stopDeadlineMs));
         if (status.code !== 0) this.#uncleanStops.push(`${running.name} exited with ${describeExit(status)}`);
       },
     });

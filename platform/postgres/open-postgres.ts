@@ -3,6 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Pool } from 'pg';
 import type { Logger } from '../log/logger.ts';
 import { SessionOptionsPool } from './session-pool.ts';
+import { stretchable } from '../lifecycle/deadlines.ts';
 
 export interface PostgresOptions {
   readonly url: string;
@@ -30,7 +31,7 @@ const socketsOf = new WeakMap<Pool, Set<Socket>>();
  * database share sessions between clients, so names would collide.
  */
 export function openPostgresPool(options: PostgresOptions, log: Logger): Pool {
-  const statementTimeoutMs = options.statementTimeoutMs ?? STATEMENT_TIMEOUT_MS;
+  const statementTimeoutMs = stretchable(options.statementTimeoutMs ?? STATEMENT_TIMEOUT_MS);
   const sockets = new Set<Socket>();
   // Index lookups across many partitions look expensive to the planner, and compiling them takes longer than running them.
   const sessionOptions = `-c TimeZone=UTC -c jit=off -c statement_timeout=${statementTimeoutMs}`;
@@ -43,7 +44,7 @@ export function openPostgresPool(options: PostgresOptions, log: Logger): Pool {
     },
     application_name: options.name,
     max: options.maxConnections,
-    connectionTimeoutMillis: options.connectTimeoutMs ?? CONNECT_TIMEOUT_MS,
+    connectionTimeoutMillis: stretchable(options.connectTimeoutMs ?? CONNECT_TIMEOUT_MS),
     query_timeout: statementTimeoutMs + READ_TIMEOUT_MARGIN_MS,
     idleTimeoutMillis: IDLE_TIMEOUT_MS,
     keepAlive: true,

@@ -5,6 +5,7 @@ import type { Logger } from '../log/logger.ts';
 import { corkDuringTick } from '../lifecycle/ticks.ts';
 import { followFailovers, type NodeOptions } from './cluster-watch.ts';
 import { sentinelOptions } from './sentinel.ts';
+import { stretchable } from '../lifecycle/deadlines.ts';
 
 /** A single server or a cluster. The keys of each command must share one hash tag. */
 export type Redis = RedisConnection | Cluster;
@@ -113,7 +114,7 @@ class RefreshingCluster extends Cluster {
 /** Adds a command timeout at cluster level. The per-node timeout does not apply while the whole cluster is down. */
 class TimedCluster extends RefreshingCluster {
   override sendCommand(...[command, ...others]: Parameters<Cluster['sendCommand']>): unknown {
-    command.setTimeout(COMMAND_TIMEOUT_MS);
+    command.setTimeout(stretchable(COMMAND_TIMEOUT_MS));
     return super.sendCommand(command, ...others);
   }
 }
@@ -150,8 +151,8 @@ function commonOptions(
   return {
     // `requireStoppedServices` finds running services by this prefix.
     connectionName: `telltale-${name}`,
-    socketTimeout: mode === 'persistent' ? PERSISTENT_SOCKET_TIMEOUT_MS : SOCKET_TIMEOUT_MS,
-    ...(mode === 'fail-fast' && { commandTimeout: COMMAND_TIMEOUT_MS }),
+    socketTimeout: stretchable(mode === 'persistent' ? PERSISTENT_SOCKET_TIMEOUT_MS : SOCKET_TIMEOUT_MS),
+    ...(mode === 'fail-fast' && { commandTimeout: stretchable(COMMAND_TIMEOUT_MS) }),
     ...(mode === 'persistent' ? RESEND : NO_RESEND),
   };
 }

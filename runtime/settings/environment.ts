@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { SERVICES, type ServiceDescriptor, type ServiceName } from '../../contracts/services.ts';
 import { readSettingValues } from '../../platform/config/read-values.ts';
+import { DEADLINE_FACTOR_VARIABLE } from '../../platform/lifecycle/deadlines.ts';
 
 export interface StackConnections {
   readonly databaseUrl: string;
@@ -28,12 +29,12 @@ export interface IngestBrokerConfig {
   readonly group?: string | undefined;
 }
 
+const SETTING = /^TELLTALE_|^(DATABASE|REDIS|MQTT)_URL(_FILE)?$/;
+
 /** Strips Telltale's settings from the environment, because a service rejects settings that it does not know. */
 export function withoutTelltaleSettings(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   return Object.fromEntries(
-    Object.entries(env).filter(
-      ([name]) => !name.startsWith('TELLTALE_') && !/^(DATABASE|REDIS|MQTT)_URL(_FILE)?$/.test(name),
-    ),
+    Object.entries(env).filter(([name]) => name === DEADLINE_FACTOR_VARIABLE || !SETTING.test(name)),
   );
 }
 

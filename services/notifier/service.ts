@@ -16,6 +16,7 @@ import { DatabaseChangeListener } from '../../platform/redis/database-changes.ts
 import { openRedis } from '../../platform/redis/open-redis.ts';
 import { reportProcess } from '../../platform/redis/process-report.ts';
 import { awaitWithTimeout } from '../../platform/lifecycle/await-with-timeout.ts';
+import { stretchable } from '../../platform/lifecycle/deadlines.ts';
 import { Activity } from '../../platform/lifecycle/ticks.ts';
 import { TallyWriter } from '../../platform/redis/tallies.ts';
 import { BacklogMetrics } from './backlog.ts';
@@ -122,7 +123,7 @@ export async function startNotifier({
   const maps = createAlertMapCache({ ...shared, config, resources });
   // Preloading blocks the event loop, so it should happen before this process takes a job or a lease.
   await awaitWithTimeout(
-    FIRST_READ_TIMEOUT_MS,
+    stretchable(FIRST_READ_TIMEOUT_MS),
     Promise.allSettled([shared.directory.refresh(), shared.registry.refresh()]),
   );
   const excursions = new ExcursionLookup(database);

@@ -6,6 +6,7 @@ import { LoopMetrics } from '../../platform/lifecycle/loop-metrics.ts';
 import { RunLoop } from '../../platform/lifecycle/run-loop.ts';
 import type { ServiceContext } from '../../platform/lifecycle/run-service.ts';
 import { awaitWithTimeout } from '../../platform/lifecycle/await-with-timeout.ts';
+import { stretchable } from '../../platform/lifecycle/deadlines.ts';
 import { createMetricsRegistry } from '../../platform/metrics/registry.ts';
 import { PoolMetrics } from '../../platform/postgres/pool-metrics.ts';
 import { SecurityEventStore } from '../../platform/postgres/security-event-store.ts';
@@ -135,7 +136,7 @@ export async function startWorker(service: ServiceContext<WorkerConfig>): Promis
     }
   };
   const end = async (): Promise<void> => {
-    await awaitWithTimeout(LOOP_SHUTDOWN_TIMEOUT_MS, finish());
+    await awaitWithTimeout(stretchable(LOOP_SHUTDOWN_TIMEOUT_MS), finish());
     if (open.size > 0) log.warn({ loops: [...open] }, 'stopped with unfinished work, which will be retried');
   };
   resources.defer('loops', end, () => [...open]);

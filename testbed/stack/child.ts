@@ -1,3 +1,4 @@
+import { stretchable } from '../../platform/lifecycle/deadlines.ts';
 import { setTimeout as delay } from 'node:timers/promises';
 import { describeExit, type ExitStatus } from '../../runtime/process/exit-status.ts';
 import type { OrphanProcessGuard } from '../../runtime/process/guard.ts';
@@ -91,7 +92,7 @@ export class Child implements FaultTarget {
 
   async stop(): Promise<void> {
     this.resume();
-    await this.#running?.stop(this.#spec.stopDeadlineMs ?? STOP_DEADLINE_MS, this.#spec.stopSignal);
+    await this.#running?.stop(this.#spec.stopDeadlineMs ?? stretchable(STOP_DEADLINE_MS), this.#spec.stopSignal);
   }
 
   async restart(): Promise<void> {

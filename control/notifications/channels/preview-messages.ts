@@ -8,6 +8,7 @@ import type { PreviewRequest } from '../../../contracts/redis/preview-request.ts
 import { redisChannels } from '../../../contracts/redis/redis-keys.ts';
 import { successResult } from '../../../core/result.ts';
 import { awaitWithTimeout } from '../../../platform/lifecycle/await-with-timeout.ts';
+import { stretchable } from '../../../platform/lifecycle/deadlines.ts';
 import type { Redis, RedisConnection } from '../../../platform/redis/open-redis.ts';
 import { databaseScopedChannel } from '../../../platform/redis/scoped-channel.ts';
 import { checkRole, type Actor } from '../../actor.ts';
@@ -37,7 +38,10 @@ export async function previewMessages(
   const request = { ...query, id: randomUUID(), alerts: latest.value.items.map(({ id }) => id), zones: actor.zones };
   const subscriber = stores.openSubscriber();
   try {
-    const reply = await awaitWithTimeout(REPLY_TIMEOUT_MS, askNotifiers(stores.redis, subscriber, request));
+    const reply = await awaitWithTimeout(
+      stretchable(REPLY_TIMEOUT_MS),
+      askNotifiers(stores.redis, subscriber, request),
+    );
     if (reply === undefined) return errorOutcome('temporary-reduced-capacity', NO_REPLY);
     return successResult(channelPreviewSchema.parse(JSON.parse(reply)));
   } finally {

@@ -5,6 +5,7 @@ import { isFalseAlarmCause } from '../../../core/alerts/false-alarm.ts';
 import type { Position } from '../../../core/geo/position.ts';
 import { DEMO_EARTHQUAKE_RULE, REHEARSAL_RULES, type PublicPageMode } from '../../../core/residents/audience.ts';
 import { awaitWithTimeout } from '../../../platform/lifecycle/await-with-timeout.ts';
+import { stretchable } from '../../../platform/lifecycle/deadlines.ts';
 import { SYSTEM_ACTOR } from '../../actor.ts';
 import { findTownsAround } from '../../alerting/places/gazetteer.ts';
 import { PlaceDirectory, listNamedPlaces, toApiTown } from '../../alerting/places/list-places.ts';
@@ -117,7 +118,7 @@ export class PublicHistoryCache {
 
   /** Never rejects, and returns cached data if the database hangs. */
   async read(): Promise<History> {
-    if (performance.now() >= this.#refreshAtMs) await awaitWithTimeout(WAIT_MS, this.#refresh());
+    if (performance.now() >= this.#refreshAtMs) await awaitWithTimeout(stretchable(WAIT_MS), this.#refresh());
     return this.#history;
   }
 

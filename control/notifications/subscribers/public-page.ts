@@ -5,6 +5,7 @@ import { canDetectEarthquakes, countOnlineStations } from '../../../core/health/
 import { isSameTown, type Place } from '../../../core/places/place.ts';
 import { DEMO_EARTHQUAKE_RULE, REHEARSAL_RULES_GLOB, type PublicPageMode } from '../../../core/residents/audience.ts';
 import { awaitWithTimeout } from '../../../platform/lifecycle/await-with-timeout.ts';
+import { stretchable } from '../../../platform/lifecycle/deadlines.ts';
 import { scanAlertRecords } from '../../../platform/redis/alert-log/scan-alert-records.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { readNamedPlaces, readRules } from '../../../platform/redis/read-projection.ts';
@@ -53,7 +54,7 @@ class PublicHealth {
 
   async read(): Promise<PublicState> {
     if (!this.#isRefreshing && performance.now() - this.#readMs >= REFRESH_AFTER_MS)
-      await awaitWithTimeout(WAIT_MS, this.#refresh());
+      await awaitWithTimeout(stretchable(WAIT_MS), this.#refresh());
     return performance.now() - this.#readMs > MAX_AGE_MS
       ? { ...this.#state, detection: 'unknown', stations_online: null }
       : this.#state;

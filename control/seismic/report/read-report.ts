@@ -13,6 +13,7 @@ import {
   type Comparison,
 } from '../../../core/track-record/place-result.ts';
 import { awaitWithTimeout } from '../../../platform/lifecycle/await-with-timeout.ts';
+import { stretchable } from '../../../platform/lifecycle/deadlines.ts';
 import { storeTallies } from '../../../platform/postgres/track-record-store.ts';
 import { readRecentTallies } from '../../../platform/redis/tallies.ts';
 import { SYSTEM_ACTOR } from '../../actor.ts';
@@ -92,7 +93,7 @@ export async function readEarthquakeReport(stores: Stores, id: string): Promise<
 }
 
 async function loadTallies({ database, redis }: Stores, id: string): Promise<Tallies> {
-  const recent = await awaitWithTimeout(REDIS_WAIT_MS, readRecentTallies(redis)).catch(() => undefined);
+  const recent = await awaitWithTimeout(stretchable(REDIS_WAIT_MS), readRecentTallies(redis)).catch(() => undefined);
   const { rows } = await database.query<{ name: string; value: number }>(
     'SELECT name, value FROM alert_tallies WHERE alert_id = $1',
     [id],

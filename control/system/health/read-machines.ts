@@ -3,6 +3,7 @@ import { SERVICE_NAMES } from '../../../contracts/services.ts';
 import type { DatabaseLayout, MachineLayout } from '../../../core/health/machine-loss.ts';
 import { splitHostList } from '../../../platform/config/host-list.ts';
 import { awaitWithTimeout } from '../../../platform/lifecycle/await-with-timeout.ts';
+import { stretchable } from '../../../platform/lifecycle/deadlines.ts';
 import { sentinelUrlOf, type Redis } from '../../../platform/redis/open-redis.ts';
 import { readProcessReports } from '../../../platform/redis/process-report.ts';
 import { readRedisLayout } from '../../../platform/redis/read-redis-layout.ts';
@@ -10,7 +11,7 @@ import { readRedisLayout } from '../../../platform/redis/read-redis-layout.ts';
 const TIMEOUT_MS = 2000;
 
 const countHosts = (url = ''): number => new Set(splitHostList(url).map((each) => URL.parse(each)?.hostname)).size;
-const attempt = <T>(work: Promise<T>) => awaitWithTimeout(TIMEOUT_MS, work).catch(() => undefined);
+const attempt = <T>(work: Promise<T>) => awaitWithTimeout(stretchable(TIMEOUT_MS), work).catch(() => undefined);
 
 /** Undefined if the services run on one machine and neither store's URL names several hosts. Never rejects. */
 export async function readMachineLayout(redis: Redis, pool: Pool | undefined): Promise<MachineLayout | undefined> {

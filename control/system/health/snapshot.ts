@@ -15,6 +15,7 @@ import {
 } from '../../../core/health/pipeline.ts';
 import { RuleCoverageAnalyser } from '../../../core/health/rule-coverage-analyser.ts';
 import { awaitWithTimeout } from '../../../platform/lifecycle/await-with-timeout.ts';
+import { stretchable } from '../../../platform/lifecycle/deadlines.ts';
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { createShardProgressReader } from '../../../platform/redis/shard-progress.ts';
@@ -101,11 +102,11 @@ export class HealthSnapshotReader {
 
   /** Never rejects: a failing store becomes a finding. */
   async read(): Promise<HealthSnapshot> {
-    const stored = await awaitWithTimeout(STORE_TIMEOUT_MS, this.#readDatabase());
+    const stored = await awaitWithTimeout(stretchable(STORE_TIMEOUT_MS), this.#readDatabase());
     this.#clockOffsetsMs = stored?.clockOffsetsMs ?? this.#clockOffsetsMs;
     const machineLoss = this.#checkMachines(stored !== undefined);
     const live = await awaitWithTimeout(
-      STORE_TIMEOUT_MS,
+      stretchable(STORE_TIMEOUT_MS),
       this.#readRedis(stored).catch(() => undefined),
     );
     const { pipeline, probe, states, model = this.#model, rows = stored?.routing } = live ?? {};

@@ -9,6 +9,7 @@ import type { Redis } from '../open-redis.ts';
 import { readRules } from '../read-projection.ts';
 import { AlertLog, type TransitionRequest } from './alert-log.ts';
 import { scanAlertRecords } from './scan-alert-records.ts';
+import { stretchable } from '../../lifecycle/deadlines.ts';
 
 /** The running public drill or page exercise. */
 export async function readRunningDrill(redis: Redis): Promise<Transition | undefined> {
@@ -55,7 +56,7 @@ export async function raiseDrill(redis: Redis, start: DrillTransition, playback:
     .then(() => redis.eval(READ_CLOCK, 1, redisKeys.alerts))
     .catch(() => undefined);
   if (!Array.isArray(clock)) return 'failed';
-  const deadlineMs = Number(clock[0]) * 1000 + Number(clock[1]) / 1000 + START_WITHIN_MS;
+  const deadlineMs = Number(clock[0]) * 1000 + Number(clock[1]) / 1000 + stretchable(START_WITHIN_MS);
   try {
     return (await appendDrillTransition(redis, start, deadlineMs)) === undefined ? 'running' : 'started';
   } catch {

@@ -6,6 +6,7 @@ import { MINUTE_MS } from '../../../core/time/units.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { defineLuaScript, type RedisScript } from '../../../platform/redis/script.ts';
+import { stretchable } from '../../../platform/lifecycle/deadlines.ts';
 
 const MAX_LOCKOUT_MS = 24 * 3_600_000;
 const MAX_ENTRIES = 50_000;
@@ -106,7 +107,7 @@ export class AuthAttemptLimiter {
 /** Returns undefined if Redis fails or times out. */
 async function withTimeout<T>(command: () => Promise<T>): Promise<T | undefined> {
   const stop = new AbortController();
-  const late = delay(REDIS_TIMEOUT_MS, undefined, { signal: stop.signal }).catch(() => undefined);
+  const late = delay(stretchable(REDIS_TIMEOUT_MS), undefined, { signal: stop.signal }).catch(() => undefined);
   try {
     return await Promise.race([command().catch(() => undefined), late]);
   } finally {

@@ -4,6 +4,7 @@ import { streetMapOrigins } from '../../../contracts/api/street-map.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
 import { loadStreetMap } from '../../../control/system/street-map/street-map.ts';
 import { TtlCache } from '../../../control/ttl-cache.ts';
+import { stretchable } from '../../../platform/lifecycle/deadlines.ts';
 
 const CACHE_TTL_MS = 1000;
 /** The console must open while the database is down, so a page waits only this long for the setting. */
@@ -25,7 +26,7 @@ export class StreetMapPolicy {
   }
 
   async apply(reply: FastifyReply): Promise<void> {
-    await Promise.race([this.#refresh(), delay(MAX_WAIT_MS, undefined, { ref: false })]);
+    await Promise.race([this.#refresh(), delay(stretchable(MAX_WAIT_MS), undefined, { ref: false })]);
     if (this.#origins.length === 0) return;
     const policy = String(reply.getHeader('content-security-policy'));
     void reply.header('content-security-policy', `${policy};connect-src 'self' ${this.#origins.join(' ')}`);

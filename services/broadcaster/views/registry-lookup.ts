@@ -1,6 +1,7 @@
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { awaitWithTimeout } from '../../../platform/lifecycle/await-with-timeout.ts';
+import { stretchable } from '../../../platform/lifecycle/deadlines.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { readDevices, readRules } from '../../../platform/redis/read-projection.ts';
@@ -36,7 +37,7 @@ export class RegistryLookup {
     const ruleIds = quorums.map(({ rule }) => rule);
     const deviceIds = quorums.flatMap(({ evidence }) => evidence.readings.map(({ device }) => device));
     const reading = Promise.all([readRules(this.#redis, ruleIds), readDevices(this.#redis, deviceIds)]);
-    const found = await awaitWithTimeout(TIMEOUT_MS, reading).catch(() => undefined);
+    const found = await awaitWithTimeout(stretchable(TIMEOUT_MS), reading).catch(() => undefined);
     if (found === undefined) this.#log.warn('registry unavailable: zone-limited tokens get quorums without readings');
     const [rules, devices] = found ?? [EMPTY_REGISTRY_SUBSET.rules, EMPTY_REGISTRY_SUBSET.devices];
     for (const [id, rule] of rules) this.#rules.set(id, rule);

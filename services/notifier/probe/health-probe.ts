@@ -11,6 +11,7 @@ import { fetchServiceStatus } from '../../../platform/http/request-service.ts';
 import { SERVICE_SIGNATURE_HEADER, signServiceRequest } from '../../../platform/http/service-signature.ts';
 import type { ServiceCredentials } from '../../../platform/lifecycle/service-credentials.ts';
 import { awaitWithTimeout } from '../../../platform/lifecycle/await-with-timeout.ts';
+import { stretchable } from '../../../platform/lifecycle/deadlines.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { ClockWatch } from './clock-watch.ts';
 import { sendProbeReading } from './send-probe.ts';
@@ -38,7 +39,7 @@ class ProbeLog {
 
   async write(results: LinkResults): Promise<void> {
     this.#storing ??= this.#store(results).finally(() => (this.#storing = undefined));
-    const writeFailure = await awaitWithTimeout(DATABASE_TIMEOUT_MS, this.#storing);
+    const writeFailure = await awaitWithTimeout(stretchable(DATABASE_TIMEOUT_MS), this.#storing);
     const [nowMs, json] = await Promise.all([readRedisClockMs(this.#redis), this.#redis.get(redisKeys.probe)]);
     const before = parseProbeRecord(json)?.links ?? [];
     const record: ProbeRecord = {
@@ -180,7 +181,7 @@ export class HealthProbe {
     const hasReachedBroadcaster = async (): Promise<boolean> =>
       broadcasterUrl === undefined ||
       (await this.#requestBroadcaster(new URL(probeStatusPath(sent.nonce), broadcasterUrl))) === 200;
-    const wasBroadcast = await until(hasReachedBroadcaster, BROADCASTER_TIMEOUT_MS);
+    const wasBroadcast = await until(hasReachedBroadcaster, stretchable(BROADCASTER_TIMEOUT_MS));
     return [
       ['ingest', await this.#clock.check()],
       ['worker', null],

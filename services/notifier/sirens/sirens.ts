@@ -5,6 +5,7 @@ import type { OutgoingMessage } from '../messages/message.ts';
 import { NOT_COORDINATING, SirenDriver } from './siren-driver.ts';
 import { SirenLog, type SirenTallies } from './siren-log.ts';
 import type { SirenDemand, SirenOutput } from './siren-output.ts';
+import { stretchable } from '../../../platform/lifecycle/deadlines.ts';
 
 /** A coordinator that stalls for this long may have been replaced, so it lets go of its sirens. */
 const STALL_MS = 5000;
@@ -76,7 +77,7 @@ export class Sirens {
   }
 
   async #find({ id, version }: ChannelVersion): Promise<SirenDriver | undefined> {
-    const deadlineMs = performance.now() + DIRECTORY_WAIT_MS;
+    const deadlineMs = performance.now() + stretchable(DIRECTORY_WAIT_MS);
     for (;;) {
       const driver = this.#drivers.get(id);
       if (driver !== undefined && driver.demand.channel.version >= version) return driver;

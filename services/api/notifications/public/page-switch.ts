@@ -6,6 +6,7 @@ import { publishPageSettings } from '../../../../control/residents/settings.ts';
 import type { Stores } from '../../../../control/stores.ts';
 import type { PublicPageMode } from '../../../../core/residents/audience.ts';
 import { awaitWithTimeout } from '../../../../platform/lifecycle/await-with-timeout.ts';
+import { stretchable } from '../../../../platform/lifecycle/deadlines.ts';
 import { RunLoop } from '../../../../platform/lifecycle/run-loop.ts';
 import type { Logger } from '../../../../platform/log/logger.ts';
 import { readAnonymousAccessReports } from '../../../../platform/redis/anonymous-access.ts';
@@ -68,7 +69,7 @@ export class PublicPageSwitch {
 
   async start(): Promise<void> {
     const loading = this.#follow().then(() => this.reload());
-    await awaitWithTimeout(START_WAIT_MS, loading).catch(() => undefined);
+    await awaitWithTimeout(stretchable(START_WAIT_MS), loading).catch(() => undefined);
     for (const loop of this.#loops) loop.start();
   }
 

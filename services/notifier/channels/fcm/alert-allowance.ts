@@ -5,6 +5,7 @@
 import { redisKeys } from '../../../../contracts/redis/redis-keys.ts';
 import { isEarthquakeRule } from '../../../../core/alerts/is-earthquake.ts';
 import { awaitWithTimeout } from '../../../../platform/lifecycle/await-with-timeout.ts';
+import { stretchable } from '../../../../platform/lifecycle/deadlines.ts';
 import { RateLimitScript } from '../../../../platform/redis/limit-script.ts';
 import type { Redis } from '../../../../platform/redis/open-redis.ts';
 import type { NotifierRegistryCache } from '../../directory/registry-cache.ts';
@@ -30,6 +31,6 @@ export function createAlertAllowance(redis: Redis, registry: Pick<NotifierRegist
   return async (project) => {
     if (![...registry.rules.values()].some(({ rule }) => rule !== undefined && isEarthquakeRule(rule))) return 0;
     const taken = take(redisKeys.notifyAlertAllowance(project)).catch(() => 0);
-    return (await awaitWithTimeout(TIMEOUT_MS, taken)) ?? 0;
+    return (await awaitWithTimeout(stretchable(TIMEOUT_MS), taken)) ?? 0;
   };
 }

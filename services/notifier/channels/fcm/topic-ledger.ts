@@ -1,6 +1,7 @@
 import { redisKeys } from '../../../../contracts/redis/redis-keys.ts';
 import { NOT_TOLD, TOLD_LEVEL, type Told } from '../../../../core/place-warning/decide.ts';
 import { awaitWithTimeout } from '../../../../platform/lifecycle/await-with-timeout.ts';
+import { stretchable } from '../../../../platform/lifecycle/deadlines.ts';
 import type { Redis } from '../../../../platform/redis/open-redis.ts';
 
 /** Each topic has a field with its class, or one of the two values below. */
@@ -41,7 +42,7 @@ const RETENTION_S = 86_400;
 
 const orUndefined = <T>(work: Promise<T>): Promise<T | undefined> =>
   awaitWithTimeout(
-    TIMEOUT_MS,
+    stretchable(TIMEOUT_MS),
     work.catch(() => undefined),
   );
 
