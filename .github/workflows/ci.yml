@@ -10,9 +10,19 @@ permissions:
   contents: read
 
 jobs:
+  # The commands of .ci/run, side by side.
   ci:
+    name: ${{ matrix.suite }}
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { suite: check, command: npm run check }
+          - { suite: quick, command: npm test }
+          - { suite: full, command: 'npm run test:full' }
+          - { suite: release, command: 'npm run test:release' }
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 60
     # The checks need Debian 12's versions of PostgreSQL, clang-format and Cppcheck.
     container:
       image: node:20-bookworm
@@ -25,10 +35,40 @@ jobs:
           persist-credentials: false
       - name: Trust the checkout, which belongs to another user
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - name: Cache npm's downloads
+        uses: actions/cache@v5
+        with:
+          path: ~/.npm
+          key: npm-${{ hashFiles('package-lock.json') }}
+          restore-keys: npm-
+      - name: Cache the earlier releases, the base image and Grafana's packages
+        if: matrix.suite == 'release'
+        uses: actions/cache@v5
+        with:
+          path: |
+            .cache/releases
+            .cache/image
+            .cache/grafana-scenes
+          key: builds-${{ hashFiles('package-lock.json', 'testbed/releases/*', 'scripts/test/build-image.sh', 'tests/integration/deploy/grafana-variables.test.ts') }}
+      - name: Cache the other servers
+        if: matrix.suite == 'release'
+        uses: actions/cache@v5
+        with:
+          path: /tmp/telltale-other-servers-0
+          key: servers-${{ hashFiles('scripts/test/other-installations.ts') }}
+          restore-keys: servers-
       - uses: mamba-org/setup-micromamba@v3
+        if: matrix.suite == 'release'
         with:
           init-shell: none
-      - run: .ci/run
+      - run: ${{ matrix.command }}
+      - name: Keep the time of each test file
+        if: ${{ !cancelled() && matrix.suite != 'check' }}
+        uses: actions/upload-artifact@v6
+        with:
+          name: test-timings-${{ matrix.suite }}
+          path: .cache/test-timings.jsonl
+          include-hidden-files: true
 
   # Builds and runs the services with the native packages for ARM.
   arm64:

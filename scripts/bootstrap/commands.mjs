@@ -62,6 +62,7 @@ export const COMMANDS = {
   mutation: { built: false, script: 'measure/mutation/mutation.ts', packages: [] },
   test: { built: true, modulesOnly: true, script: 'scripts/test.js', packages: [redis] },
   'test:full': { built: true, modulesOnly: true, script: 'scripts/test-full.js', packages: [redis] },
+  'test:gate': { built: true, modulesOnly: true, script: 'scripts/test-gate.js', packages: [redis] },
   'test:release': { built: true, modulesOnly: true, script: 'scripts/test-release.js', packages: [redis] },
   // The test runner calls one of these, once it knows which files were selected.
   'prepare-quick-tests': { built: true, packages: [chromium] },

@@ -1,6 +1,8 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { appendFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { z } from 'zod';
+
+const KEPT_TIMINGS = '.cache/test-timings.jsonl';
 
 const startsSchema = z.strictObject({ count: z.number(), ms: z.number() });
 
@@ -28,4 +30,11 @@ export function readTestFileTimings(folder: string): readonly TestFileTiming[] {
   // What follows the last line break is still being written.
   const lines = existsSync(path) ? readFileSync(path, 'utf8').split('\n').slice(0, -1) : [];
   return lines.map((line) => fileTimingSchema.parse(JSON.parse(line)));
+}
+
+/** Adds a line for each file to those of earlier runs, which shows what has become slow, and what fails now and then. */
+export function keepTestFileTimings(timings: readonly TestFileTiming[]): void {
+  const at = new Date().toISOString();
+  mkdirSync(dirname(KEPT_TIMINGS), { recursive: true });
+  appendFileSync(KEPT_TIMINGS, timings.map((timing) => `${JSON.stringify({ at, ...timing })}\n`).join(''));
 }

@@ -10,7 +10,11 @@ export interface TestGroup {
   readonly load: Load;
   /** Matches paths below tests/. A file belongs to the first group that matches. */
   readonly paths: RegExp;
+  /** The gate runs the group only if one of these paths has changed. Without this, it always runs the group. */
+  readonly watches?: RegExp;
 }
+
+const GATEWAY = /^(services|runtime)\/gateway\//;
 
 const INTEGRATION: TestGroup = { name: 'integration', suite: 'full', load: 'servers', paths: /^/ };
 
@@ -19,35 +23,105 @@ export const TEST_GROUPS: readonly TestGroup[] = [
   { name: 'main path', suite: 'quick', load: 'platform', paths: /^main-path\// },
   { name: 'unit', suite: 'quick', load: 'none', paths: /^unit\// },
   { name: 'upgrades', suite: 'release', load: 'platform', paths: /^e2e\/upgrade/ },
+  { name: 'package', suite: 'release', load: 'platform', paths: /^e2e\/installed\./ },
+  { name: 'rollbacks', suite: 'release', load: 'servers', paths: /^integration\/backup\/previous-release\./ },
   {
     name: 'installation',
     suite: 'release',
     load: 'platform',
-    paths: /^e2e\/(backup(-embedded)?|demo-to-production|installed|leave-demo|move|screenshots|start-small)\./,
+    paths: /^e2e\/(backup(-embedded)?|demo-to-production|leave-demo|move|screenshots|start-small)\./,
+    watches: /^(runtime|cli\/system\/(backup|demo)|control\/system\/demo|generate\/screenshots)\//,
   },
-  { name: 'image', suite: 'release', load: 'platform', paths: /^integration\/image\// },
-  { name: 'other servers', suite: 'release', load: 'platform', paths: /^e2e\/(other-servers|obspy)\./ },
-  { name: 'systemd', suite: 'release', load: 'platform', paths: /^e2e\/systemd\./ },
-  { name: 'plain senders', suite: 'release', load: 'platform', paths: /^e2e\/plain-senders\./ },
-  { name: 'InfluxDB', suite: 'release', load: 'servers', paths: /^integration\/gateway\/influxdb\./ },
-  { name: 'ntfy', suite: 'release', load: 'servers', paths: /^integration\/notifier\/channels\/ntfy[.-]/ },
-  { name: 'other browsers', suite: 'release', load: 'browser', paths: /^integration\/console\/other-browsers\./ },
+  {
+    name: 'image',
+    suite: 'release',
+    load: 'platform',
+    paths: /^integration\/image\//,
+    watches: /^(deploy\/docker\/|scripts\/image\/|docker-compose|\.dockerignore|package-lock)/,
+  },
+  {
+    name: 'other servers',
+    suite: 'release',
+    load: 'platform',
+    paths: /^e2e\/other-servers\./,
+    watches: /^sql\/|\.lua$/,
+  },
+  {
+    name: 'systemd',
+    suite: 'release',
+    load: 'platform',
+    paths: /^e2e\/systemd\./,
+    watches: /^(deploy\/systemd\/|docs\/install)/,
+  },
+  { name: 'ObsPy', suite: 'release', load: 'platform', paths: /^e2e\/obspy\./, watches: /fdsn|seismic-|seedlink/ },
+  { name: 'plain senders', suite: 'release', load: 'platform', paths: /^e2e\/plain-senders\./, watches: GATEWAY },
+  { name: 'InfluxDB', suite: 'release', load: 'servers', paths: /^integration\/gateway\/influxdb\./, watches: GATEWAY },
+  {
+    name: 'ntfy',
+    suite: 'release',
+    load: 'servers',
+    paths: /^integration\/notifier\/channels\/ntfy[.-]/,
+    watches: /^services\/notifier\//,
+  },
+  {
+    name: 'other browsers',
+    suite: 'release',
+    load: 'browser',
+    paths: /^integration\/console\/other-browsers\./,
+    watches: /^console\/resident\//,
+  },
   {
     name: 'packaging',
     suite: 'release',
     load: 'servers',
     paths:
       /^integration\/(clients\/package|scripts\/(install-modules|unpack-programs)|deploy\/(grafana-variables|install|kubernetes|systemd|upstream-binding|tools-of-others|workflows))\./,
+    watches: /^(deploy\/|\.ci\/|\.github\/|clients\/js\/|scripts\/(bootstrap|package)|docker-compose|package)/,
   },
   {
     name: 'other stores',
     suite: 'release',
     load: 'servers',
     paths: /^integration\/(backup\/|move\/|(archive(-minio)?|cluster|worker\/pooler|platform\/frozen-locks)\.)/,
+    watches: /^(sql|cli\/system\/backup|runtime\/move|control\/system\/archive|platform\/(archive|postgres|redis))\//,
   },
-  { name: 'C sanitizers', suite: 'release', load: 'servers', paths: /^\w+\/clients\/(arduino|c)\// },
-  { name: 'Python', suite: 'release', load: 'servers', paths: /^\w+\/clients\/python\// },
-  { name: 'end-to-end', suite: 'full', load: 'platform', paths: /^e2e\// },
+  {
+    name: 'C sanitizers',
+    suite: 'release',
+    load: 'servers',
+    paths: /^\w+\/clients\/(arduino|c)\//,
+    watches: /^(tests\/\w+\/)?clients\/(arduino|c)\//,
+  },
+  {
+    name: 'Python',
+    suite: 'release',
+    load: 'servers',
+    paths: /^\w+\/clients\/python\//,
+    watches: /\.py$|^clients\/python\//,
+  },
+  {
+    name: 'main journeys',
+    suite: 'full',
+    load: 'platform',
+    paths: /^e2e\/(cold-store|data-plane|kill|late-data|start|stop|town)\./,
+  },
+  {
+    name: 'earthquake journeys',
+    suite: 'full',
+    load: 'platform',
+    paths: /^e2e\/(distant-warning|public-stations|resident)\./,
+    watches: /^(?!docs|tests).*(earthquake|quorum|seism|resident|place-warning|associat|seedlink|fdsn)/,
+  },
+  { name: 'gateway journeys', suite: 'full', load: 'platform', paths: /^e2e\/gateway\./, watches: GATEWAY },
+  { name: 'health journeys', suite: 'full', load: 'platform', paths: /^e2e\/health\./, watches: /\/(health|probe)\// },
+  { name: 'console journeys', suite: 'full', load: 'platform', paths: /^e2e\/manage\./, watches: /^console\// },
+  {
+    name: 'other journeys',
+    suite: 'full',
+    load: 'platform',
+    paths: /^e2e\//,
+    watches: /^(runtime\/|measure\/chaos\/|README|docs\/first-alert)|\/metrics\.ts$/,
+  },
   {
     name: 'browser',
     suite: 'full',
@@ -61,4 +135,12 @@ export const TEST_GROUPS: readonly TestGroup[] = [
 /** @param file a path that starts with `tests/` */
 export function groupOf(file: string): TestGroup {
   return TEST_GROUPS.find(({ paths }) => paths.test(file.slice('tests/'.length))) ?? INTEGRATION;
+}
+
+/**
+ * Deadlines are stretched wherever tests wait for servers. The release tests outside the gate keep the real ones,
+ * because a starved platform shows faults of its own.
+ */
+export function hasRealDeadlines({ suite, load, watches }: TestGroup): boolean {
+  return load === 'none' || (suite === 'release' && watches !== undefined);
 }

@@ -4,15 +4,29 @@ import { join } from 'node:path';
 import { CommandFailure } from '../../runtime/process/failure.ts';
 import { groupOf, type Suite } from './groups.ts';
 
+function listTestFiles(): string[] {
+  return readdirSync('tests', { recursive: true, encoding: 'utf8' })
+    .filter((path) => path.endsWith('.test.ts'))
+    .map((path) => join('tests', path))
+    .sort();
+}
+
+/** @param changed the changed paths; if they are unknown, every file is selected */
+export function selectGateFiles(changed: readonly string[] | undefined): string[] {
+  return listTestFiles().filter((file) => {
+    const { watches } = groupOf(file);
+    return (
+      watches === undefined || changed === undefined || changed.some((path) => path === file || watches.test(path))
+    );
+  });
+}
+
 /**
  * Returns the suite's test files, or else those whose path contains one of the words. Words search the quick and full
  * suites as one. They reach across to or from the release suite only if they match nothing else.
  */
 export function selectTestFiles(suite: Suite, words: readonly string[]): string[] {
-  const all = readdirSync('tests', { recursive: true, encoding: 'utf8' })
-    .filter((path) => path.endsWith('.test.ts'))
-    .map((path) => join('tests', path))
-    .sort();
+  const all = listTestFiles();
   if (words.length === 0) return all.filter((file) => groupOf(file).suite === suite);
   const isOwn = (file: string): boolean => (groupOf(file).suite === 'release') === (suite === 'release');
   const selected = new Set(

@@ -1,8 +1,16 @@
+import { writeFileSync } from 'node:fs';
+import { processFailurePath } from '../../scripts/test/failures.ts';
 import { requireVariable } from './require-variable.ts';
 
 export interface FileDeadline {
   begin(file: string): void;
   end(): void;
+}
+
+/** For a fault that cannot be traced to one file, so that no rerun may clear it. */
+export function failWholeRun(...message: unknown[]): void {
+  console.error(...message);
+  writeFileSync(processFailurePath(requireVariable('TELLTALE_TEST_FOLDER')), '');
 }
 
 /**
@@ -16,7 +24,8 @@ export function createFileDeadline(): FileDeadline {
   const end = (): void => {
     const kept = [...new Set(process.getActiveResourcesInfo())].join(', ');
     const who = running ?? `The process of ${ended.join(', ') || 'tests that never began'}`;
-    process.stderr.write(`${who} did not end within ${deadlineMs} ms. Still open: ${kept}\n`);
+    const report = running === undefined ? failWholeRun : console.error;
+    report(`${who} did not end within ${deadlineMs} ms. Still open: ${kept}`);
     process.exit(1);
   };
   const timer = setTimeout(end, deadlineMs).unref();

@@ -4,10 +4,12 @@ import { after, afterEach, before, describe, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import fc from 'fast-check';
 import { compiledProgramPath } from '../../runtime/settings/compiled.ts';
+import { groupOf, hasRealDeadlines } from '../../scripts/test/groups.ts';
 import { measureIdleCores } from '../../scripts/test/idle-cores.ts';
 import type { TestProcess } from '../../scripts/test/plan-processes.ts';
+import { setDeadlines } from './deadlines.ts';
 import { openFileAccount } from './file-account.ts';
-import { createFileDeadline, type FileDeadline } from './file-deadline.ts';
+import { createFileDeadline, failWholeRun, type FileDeadline } from './file-deadline.ts';
 import { followPromises, stopFollowingPromises } from './followed-promises.ts';
 import { requireVariable } from './require-variable.ts';
 
@@ -40,7 +42,7 @@ export function runFiles({ files, isSpare }: TestProcess): void {
   process.once('SIGTERM', () => process.exit(143));
   // Node reports neither the stack nor the file of an error that is thrown after its test has ended.
   for (const event of ['uncaughtException', 'unhandledRejection'])
-    process.on(event, (error) => console.error('An error was not caught, so this run fails:', error));
+    process.on(event, (error) => failWholeRun('An error was not caught, so this run fails:', error));
   const waiting = [...files];
   const runNext = (): void => {
     for (let file = waiting.shift(); file !== undefined; file = waiting.shift()) {
@@ -58,6 +60,7 @@ export function runFiles({ files, isSpare }: TestProcess): void {
 /** Runs the file as a suite, so that its top-level hooks apply only to its own tests. */
 function runFile(file: string, deadline: FileDeadline, onEnd: () => void): void {
   followPromises();
+  setDeadlines(hasRealDeadlines(groupOf(file)) ? 'real' : 'stretched');
   describe(file, async () => {
     const failed = new Set<string>();
     let closeAccount: ReturnType<typeof openFileAccount>;

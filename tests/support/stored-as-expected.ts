@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { ReadingAudit } from '../../testbed/load/audit-readings.ts';
+import { auditData } from './data-audit.ts';
 import { eventually } from './eventually.ts';
 import { assertRollupsAgree } from './rollups.ts';
 
@@ -14,8 +15,10 @@ export async function openExpected(databaseUrl: string) {
     async assertStored(more: number): Promise<void> {
       total += more;
       const sound = { acknowledged: total, stored: total, lost: 0, altered: 0, unexpected: 0, oldestLostUs: null };
-      await eventually(async () => assert.deepEqual(await audit.compare(), sound));
-      await assertRollupsAgree(audit.client);
+      await auditData(async () => {
+        await eventually(async () => assert.deepEqual(await audit.compare(), sound));
+        await assertRollupsAgree(audit.client);
+      });
     },
     [Symbol.asyncDispose]: () => audit[Symbol.asyncDispose](),
   };

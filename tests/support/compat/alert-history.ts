@@ -9,6 +9,7 @@ import { parseTransition, TRANSITION_FIELD, type Transition } from '../../../con
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { capStatusSchema } from '../../../core/alerts/alert.ts';
 import type { StackConnections } from '../../../runtime/settings/environment.ts';
+import { auditData } from '../data-audit.ts';
 import { eventually } from '../eventually.ts';
 
 /** A subscriber that uses the unchanged JavaScript client of a build. */
@@ -52,13 +53,15 @@ export async function assertHistoryIsComplete(
   stores: StackConnections,
   subscribers: readonly Subscriber[],
 ): Promise<void> {
-  await eventually(async () => {
-    const transitions = await loadTransitions(stores.redisUrl);
-    assertLifecycles(transitions.values());
-    for (const { cursors } of subscribers) assert.deepEqual(cursors, [...transitions.keys()]);
-    assert.equal(await countStoredTransitions(stores.databaseUrl), transitions.size);
+  await auditData(async () => {
+    await eventually(async () => {
+      const transitions = await loadTransitions(stores.redisUrl);
+      assertLifecycles(transitions.values());
+      for (const { cursors } of subscribers) assert.deepEqual(cursors, [...transitions.keys()]);
+      assert.equal(await countStoredTransitions(stores.databaseUrl), transitions.size);
+    });
+    for (const { gaps } of subscribers) assert.deepEqual(gaps, []);
   });
-  for (const { gaps } of subscribers) assert.deepEqual(gaps, []);
 }
 
 /** The alert stream, by cursor. */

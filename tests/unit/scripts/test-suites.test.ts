@@ -1,10 +1,16 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { groupOf } from '../../../scripts/test/groups.ts';
+import { parse } from 'yaml';
+import { SOURCES } from '../../../scripts/bootstrap/sources.mjs';
+import { groupOf, TEST_GROUPS } from '../../../scripts/test/groups.ts';
 import { parseTestArguments } from '../../../scripts/test/parse-arguments.ts';
 import { planTestProcesses } from '../../../scripts/test/plan-processes.ts';
-import { selectTestFiles } from '../../../scripts/test/select-files.ts';
+import { selectGateFiles, selectTestFiles } from '../../../scripts/test/select-files.ts';
+
+interface Workflow {
+  jobs: { ci: { strategy: { matrix: { include: { command: string }[] } } } };
+}
 
 const [quick, full, release] = [
   selectTestFiles('quick', []),
@@ -27,6 +33,52 @@ test('CI runs each test file once, and the quick suite is two folders', () => {
     'npm run test:full',
     'npm run test:release',
   ]);
+});
+
+test('the GitHub workflow runs the commands of .ci/run', () => {
+  const workflow = parse(readFileSync('.github/workflows/ci.yml', 'utf8')) as Workflow;
+  assert.deepEqual(
+    workflow.jobs.ci.strategy.matrix.include.map(({ command }) => command),
+    readFileSync('.ci/run', 'utf8').match(/^npm .*/gm),
+  );
+});
+
+test('the gate always has the upgrade and rollback tests, and every test that starts no platform in the product suites', () => {
+  const gate = selectGateFiles([]);
+  const upgrades = release.filter((file) => /e2e\/upgrade|previous-release/.test(file));
+  const missing = [...quick, ...full, ...upgrades].filter((file) => !gate.includes(file));
+  assert.equal(upgrades.length, 4);
+  assert.deepEqual(
+    missing.filter((file) => !file.startsWith('tests/e2e/') || upgrades.includes(file)),
+    [],
+  );
+});
+
+test('the gate adds the groups whose paths have changed, a changed test, and everything if it cannot tell', () => {
+  const always = selectGateFiles([]);
+  const addedBy = (path: string) => selectGateFiles([path]).filter((file) => !always.includes(file));
+  const groupsFor = (path: string) => [...new Set(addedBy(path).map((file) => groupOf(file).name))].sort();
+  assert.deepEqual(groupsFor('control/fleet/zones/save-site.ts'), []);
+  assert.deepEqual(groupsFor('clients/python/telltale.py'), ['Python']);
+  assert.deepEqual(groupsFor('clients/arduino/library.json'), ['C sanitizers']);
+  assert.deepEqual(groupsFor('package-lock.json'), ['image', 'packaging']);
+  assert.deepEqual(groupsFor('core/seismology/intensity.ts'), ['earthquake journeys']);
+  assert.deepEqual(addedBy('tests/e2e/move.test.ts'), ['tests/e2e/move.test.ts']);
+  assert.deepEqual(selectGateFiles(undefined), [...quick, ...full, ...release].sort());
+});
+
+test('every group has files, and the paths that it watches exist', () => {
+  const paths = SOURCES.concat('deploy').flatMap((folder) =>
+    readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((name) => `${folder}/${name}`),
+  );
+  const used = new Set([...quick, ...full, ...release].map(groupOf));
+  for (const group of TEST_GROUPS) {
+    assert.ok(used.has(group), group.name);
+    assert.ok(
+      paths.some((path) => group.watches?.test(path) ?? true),
+      group.name,
+    );
+  }
 });
 
 test('a word finds the files of the quick and full suites together, and release files if it matches no other', () => {
