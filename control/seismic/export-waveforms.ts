@@ -10,6 +10,7 @@ import { budgetOf } from '../fleet/records/select-series.ts';
 import type { Outcome } from '../outcome.ts';
 import { listChannels, type ChannelFilter, type InventoryStores } from './inventory.ts';
 import { checkPeriods, mergeWindows, selectWindows, type ChannelWindows } from './waveform-windows.ts';
+import { loadSeriesAs } from '../fleet/readings/series-views.ts';
 
 /** Messages this close to a window are read too: they show how its first and last samples are spaced. */
 const CONTEXT_US = 10_000_000;
@@ -59,8 +60,9 @@ async function* generateRecords(
   for (const { channel, windows } of selected) {
     const encoder = new ChannelEncoder({ ...channel, nominalRateHz: channel.rateHz, windows });
     const widened = windows.map(({ fromUs, toUs }) => ({ fromUs: fromUs - CONTEXT_US, toUs: toUs + CONTEXT_US }));
-    for (const range of mergeWindows(widened)) {
-      const pages = streamMessages(database, { device: channel.device, metricId: channel.metricId, ...range });
+    const parts = mergeWindows(widened).map((range) => ({ ...channel, ...range }));
+    for (const part of await loadSeriesAs(database, parts, 'stored')) {
+      const pages = streamMessages(database, part);
       for (;;) {
         signal?.throwIfAborted();
         const page = await runThrottled(budget, () => pages.next());

@@ -5,6 +5,7 @@ import { runThrottled } from '../alerting/backtest/database-budget.ts';
 import { budgetOf } from '../fleet/records/select-series.ts';
 import type { ChannelFilter } from './inventory.ts';
 import { windowsOfEpoch } from './waveform-windows.ts';
+import { loadSeriesAs } from '../fleet/readings/series-views.ts';
 
 /** Keeps the channel epochs that have stored samples in the filter's periods. Takes a statement for each period. */
 export async function keepRecordedChannels(
@@ -18,8 +19,9 @@ export async function keepRecordedChannels(
 }
 
 async function hasSamples(database: Pool, channel: SeismicChannel, filter: ChannelFilter): Promise<boolean> {
-  for (const window of windowsOfEpoch(channel, filter)) {
-    const pages = streamMessages(database, { device: channel.device, metricId: channel.metricId, ...window }, 1);
+  const parts = windowsOfEpoch(channel, filter).map((window) => ({ ...channel, ...window }));
+  for (const part of await loadSeriesAs(database, parts, 'stored')) {
+    const pages = streamMessages(database, part, 1);
     for (;;) {
       const page = await runThrottled(budgetOf(database), () => pages.next());
       if (page.done === true) break;

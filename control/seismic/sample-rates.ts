@@ -3,6 +3,7 @@ import { estimateRateHz, isSameRate } from '../../core/seismic-formats/sample-ra
 import { readSeries } from '../../platform/postgres/readings/read-series.ts';
 import type { SeriesFilter, SeriesKey } from '../../platform/postgres/readings/series-query.ts';
 import { storeSampleRates } from '../../platform/postgres/sample-rate-store.ts';
+import { loadSeriesAs } from '../fleet/readings/series-views.ts';
 
 /** A sample rate that lasts until the next period starts. */
 export interface RatePeriod {
@@ -110,7 +111,8 @@ async function measure(
   series: readonly SeriesKey[],
   filter: SeriesFilter = {},
 ): Promise<Measurement[]> {
-  const found = await readSeries(database, series, { ...filter, limit: WINDOW, numbersOnly: true });
+  const stored = await loadSeriesAs(database, series, 'stored');
+  const found = await readSeries(database, stored, { ...filter, limit: WINDOW, numbersOnly: true });
   return found.map((readings) => {
     const timesUs = readings.map(({ timeUs }) => timeUs);
     return { timesUs, rateHz: estimateRateHz(timesUs) };

@@ -7,6 +7,7 @@ import { streamReadings } from '../../platform/postgres/readings/stream-readings
 import { type AcknowledgedReadingKeys, collectAcknowledgedReadingKeys, parseLedgerLine } from './ledger.ts';
 import type { RunCounts } from './run-summary.ts';
 import { PrimaryClient } from '../../platform/postgres/primary-client.ts';
+import { loadSeriesAs } from '../../control/fleet/readings/series-views.ts';
 
 const POLL_MS = 500;
 
@@ -49,7 +50,7 @@ async function removeStored(
     return { device, metricId, fromUs, toUs, timesUs };
   });
   let found = 0;
-  for await (const batch of streamReadings(client, series)) {
+  for await (const batch of streamReadings(client, await loadSeriesAs(client, series, 'stored'))) {
     for (const reading of batch) if (reading.series.timesUs.delete(reading.timeUs)) found += 1;
   }
   return found;

@@ -25,6 +25,7 @@ import { findProgram } from '../support/other-programs.ts';
 import { createReadingsStore } from '../support/persisting.ts';
 import { countTableRows } from '../support/waveforms.ts';
 import { openWorkerStores } from '../support/worker-stores.ts';
+import { loadSeriesAs } from '../../control/fleet/readings/series-views.ts';
 
 const MINIO = findProgram('minio');
 const skip = MINIO === undefined && 'MinIO is not installed: install it or micromamba, as tests/README.md describes';
@@ -96,7 +97,8 @@ for (const [bucket, outcome, left] of [
       const { code, stderr } = await runTelltale([...args, '--yes'], settings);
       assert.equal(code, 0, stderr);
     };
-    const read = async () => readSeries(database, await listSeries(database, ['dev']), {});
+    const read = async () =>
+      readSeries(database, await loadSeriesAs(database, await listSeries(database, ['dev']), 'stored'), {});
     const metrics = { acc_x: noise, acc_z: (us: number) => noise(us + 1) };
     await createReadingsStore(database).store(
       [-2e6, 1e6].map((us) => chunkPack({ device: 'dev', timesUs: evenTimes(MIDNIGHT_US + us, 100), metrics })),

@@ -50,6 +50,7 @@ import { openApi, operator } from '../support/running-api.ts';
 import { checkVoidHistories } from '../support/void-histories.ts';
 import { countTableRows } from '../support/waveforms.ts';
 import { openWorkerStores, SHARD_COUNT } from '../support/worker-stores.ts';
+import { loadSeriesAs } from '../../control/fleet/readings/series-views.ts';
 
 const WEED = findProgram('weed');
 const skip = WEED === undefined && 'SeaweedFS is neither in TELLTALE_TEST_INSTALLATIONS nor in PATH';
@@ -87,7 +88,7 @@ const second = (device: string, atS: number, seconds = 1) =>
   });
 const aroundMidnight = (device: string) => [-3.5, -2.5, -0.5, 0.5, 1.5].map((atS) => second(device, atS));
 const readAll = async (database: Pool, ...devices: string[]) =>
-  readSeries(database, await listSeries(database, devices), {});
+  readSeries(database, await loadSeriesAs(database, await listSeries(database, devices), 'stored'), {});
 const listObjects = async (database: Pool, table = 'archive_blocks'): Promise<string[]> =>
   (await database.query<{ object: string }>(`SELECT DISTINCT object FROM ${table} ORDER BY 1`)).rows.map(
     (row) => row.object,
@@ -120,7 +121,7 @@ test('archiving changes no answer of any reader, and restoring returns every row
   );
   const filters = [{}, ...fc.sample(filter, 80)];
   const read = async () => {
-    const series = await listSeries(database, ['dev']);
+    const series = await loadSeriesAs(database, await listSeries(database, ['dev']), 'stored');
     const answers: unknown[] = [
       await countReceivedReadings(database, series, {}, 60e6),
       await readLatestReadings(database, series),

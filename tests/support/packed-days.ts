@@ -9,6 +9,7 @@ import { eventually } from './eventually.ts';
 import { createReadingsStore } from './persisting.ts';
 import { countTableRows } from './waveforms.ts';
 import { SHARD_COUNT } from './worker-stores.ts';
+import { loadSeriesAs } from '../../control/fleet/readings/series-views.ts';
 
 /** The start of a day that ended four days ago. */
 export const CLOSED_DAY_US = (Math.floor(Date.now() / 86_400_000) - 5) * 86_400e6;
@@ -60,7 +61,7 @@ export async function assertSpaceIsReturned(database: Pool, table: PartitionedTa
 
 export async function assertPackedDayReadsBack(database: Pool): Promise<void> {
   await createReadingsStore(database).store(minutelyPacks('packed', 1100));
-  const series = await listSeries(database, ['packed']);
+  const series = await loadSeriesAs(database, await listSeries(database, ['packed']), 'stored');
   const source = `(SELECT * FROM all_readings WHERE device_id = 'packed') own`;
   const read = async () => [
     await readSeries(database, series, {}),

@@ -6,7 +6,7 @@ import { readingsResponseSchema } from '../../contracts/api/devices.ts';
 import { reportSchema } from '../../contracts/api/records.ts';
 import { addedVoidSchema } from '../../contracts/api/voids.ts';
 import { digestFigures } from '../../control/fleet/records/reviews.ts';
-import { withVoids } from '../../control/fleet/voids/list-voids.ts';
+import { loadSeriesAs } from '../../control/fleet/readings/series-views.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../core/time/units.ts';
 import { readSeriesBuckets } from '../../platform/postgres/readings/aggregate-series.ts';
 import { listSeries } from '../../platform/postgres/readings/read-series.ts';
@@ -216,7 +216,7 @@ class History {
   /** The stream of backtests, in short pages, and buckets that are wider than a void. */
   async #checkReaders(): Promise<void> {
     const { database } = this.#api.stores;
-    const series = await withVoids(database, await listSeries(database, [this.#device]));
+    const series = await loadSeriesAs(database, await listSeries(database, [this.#device]), 'kept');
     const range = { fromUs: this.#startMs * 1000, toUs: (this.#startMs + DAY_MS) * 1000 };
     const streamed: number[] = [];
     for await (const batch of streamReadings(database, series, { ...range, bufferReadings: 64 }))

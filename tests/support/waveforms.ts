@@ -5,6 +5,7 @@ import { formatTimestamptz, unixMicrosecondsSql } from '../../platform/postgres/
 import { evenTimes, chunkPack } from '../../testbed/readings/waveforms.ts';
 import { createReadingsStore } from './persisting.ts';
 import { assertRollupsAgree } from './rollups.ts';
+import { loadSeriesAs } from '../../control/fleet/readings/series-views.ts';
 
 export async function countTableRows(database: Pool, table: 'chunks' | 'readings', device: string): Promise<number> {
   return (await database.query(`SELECT FROM ${table} WHERE device_id = $1`, [device])).rowCount ?? 0;
@@ -39,7 +40,7 @@ export async function assertChunksReadBackExactly(database: Pool): Promise<void>
       [1, 0],
     );
     const columns = `${unixMicrosecondsSql('time')} AS "timeUs", value, ${unixMicrosecondsSql('received_at')} AS "receivedUs", late, held`;
-    for (const series of await listSeries(database, [device])) {
+    for (const series of await loadSeriesAs(database, await listSeries(database, [device]), 'stored')) {
       const expected = timesUs.map((timeUs, index) => {
         return {
           timeUs,

@@ -6,7 +6,7 @@ import {
   LATE_READING_THRESHOLD_US,
   parseMetricName,
 } from '../../../core/telemetry/reading.ts';
-import { readSeries, type NamedSeries, type SeriesReading } from '../../../platform/postgres/readings/read-series.ts';
+import { readSeries, type SeriesAs, type SeriesReading } from '../../../platform/postgres/readings/read-series.ts';
 import type { Queryable, SeriesFilter } from '../../../platform/postgres/readings/series-query.ts';
 
 /** How far ahead of the server a device clock may be. */
@@ -14,7 +14,7 @@ const CLOCK_AHEAD_US = 30_000_000;
 
 /** A stored reading with its metric. */
 export interface HistoricalReading {
-  readonly series: NamedSeries;
+  readonly series: SeriesAs<'kept'>;
   readonly reading: SeriesReading;
 }
 
@@ -26,7 +26,7 @@ export interface StoredPack extends ReplayPack {
 /** Reads one window of several series, unsorted. */
 export async function loadHistoricalReadings(
   database: Queryable,
-  series: readonly NamedSeries[],
+  series: readonly SeriesAs<'kept'>[],
   filter: SeriesFilter,
 ): Promise<HistoricalReading[]> {
   const readings = await readSeries(database, series, filter);

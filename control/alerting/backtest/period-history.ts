@@ -3,7 +3,7 @@
  * uploaded later, and a lead-in that gives rules the state they had at its start.
  */
 import { DELAYED_ENVELOPE_THRESHOLD_US, LATE_READING_THRESHOLD_US } from '../../../core/telemetry/reading.ts';
-import { readLatestReadings, type NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
+import { readLatestReadings, type SeriesAs } from '../../../platform/postgres/readings/read-series.ts';
 import type { Queryable } from '../../../platform/postgres/readings/series-query.ts';
 import { streamReadings } from '../../../platform/postgres/readings/stream-readings.ts';
 import type { ReadingHistoryFilter } from './history-filter.ts';
@@ -34,22 +34,22 @@ export class PeriodHistory {
   /** Start of the lead-in. The caller adds the readings from `MAX_LIVE_AGE_US` before it on. */
   readonly startUs: number;
   /** With the time from which each is needed. */
-  readonly series: readonly NamedSeries[];
+  readonly series: readonly SeriesAs<'kept'>[];
   readonly #period: ReplayPeriod;
   readonly #oldestUs: number;
-  readonly #leading: ReadonlySet<NamedSeries>;
+  readonly #leading: ReadonlySet<SeriesAs<'kept'>>;
   readonly #onOverflow: OverflowListener | undefined;
   #waiting: HistoricalReading[] = [];
   #uploaded = 0;
   #firstArrivalUs = Infinity;
 
   constructor(
-    series: readonly NamedSeries[],
+    series: readonly SeriesAs<'kept'>[],
     period: ReplayPeriod,
     { leadIn, positions, oldestS }: ReadingHistoryFilter,
     onOverflow?: OverflowListener,
   ) {
-    const hasLeadIn = ({ name, unit }: NamedSeries): boolean =>
+    const hasLeadIn = ({ name, unit }: SeriesAs<'kept'>): boolean =>
       leadIn?.metrics.includes(name) === true || (positions && (unit === 'lat' || unit === 'lon'));
     this.#period = period;
     this.#onOverflow = onOverflow;

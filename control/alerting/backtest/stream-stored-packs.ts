@@ -4,7 +4,7 @@ import { parseZoneAreas } from '../../../core/detection/engine/rule-index.ts';
 import type { ZoneArea } from '../../../core/geo/zone-area.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import type { NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
+import type { NamedSeries, SeriesAs } from '../../../platform/postgres/readings/read-series.ts';
 import type { ReadingHistoryFilter } from './history-filter.ts';
 import { loadHistoricalReadings, type StoredPack } from './history-packs.ts';
 import {
@@ -17,7 +17,7 @@ import {
 import type { ProbeOffset } from '../../../core/records/calibration.ts';
 import { DEVICE_OFFSETS_SQL } from '../../fleet/calibrations/list-calibrations.ts';
 import { deviceZonesSql } from '../../fleet/zones/device-in-zone.ts';
-import { withVoids } from '../../fleet/voids/list-voids.ts';
+import { loadSeriesAs } from '../../fleet/readings/series-views.ts';
 
 /** The window is halved after returning more than `MANY_ROWS` and doubled after fewer than `FEW_ROWS`. */
 const MANY_ROWS = 50_000;
@@ -68,19 +68,19 @@ export async function loadBacktestFleet({ database }: DatabaseStore, { zones: ow
   };
 }
 
-/** Lists the series that match the filter, of the devices that the actor may see, with their voids. */
+/** Lists the series that match the filter, of the devices that the actor may see. The replay adds their offsets. */
 export async function listHistorySeries(
   { database }: DatabaseStore,
   { zones }: Actor,
   { metrics, positions, devices }: ReadingHistoryFilter,
-): Promise<NamedSeries[]> {
+): Promise<SeriesAs<'kept'>[]> {
   const { rows } = await database.query<NamedSeries>(
     `SELECT m.device_id AS device, m.metric_id AS "metricId", m.name, m.unit FROM metrics m
      WHERE (m.name = ANY($1) OR ($2 AND m.unit IN ('lat', 'lon'))) AND ($4::text[] IS NULL OR m.device_id = ANY($4))
        AND ($3::text[] IS NULL OR EXISTS (SELECT 1 FROM devices d WHERE d.id = m.device_id AND ${deviceVisibleSql('$3')}))`,
     [metrics, positions, zones, devices ?? null],
   );
-  return await withVoids(database, rows);
+  return await loadSeriesAs(database, rows, 'kept');
 }
 
 /** Streams the readings of a period (see period-history.ts) as the packs they arrived in, in arrival order. */

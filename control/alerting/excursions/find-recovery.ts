@@ -1,7 +1,7 @@
 import { HOUR_US, MINUTE_US } from '../../../core/time/units.ts';
 import { readExtremeReading } from '../../../platform/postgres/readings/extreme-reading.ts';
 import { readSeries } from '../../../platform/postgres/readings/read-series.ts';
-import type { Queryable, SeriesKey } from '../../../platform/postgres/readings/series-query.ts';
+import type { Queryable, ViewedSeries } from '../../../platform/postgres/readings/series-query.ts';
 
 /** Most recoveries are near, so the search widens step by step. */
 const FIRST_WINDOW_US = HOUR_US;
@@ -11,7 +11,7 @@ const RAW_SPAN_US = 10 * MINUTE_US;
 const MAX_RAW_READINGS = 10_000;
 
 export interface RecoverySearch {
-  readonly series: SeriesKey;
+  readonly series: ViewedSeries<'calibrated'>;
   readonly isBoolean: boolean;
   /** Rises or falls steadily with a stored value, and is positive until the value has recovered. */
   readonly excessOf: (value: number) => number;

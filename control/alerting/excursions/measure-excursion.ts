@@ -9,7 +9,7 @@ import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
 import { ignoringUnknownFields } from '../../../core/unknown-fields.ts';
 import { readExtremeReading } from '../../../platform/postgres/readings/extreme-reading.ts';
 import type { LoadedSeries } from '../../../platform/postgres/readings/load-windows.ts';
-import { listSeries, type NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
+import { listSeries, type SeriesAs } from '../../../platform/postgres/readings/read-series.ts';
 import { readLatestValues, readValues } from '../../../platform/postgres/readings/read-values.ts';
 import type { Queryable } from '../../../platform/postgres/readings/series-query.ts';
 import {
@@ -28,7 +28,7 @@ import {
 } from './excursion.ts';
 import { findPrecedingReading, MIN_LONG_GAP_MS } from './preceding-reading.ts';
 import { findPreviousEndsMs } from './previous-ends.ts';
-import { withOffsets } from '../../fleet/calibrations/list-calibrations.ts';
+import { loadSeriesAs } from '../../fleet/readings/series-views.ts';
 
 type Peak = MeasuredExcursion['peak'];
 
@@ -61,13 +61,13 @@ export async function measureExcursion(
   if (!isMeasurable(outline)) return undefined;
   const all =
     preloaded?.series ??
-    (await withOffsets(database, await listSeries(database, [alert.subject], metricNamesOf(outline))));
+    (await loadSeriesAs(database, await listSeries(database, [alert.subject], metricNamesOf(outline)), 'calibrated'));
   const series = all.find(({ name }) => name === outline.metric);
   if (series === undefined) return undefined;
   const evidence = alert.evidence.readings.at(-1);
   const evidenceSeries = all.find(({ name }) => name === evidence?.metric) ?? series;
   const known = alert.excursion ?? undefined;
-  const at = (key: NamedSeries, timeUs = 0) => ({ ...key, fromUs: timeUs, toUs: timeUs + 1 });
+  const at = (key: SeriesAs<'calibrated'>, timeUs = 0) => ({ ...key, fromUs: timeUs, toUs: timeUs + 1 });
   const [first, newest] = await readLatestValues(database, [
     at(series, outline.raise.readings.at(-1)?.time_us),
     at(evidenceSeries, evidence?.time_us),
@@ -136,7 +136,7 @@ export async function measureExcursion(
 /** The start of the gap that ends with the recovery, if there is one. */
 export async function findEndGapMs(
   database: Queryable,
-  series: NamedSeries,
+  series: SeriesAs<'calibrated'>,
   endedMs: number,
 ): Promise<number | undefined> {
   // Fast path: a recent reading rules out a long gap, so skip the costly estimate of the reporting interval.
@@ -186,7 +186,7 @@ async function findInheritedStartMs(
  */
 async function findRun(
   database: Queryable,
-  series: NamedSeries,
+  series: SeriesAs<'calibrated'>,
   fromMs: number,
   atMs: number,
   matches: (value: number) => boolean,
@@ -209,7 +209,7 @@ async function findPeakRate(
   database: Queryable,
   alert: ExcursionSource,
   outline: ExcursionOutline,
-  series: NamedSeries & { readonly fromUs: number },
+  series: SeriesAs<'calibrated'> & { readonly fromUs: number },
   convert: (value: number) => number,
 ): Promise<Peak> {
   const rule = ignoringUnknownFields(deviceRuleSchema).safeParse({

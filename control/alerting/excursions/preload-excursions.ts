@@ -1,5 +1,5 @@
 import type { Queryable } from '../../../platform/postgres/readings/series-query.ts';
-import { loadCalibratedWindows } from '../../fleet/calibrations/calibrated-windows.ts';
+import { loadCalibratedWindows } from '../../fleet/readings/series-views.ts';
 import { outlineExcursion, type ExcursionSource } from './excursion.ts';
 import { isMeasurable, metricNamesOf, type PreloadedExcursion } from './measure-excursion.ts';
 import { findPreviousEndsMs } from './previous-ends.ts';

@@ -6,7 +6,7 @@ import { DAY_US } from '../../../core/time/units.ts';
 import { readSeries } from '../../../platform/postgres/readings/read-series.ts';
 import type { Actor } from '../../actor.ts';
 import { deviceNotFound } from '../../fleet/devices/stored-device.ts';
-import { withVoids } from '../../fleet/voids/list-voids.ts';
+import { loadSeriesAs } from '../../fleet/readings/series-views.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { listWatchedDevices, loadTargetsWithSeries } from '../rules/watched-devices.ts';
@@ -34,10 +34,8 @@ export async function previewLimit(
   if (rule.kind !== 'threshold' || isExemption(rule)) return successResult(undefined);
 
   const { metrics } = rule.scope;
-  const series = await withVoids(
-    database,
-    target.series.filter(({ name }) => metrics.includes(name)),
-  );
+  const limited = target.series.filter(({ name }) => metrics.includes(name));
+  const series = await loadSeriesAs(database, limited, 'kept');
   const [[first] = []] = await readSeries(database, series, { fromUs: Date.now() * 1000 - WEEK_US, limit: 1 });
   const isWide = rule.limit_for !== 'device';
   const watched = isWide ? (await listWatchedDevices(database, actor, [rule])).get(rule.id) : undefined;

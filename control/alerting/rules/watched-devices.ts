@@ -17,10 +17,9 @@ import { inputMetricsOf } from '../../../core/detection/signal/geophone.ts';
 import { ignoringUnknownFields } from '../../../core/unknown-fields.ts';
 import { readLatestReadings, type NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
-import { withOffsets } from '../../fleet/calibrations/list-calibrations.ts';
+import { loadSeriesAs } from '../../fleet/readings/series-views.ts';
 import { loadActiveRules } from './active-rules.ts';
 import { deviceZonesSql } from '../../fleet/zones/device-in-zone.ts';
-import { withVoids } from '../../fleet/voids/list-voids.ts';
 
 /** Devices whose latest readings are compared with a draft's limits. This runs after every edit. */
 const MAX_CHECKED = 1000;
@@ -56,7 +55,7 @@ async function withTextsMarked(database: Pool, fleet: readonly TargetWithSeries[
   const candidates = fleet
     .flatMap(({ series }) => series.filter(({ name, isNumber }) => !isNumber && compared.has(name)))
     .slice(0, MAX_CHECKED);
-  const latest = await readLatestReadings(database, candidates);
+  const latest = await readLatestReadings(database, await loadSeriesAs(database, candidates, 'stored'));
   const texts = new Set(candidates.filter((_, index) => typeof latest[index]?.value === 'string'));
   if (texts.size === 0) return fleet;
   return fleet.map((target) => ({
@@ -147,7 +146,7 @@ export async function listWatchedDevices(database: Pool, { zones }: Actor, draft
     const isCompared = hasTrait(rule, 'hasRange');
     const checked = watched.slice(0, isCompared ? MAX_CHECKED : MAX_LISTED);
     const series = checked.flatMap((target) => target.series);
-    const readings = await readLatestReadings(database, await withVoids(database, await withOffsets(database, series)));
+    const readings = await readLatestReadings(database, await loadSeriesAs(database, series, 'corrected'));
     const readingOf = new Map(series.map((each, index) => [each, readings[index]]));
     const items = checked.map((target): WatchedDevice => {
       const latest = target.series.flatMap((each) => {

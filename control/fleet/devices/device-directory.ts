@@ -9,10 +9,9 @@ import { readLatestReadings } from '../../../platform/postgres/readings/read-ser
 import { formatTimestamptz } from '../../../platform/postgres/readings/series-query.ts';
 import { CURRENT_MAINTENANCE_SQL, isoTimeSql as iso } from './maintenance-periods.ts';
 import { deviceNotFound } from './stored-device.ts';
-import { withOffsets } from '../calibrations/list-calibrations.ts';
+import { loadSeriesAs } from '../readings/series-views.ts';
 import { displayFieldsOf, isUnlisted, listConfiguredSeries, mergeOf } from '../metrics/metric-settings.ts';
 import { deviceAtSiteSql, deviceInAreaSql, deviceInZoneSql } from '../zones/device-in-zone.ts';
-import { withVoids } from '../voids/list-voids.ts';
 
 /** A device as the CLI prints it, so the field names are public. Times are ISO 8601. */
 export interface DeviceListEntry {
@@ -158,8 +157,9 @@ export async function findDeviceRecord(
     `SELECT id, ${VALIDITY} FROM api_keys WHERE device_id = $1 ORDER BY created_at, id`,
     [id],
   );
-  const series = await withVoids(database, await listConfiguredSeries(database, [id]));
-  const newest = await readLatestReadings(database, corrected ? await withOffsets(database, series) : series);
+  const series = await listConfiguredSeries(database, [id]);
+  const view = corrected ? 'corrected' : 'kept';
+  const newest = await readLatestReadings(database, await loadSeriesAs(database, series, view));
   const metrics = series.flatMap((each, index): DeviceRecord['metrics'] => {
     const reading = newest[index];
     if (isUnlisted(each, reading?.timeUs)) return [];

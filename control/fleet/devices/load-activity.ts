@@ -1,11 +1,12 @@
 import type { Pool } from 'pg';
 import type { DeviceActivity } from '../../../contracts/api/devices.ts';
+import { groupBy } from '../../../core/group-by.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { readSeriesBuckets } from '../../../platform/postgres/readings/aggregate-series.ts';
-import type { NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
+import type { NamedSeries, SeriesAs } from '../../../platform/postgres/readings/read-series.ts';
 import type { DeviceStores } from './presence.ts';
 import { keptRollupsSql } from '../../../platform/postgres/readings/voided-rollups.ts';
-import { withVoids } from '../voids/list-voids.ts';
+import { loadSeriesAs } from '../readings/series-views.ts';
 
 /** Maximum readings scanned per query, across all devices. More would block the embedded database for too long. */
 const MAX_SCANNED_READINGS = 30_000;
@@ -71,7 +72,7 @@ export async function loadRecentDevicePeaks(
   const fromS = Math.floor(Date.now() / 1000 / stepS - STEPS) * stepS;
   const { rows: series } = await database.query<NamedSeries>(METRICS, [devices, actor.zones]);
   const steps = await (stepS === 1
-    ? loadSeconds(database, await withVoids(database, series), fromS, queries)
+    ? loadSeconds(database, await loadSeriesAs(database, series, 'kept'), fromS, queries)
     : loadMinutes(database, series, fromS));
   const rows = series.map(({ device, name, unit }, index) => ({
     device,
@@ -79,7 +80,7 @@ export async function loadRecentDevicePeaks(
     unit,
     steps: steps[index] ?? [],
   }));
-  const byDevice = group(rows, ({ device }) => device);
+  const byDevice = groupBy(rows, ({ device }) => device);
   return [...byDevice].flatMap(([device, metrics]) => {
     const [first] = metrics;
     if (first === undefined) return [];
@@ -99,7 +100,7 @@ export async function loadRecentDevicePeaks(
 /** Loads a minute of one-second buckets for each series, split over several queries. */
 async function loadSeconds(
   database: Pool,
-  series: readonly NamedSeries[],
+  series: readonly SeriesAs<'kept'>[],
   fromS: number,
   queries: number,
 ): Promise<readonly (readonly Step[])[]> {
@@ -134,7 +135,7 @@ async function loadMinutes(
 function findAxes(
   metrics: readonly ActivityRow[],
 ): { readonly measure: string; readonly metrics: readonly ActivityRow[] } | undefined {
-  for (const [name, axes] of group(metrics, ({ metric }) => AXES.exec(metric)?.[1] ?? '')) {
+  for (const [name, axes] of groupBy(metrics, ({ metric }) => AXES.exec(metric)?.[1] ?? '')) {
     if (name !== '' && axes.length === 3) return { measure: 'acceleration', metrics: axes };
   }
   return undefined;
@@ -152,14 +153,4 @@ function peaksOf(metrics: readonly ActivityRow[], isVector: boolean): (number | 
     }
   }
   return peaks;
-}
-
-function group<T>(items: readonly T[], keyOf: (item: T) => string): ReadonlyMap<string, readonly T[]> {
-  const groups = new Map<string, T[]>();
-  for (const item of items) {
-    const known = groups.get(keyOf(item));
-    if (known === undefined) groups.set(keyOf(item), [item]);
-    else known.push(item);
-  }
-  return groups;
 }

@@ -6,7 +6,7 @@ import { MINUTE_MS } from '../../../core/time/units.ts';
 import { readSeriesBuckets } from '../../../platform/postgres/readings/aggregate-series.ts';
 import { readBooleanChanges } from '../../../platform/postgres/readings/boolean-changes.ts';
 import { readLatestReadings, readSeries } from '../../../platform/postgres/readings/read-series.ts';
-import { formatTimestamptz, type SeriesKey } from '../../../platform/postgres/readings/series-query.ts';
+import { formatTimestamptz, type ViewedSeries } from '../../../platform/postgres/readings/series-query.ts';
 import { rollupsSql } from '../../../platform/postgres/readings/minutes.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { encodePageCursor, decodePageCursor } from '../../cursor.ts';
@@ -14,9 +14,8 @@ import { type Outcome, fieldErrorOutcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { deviceNotFound } from './stored-device.ts';
 import { addOffset, offsetAt, splitByOffset } from '../../../core/records/calibration.ts';
-import { withOffsets } from '../calibrations/list-calibrations.ts';
+import { loadSeriesAs } from '../readings/series-views.ts';
 import { keptRollupsSql } from '../../../platform/postgres/readings/voided-rollups.ts';
-import { withVoids } from '../voids/list-voids.ts';
 import { mergedParts, withoutUnlisted, type ChartPart } from '../metrics/charted-metrics.ts';
 import { mergePoints, type Point } from '../metrics/merge-points.ts';
 import { displayFieldsOf, CONFIGURED_SERIES_COLUMNS, type ConfiguredSeries } from '../metrics/metric-settings.ts';
@@ -73,12 +72,7 @@ export interface SeriesQuery {
   readonly after?: string | undefined;
 }
 
-interface StoredMetric extends ConfiguredSeries {
-  readonly isCalibrated: boolean;
-  readonly hasVoids: boolean;
-}
-
-interface SelectedMetric extends StoredMetric, ChartPart {
+interface SelectedMetric extends ChartPart, ViewedSeries {
   /** For a boolean metric, its last reading before the time range. */
   readonly boolean?: { readonly initial: number | null; readonly atUs: number };
 }
@@ -176,12 +170,9 @@ async function findMetrics(
   names: readonly string[] | undefined,
   isCorrected: boolean,
 ): Promise<readonly SelectedMetric[] | undefined> {
-  const { rows } = await database.query<{ metrics: readonly StoredMetric[] }>(
+  const { rows } = await database.query<{ metrics: readonly ConfiguredSeries[] }>(
     `SELECT (SELECT coalesce(jsonb_agg(s ORDER BY s."metricId"), '[]') FROM (
-               SELECT ${CONFIGURED_SERIES_COLUMNS},
-                 m.metric_id IN (SELECT metric_id FROM calibrations WHERE device_id = $1) AS "isCalibrated",
-                 m.metric_id IN (SELECT metric_id FROM reading_voids WHERE device_id = $1) AS "hasVoids"
-               FROM metrics m WHERE m.device_id = d.id) s) AS metrics
+               SELECT ${CONFIGURED_SERIES_COLUMNS} FROM metrics m WHERE m.device_id = d.id) s) AS metrics
      FROM devices d WHERE d.id = $1 AND ${deviceVisibleSql('$2')}`,
     [device, actor.zones],
   );
@@ -189,8 +180,9 @@ async function findMetrics(
   if (all === undefined) return undefined;
   const listed = isCorrected && names === undefined ? await withoutUnlisted(database, all) : all;
   const charts = listed.filter(({ name }) => names?.includes(name) ?? true);
-  const own = charts.map((each): SelectedMetric => ({ ...each, chartId: each.metricId }));
-  const metrics = isCorrected ? await withCorrections(database, [...own, ...mergedParts(all, charts)]) : own;
+  const own = charts.map((each): ChartPart => ({ ...each, chartId: each.metricId }));
+  const parts = isCorrected ? [...own, ...mergedParts(all, charts)] : own;
+  const metrics = await loadSeriesAs(database, parts, isCorrected ? 'corrected' : 'stored');
   const others = metrics.filter(({ isNumber }) => !isNumber);
   const newest = await readLatestReadings(database, others);
   const earlier = await readLatestReadings(
@@ -204,12 +196,6 @@ async function findMetrics(
     const { value, timeUs: atUs = 0 } = earlier[index] ?? {};
     return { ...metric, boolean: { initial: typeof value === 'boolean' ? Number(value) : null, atUs } };
   });
-}
-
-/** Most devices have no corrections, and need no statement for them. */
-async function withCorrections(database: Pool, raw: readonly SelectedMetric[]): Promise<readonly SelectedMetric[]> {
-  const calibrated = raw.some(({ isCalibrated }) => isCalibrated) ? await withOffsets(database, raw) : raw;
-  return raw.some(({ hasVoids }) => hasVoids) ? await withVoids(database, calibrated) : calibrated;
 }
 
 /** Minute rollups can expire before readings and hourly rollups do, though not within a day. */
@@ -261,7 +247,7 @@ async function selectResolution(
   const firstBuckets = rows.flatMap(({ id, first_ms: firstMs }) =>
     firstMs === null ? [] : { device, metricId: id, fromUs: firstMs * 1000, toUs: firstMs * 1000 + widthS * 1e6 },
   );
-  if ((await readLatestReadings(database, firstBuckets)).includes(undefined))
+  if ((await readLatestReadings(database, await loadSeriesAs(database, firstBuckets, 'stored'))).includes(undefined))
     return lengthMs > MAX_MINUTE_RANGE_MS ? 'hour' : 'minute';
   return prefersRaw && Math.max(...counts) <= MAX_PREFERRED_RAW ? 'raw' : usual;
 }
@@ -278,7 +264,7 @@ const toPoint = (timeUs: number, value: number): Point => ({
   mean: value,
 });
 
-async function loadBooleanChanges(database: Pool, { fromMs, toMs }: Span, metric: SeriesKey) {
+async function loadBooleanChanges(database: Pool, { fromMs, toMs }: Span, metric: ViewedSeries) {
   const series = { ...metric, fromUs: Math.round(fromMs * 1000), toUs: Math.round(toMs * 1000) };
   const { changes, truncatedAtUs } = await readBooleanChanges(database, series, MAX_SCANNED_READINGS);
   return {
@@ -312,7 +298,7 @@ async function loadPoints(
 async function loadRollups(
   database: Pool,
   { device, fromMs, toMs }: Span,
-  series: SeriesKey,
+  series: ViewedSeries,
   rollup: 'minute' | 'hour',
   limit: number,
 ): Promise<readonly Rollup[]> {

@@ -25,8 +25,7 @@ import {
 import type { SnapshotDevice, SnapshotStores } from './fleet-snapshots.ts';
 import type { FleetPresence } from './presence.ts';
 import { listFirmwareInUse, matchesFirmware, readFleetStatuses } from './reported-status.ts';
-import { withOffsets } from '../calibrations/list-calibrations.ts';
-import { withVoids } from '../voids/list-voids.ts';
+import { loadSeriesAs } from '../readings/series-views.ts';
 import { displayFieldsOf, WAS_DELETED_SQL, type MetricSettings } from '../metrics/metric-settings.ts';
 
 type LabelledSeries = NamedSeries & Pick<MetricSettings, 'label' | 'isHidden'>;
@@ -68,8 +67,8 @@ async function loadLatest(
   corrected: boolean,
 ): Promise<Map<string, LatestReading>> {
   const latest = new Map<string, LatestReading>();
-  const kept = await withVoids(database, series);
-  const newest = await readLatestReadings(database, corrected ? await withOffsets(database, kept) : kept);
+  const view = corrected ? 'corrected' : 'kept';
+  const newest = await readLatestReadings(database, await loadSeriesAs(database, series, view));
   for (const [index, each] of series.entries()) {
     const { device } = each;
     const named = { metric: each.name, ...displayFieldsOf(each), unit: each.unit };

@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
 import { readLatestReadings } from '../../../platform/postgres/readings/read-series.ts';
-import { withVoids } from '../voids/list-voids.ts';
+import { loadSeriesAs } from '../readings/series-views.ts';
 import { isUnlisted, type ConfiguredSeries } from './metric-settings.ts';
 
 /** A series that contributes to a chart. */
@@ -31,6 +31,6 @@ export async function withoutUnlisted<Series extends ConfiguredSeries>(
   const doubtful = series.filter(({ mergedAtUs, wasDeleted }) => mergedAtUs !== null || wasDeleted);
   if (doubtful.length === 0) return series;
   const sinceMerge = doubtful.map((each) => ({ ...each, fromUs: each.mergedAtUs ?? undefined }));
-  const newest = await readLatestReadings(database, await withVoids(database, sinceMerge));
+  const newest = await readLatestReadings(database, await loadSeriesAs(database, sinceMerge, 'kept'));
   return series.filter((each) => !isUnlisted(each, newest[doubtful.indexOf(each)]?.timeUs));
 }

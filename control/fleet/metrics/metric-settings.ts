@@ -12,7 +12,8 @@ export interface MetricSettings {
   readonly mergedAtUs: number | null;
 }
 
-export type ConfiguredSeries = NamedSeries & MetricSettings & Readonly<Record<'isNumber' | 'wasDeleted', boolean>>;
+type SeriesFlag = 'isNumber' | 'wasDeleted' | 'isCalibrated' | 'hasVoids';
+export type ConfiguredSeries = NamedSeries & MetricSettings & Readonly<Record<SeriesFlag, boolean>>;
 
 /** Whether the metric `m` has a void without bounds. */
 export const WAS_DELETED_SQL = `EXISTS (SELECT FROM reading_voids v
@@ -23,7 +24,9 @@ export const METRIC_SETTINGS_COLUMNS = `m.label, m.hidden AS "isHidden", m.merge
   ${unixMicrosecondsSql('m.merged_at')} AS "mergedAtUs"`;
 
 export const CONFIGURED_SERIES_COLUMNS = `m.device_id AS device, m.metric_id AS "metricId", m.name, m.unit,
-  m.is_number IS NOT false AS "isNumber", ${WAS_DELETED_SQL} AS "wasDeleted", ${METRIC_SETTINGS_COLUMNS}`;
+  m.is_number IS NOT false AS "isNumber", ${WAS_DELETED_SQL} AS "wasDeleted", ${METRIC_SETTINGS_COLUMNS},
+  EXISTS (SELECT FROM calibrations c WHERE c.device_id = m.device_id AND c.metric_id = m.metric_id) AS "isCalibrated",
+  EXISTS (SELECT FROM reading_voids v WHERE v.device_id = m.device_id AND v.metric_id = m.metric_id) AS "hasVoids"`;
 
 /** Like `listSeries`, with each metric's settings. */
 export async function listConfiguredSeries(

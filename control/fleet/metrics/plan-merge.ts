@@ -1,9 +1,10 @@
 import type { PoolClient } from 'pg';
 import { successResult } from '../../../core/result.ts';
-import { readLatestReadings } from '../../../platform/postgres/readings/read-series.ts';
+import { readLatestReadings, type SeriesAs } from '../../../platform/postgres/readings/read-series.ts';
 import { fieldErrorOutcome, type Outcome } from '../../outcome.ts';
 import { listCalibrations } from '../calibrations/list-calibrations.ts';
 import { mergeOf, type ConfiguredSeries, type MetricSettings } from './metric-settings.ts';
+import { loadSeriesAs } from '../readings/series-views.ts';
 
 export type PlannedMerge = Pick<MetricSettings, 'mergedInto' | 'mergedAtUs'>;
 
@@ -37,11 +38,12 @@ export async function planMerge(
     return refuse(`cannot be set, because ${earlier.name} is merged into ${source.name}: undo that merge first`);
   if ((await listCalibrations(client, [source.device])).some(({ metric }) => metric === source.name))
     return refuse(`cannot be set, because ${source.name} has a calibration: hide it instead`);
-  const [ofSource, ofTarget] = await readLatestReadings(client, [source, target]);
+  const pair = await loadSeriesAs(client, [source, target], 'stored');
+  const [ofSource, ofTarget] = await readLatestReadings(client, pair);
   const types = [ofSource?.value, ofTarget?.value].flatMap((value) => ((value ?? null) === null ? [] : typeof value));
   if (source.isNumber !== target.isNumber || new Set(types).size > 1)
     return refuse(`must have the same type of value as ${source.name}: numbers, on/off states or texts`);
-  if (await areTwoSensors(client, [source, target], Math.min(ofSource?.timeUs ?? 0, ofTarget?.timeUs ?? 0)))
+  if (await areTwoSensors(client, pair, Math.min(ofSource?.timeUs ?? 0, ofTarget?.timeUs ?? 0)))
     return refuse(
       `cannot be ${target.name}, which has readings at the same times as ${source.name}: label or hide a second sensor instead`,
     );
@@ -51,7 +53,7 @@ export async function planMerge(
 }
 
 /** A chart has one value at a time, so it would lose the readings of one of them. */
-async function areTwoSensors(client: PoolClient, pair: readonly ConfiguredSeries[], lastSharedUs: number) {
+async function areTwoSensors(client: PoolClient, pair: readonly SeriesAs<'stored'>[], lastSharedUs: number) {
   const [one, other] = await readLatestReadings(client, pair, { toUs: lastSharedUs + 1 });
   return one !== undefined && one.timeUs === other?.timeUs;
 }

@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
 import type { TileMetric } from '../../../contracts/api/overview.ts';
 import { DAY_S } from '../../../core/time/units.ts';
-import type { SeriesKey } from '../../../platform/postgres/readings/series-query.ts';
+import type { ViewedSeries } from '../../../platform/postgres/readings/series-query.ts';
 import { addOffset, offsetAt } from '../../../core/records/calibration.ts';
 import { keptRollupsSql } from '../../../platform/postgres/readings/voided-rollups.ts';
 
@@ -17,7 +17,7 @@ const DAY = ['s.device_id', 's.metric_id', '$3::timestamptz', '$4::timestamptz']
  * Loads the minimum and maximum per bucket over the last 24 hours, in the order of `series`, with one statement.
  * A bucket gets the offset in force at its start. Voided readings are left out.
  */
-export async function loadDayHistories(database: Pool, series: readonly SeriesKey[]): Promise<SeriesHistory[]> {
+export async function loadDayHistories(database: Pool, series: readonly ViewedSeries<'kept' | 'corrected'>[]) {
   if (series.length === 0) return [];
   const { unit, stepS } = series.length <= MAX_FINE_SERIES ? FINE : COARSE;
   const length = DAY_S / stepS + 1;
@@ -30,7 +30,7 @@ export async function loadDayHistories(database: Pool, series: readonly SeriesKe
      FROM unnest($1::text[], $2::smallint[]) WITH ORDINALITY AS s (device_id, metric_id, ordinal) ORDER BY ordinal`,
     [series.map(({ device }) => device), series.map(({ metricId }) => metricId), from, to, stepS],
   );
-  return rows.map(({ buckets }, at) => {
+  return rows.map(({ buckets }, at): SeriesHistory => {
     const min = Array.from({ length }, (): number | null => null);
     const max = [...min];
     for (const [index, low, high] of buckets) {

@@ -4,12 +4,11 @@ import { POSITION_METRIC } from '../../../core/detection/state/reading-evaluatio
 import { groupBy } from '../../../core/group-by.ts';
 import { readLatestReadings } from '../../../platform/postgres/readings/read-series.ts';
 import { TtlCache } from '../../ttl-cache.ts';
-import { withOffsets } from '../calibrations/list-calibrations.ts';
+import { loadSeriesAs } from '../readings/series-views.ts';
 import type { DeviceDetailStores } from '../devices/load-device-details.ts';
 import { describeMetricWatch, loadRuleTargets } from '../devices/metric-watch.ts';
 import { mergedParts, withoutUnlisted } from '../metrics/charted-metrics.ts';
 import { listConfiguredSeries, type ConfiguredSeries } from '../metrics/metric-settings.ts';
-import { withVoids } from '../voids/list-voids.ts';
 import { withMergedHistories } from './merged-histories.ts';
 import { loadDayHistories, type SeriesHistory } from './series-history.ts';
 
@@ -71,8 +70,8 @@ export class TileMetricLoader {
   async load(ids: readonly string[], choice: MetricChoice, corrected: boolean) {
     const { database } = this.#stores;
     const { candidates: raw, counts, fenced, series } = await this.#listCandidates(ids, choice);
-    const kept = await withVoids(database, raw);
-    const candidates = corrected ? await withOffsets(database, kept) : kept;
+    const view = corrected ? 'corrected' : 'kept';
+    const candidates = await loadSeriesAs(database, raw, view);
     const latest = await readLatestReadings(database, candidates);
     const read = candidates.map((metric, index): KeyedMetric => {
       const reading = latest[index];
@@ -87,11 +86,8 @@ export class TileMetricLoader {
     const plotted = byDevice.flatMap((metrics) =>
       choice.toPlot(metrics.filter(({ value }) => typeof value === 'number')),
     );
-    const sources = await withVoids(
-      database,
-      corrected ? await withOffsets(database, mergedParts(series, plotted)) : [],
-    );
-    const charted = [...plotted, ...sources];
+    const sources = corrected ? mergedParts(series, plotted) : [];
+    const charted = await loadSeriesAs(database, [...plotted, ...sources], view);
     const key = JSON.stringify([
       charted.map(({ device, metricId, offsets, voids }) => [device, metricId, offsets?.length, voids]),
       sources.map(({ chartId, untilMs }) => [chartId, untilMs]),

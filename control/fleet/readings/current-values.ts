@@ -2,13 +2,12 @@ import { archivedMetricName } from '../../../core/telemetry/archived-metric.ts';
 import { isStale } from '../../../core/telemetry/stale.ts';
 import { readLatestReadings } from '../../../platform/postgres/readings/read-series.ts';
 import type { Actor } from '../../actor.ts';
-import { withOffsets } from '../calibrations/list-calibrations.ts';
+import { loadSeriesAs } from './series-views.ts';
 import type { DeviceStores, FleetPresence } from '../devices/presence.ts';
 import { isMergedAway } from '../metrics/metric-settings.ts';
 import { filterSeries, positionOfSeries, type FilteredSeries, type SeriesFilters } from './filter-series.ts';
 import { readHeldValues } from './read-held-values.ts';
 import { findVoidAt } from '../../../core/records/voids.ts';
-import { withVoids } from '../voids/list-voids.ts';
 
 export interface CurrentValue {
   readonly series: FilteredSeries;
@@ -50,16 +49,17 @@ async function readValues(
   const reporting = batch.filter((series) => isRecent(series, fleet.find(series.device)?.atUs ?? nowUs));
   const heldByDevice = await readHeldValues(redis, [...new Set(reporting.map(({ device }) => device))]);
   const current: CurrentValue[] = [];
-  const unheld: FilteredSeries[] = [];
-  for (const series of await withVoids(database, reporting)) {
+  const unheld: (FilteredSeries & { readonly hasVoids: boolean })[] = [];
+  for (const series of await loadSeriesAs(database, reporting, 'kept')) {
     const held = heldByDevice.get(series.device)?.find(({ metric }) => metric === series.name);
     const isUsable = held !== undefined && held.hasText !== true && (held.unit ?? null) === series.unit;
+    const hasVoids = series.voids !== undefined;
     // Detection knows nothing of voids.
-    if (!isUsable || findVoidAt(series.voids, held.timeUs) !== undefined) unheld.push(series);
+    if (!isUsable || findVoidAt(series.voids, held.timeUs) !== undefined) unheld.push({ ...series, hasVoids });
     else if (isCurrent(series, held.timeUs)) current.push({ series, value: held.value });
   }
   if (unheld.length === 0) return current;
-  const stored = await readLatestReadings(database, await withOffsets(database, unheld));
+  const stored = await readLatestReadings(database, await loadSeriesAs(database, unheld, 'corrected'));
   for (const [index, series] of unheld.entries()) {
     const reading = stored[index];
     if (reading === undefined || !isCurrent(series, reading.timeUs)) continue;

@@ -11,11 +11,10 @@ import { formatTimestamptz } from '../../../platform/postgres/readings/series-qu
 import type { Actor } from '../../actor.ts';
 import { decodePageCursor, pageOfRows, type PageQuery } from '../../cursor.ts';
 import type { Outcome } from '../../outcome.ts';
-import { withOffsets } from '../calibrations/list-calibrations.ts';
+import { loadSeriesAs } from './series-views.ts';
 import type { DeviceStores } from '../devices/presence.ts';
 import { displayFieldsOf, isMergedAway } from '../metrics/metric-settings.ts';
 import { filterSeries, positionOfSeries, type SeriesFilters } from './filter-series.ts';
-import { withVoids } from '../voids/list-voids.ts';
 
 /** The list works while Redis is down. Each value is then judged by its own age. */
 const PRESENCE_WAIT_MS = 1000;
@@ -32,7 +31,7 @@ export async function listLatestReadings(
   if (!cursor.ok) return cursor;
   const found = await filterSeries(database, actor, query, query.limit + 1, cursor.value);
   const page = pageOfRows(found, query.limit, { map: (series) => series, sortKey: positionOfSeries });
-  const newest = await readLatestReadings(database, await withVoids(database, await withOffsets(database, page.items)));
+  const newest = await readLatestReadings(database, await loadSeriesAs(database, page.items, 'corrected'));
   const fleet = await awaitWithTimeout(PRESENCE_WAIT_MS, contacts.read()).catch(() => undefined);
   const nowUs = Date.now() * 1000;
   const items = page.items.flatMap((series, index) => {

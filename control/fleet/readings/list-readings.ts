@@ -6,7 +6,7 @@ import type { DatabaseStore } from '../../stores.ts';
 import { listSeries, readSeries } from '../../../platform/postgres/readings/read-series.ts';
 import { formatTimestamptz } from '../../../platform/postgres/readings/series-query.ts';
 import { findVoidAt } from '../../../core/records/voids.ts';
-import { withVoids } from '../voids/list-voids.ts';
+import { loadSeriesAs } from './series-views.ts';
 
 /** A reading as returned by the API and printed by the CLI. */
 export interface StoredReading {
@@ -56,8 +56,9 @@ export async function listReadings(
     );
   }
   const series = all.filter(({ name }) => metrics?.includes(name) ?? true).reverse();
-  const found = await readSeries(database, series, { fromUs, toUs, limit, newest: true });
-  const readings = (await withVoids(database, series))
+  const stored = await loadSeriesAs(database, series, 'stored');
+  const found = await readSeries(database, stored, { fromUs, toUs, limit, newest: true });
+  const readings = (await loadSeriesAs(database, series, 'kept'))
     .flatMap(({ name, unit, voids }, index) => (found[index] ?? []).map((reading) => ({ name, unit, voids, reading })))
     .sort((a, b) => a.reading.timeUs - b.reading.timeUs);
   return successResult(

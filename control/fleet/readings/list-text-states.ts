@@ -8,7 +8,7 @@ import type { DatabaseStore } from '../../stores.ts';
 import { deviceNotFound } from '../devices/stored-device.ts';
 import { mergedParts } from '../metrics/charted-metrics.ts';
 import { listConfiguredSeries } from '../metrics/metric-settings.ts';
-import { withVoids } from '../voids/list-voids.ts';
+import { loadSeriesAs } from './series-views.ts';
 
 /** More would block the embedded database for too long. */
 const MAX_SCANNED_READINGS = 30_000;
@@ -34,14 +34,15 @@ export async function listTextStates(
   const own = all.filter(({ name, isNumber }) => name === metric && !isNumber);
   // A text that was sent the day before still holds at the start of the range.
   const fromUs = (fromMs - DAY_MS) * 1000;
-  const series = await withVoids(database, [
+  const parts = [
     ...own.map((each) => ({ ...each, fromUs, toUs: toMs * 1000 })),
     ...mergedParts(all, own).map((each) => ({
       ...each,
       fromUs,
       toUs: Math.min(toMs * 1000, each.mergedAtUs ?? Infinity),
     })),
-  ]);
+  ];
+  const series = await loadSeriesAs(database, parts, 'kept');
   const { runs, isTruncated } = await readTextRuns(database, series, { limit: MAX_SCANNED_READINGS, maxGapS: DAY_S });
 
   const untilMs = Math.min(toMs, Date.now());

@@ -2,7 +2,7 @@ import type { Pool } from 'pg';
 import type { ReportExcursion } from '../../../contracts/api/records.ts';
 import { archivedMetricName } from '../../../core/telemetry/archived-metric.ts';
 import { HOUR_MS } from '../../../core/time/units.ts';
-import type { NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
+import type { SeriesAs } from '../../../platform/postgres/readings/read-series.ts';
 import { loadTimeline } from './load-timeline.ts';
 import type { ReportPeriod } from './report-period.ts';
 
@@ -12,7 +12,7 @@ import type { ReportPeriod } from './report-period.ts';
  */
 export async function markArchivedExcursions(
   database: Pool,
-  series: readonly NamedSeries[],
+  series: readonly SeriesAs<'stored'>[],
   excursions: readonly ReportExcursion[],
   { retention }: ReportPeriod,
 ): Promise<void> {

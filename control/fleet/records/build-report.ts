@@ -34,6 +34,7 @@ import { isListed, selectReportSeries } from './report-series.ts';
 import { limitAfter, loadRetentionLimits } from './retention-limits.ts';
 import { digestFigures, listReviews } from './reviews.ts';
 import { checkSelection, narrowToZone, pageSelectedDevices } from './select-series.ts';
+import { loadSeriesAs } from '../readings/series-views.ts';
 
 /** Bounds the duration of a request and the size of its response. */
 const MAX_SERIES_DAYS = 40_000;
@@ -81,10 +82,11 @@ export async function buildReport(
       const target = targets.find((each) => each.device === id) ?? { device: id, tags: [], zones: [] };
       const excursions = await listExcursions(database, actor, id, period);
       if (!excursions.ok) return excursions;
-      const stored = await listSeries(database, [id]);
+      const stored = await loadSeriesAs(database, await listSeries(database, [id]), 'stored');
       await markArchivedExcursions(database, stored, excursions.value, period);
       const metrics: ReportMetric[] = [];
-      for (const each of series.filter((one) => one.device === id)) {
+      const own = series.filter((one) => one.device === id);
+      for (const each of await loadSeriesAs(database, own, 'stored')) {
         if (signal?.aborted === true) return fieldErrorOutcome('device', 'was not read: the request was cancelled');
         const { watched, band, limits, continued_as: successor } = each;
         const offsets = allCalibrations.filter((one) => one.device === id && one.metric === each.name);

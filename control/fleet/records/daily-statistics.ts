@@ -7,7 +7,7 @@ import { configuredGapMinutes, holdReadings, joinGaps, toIsoRange } from '../../
 import { kineticScaleOf } from '../../../core/records/kinetic-temperature.ts';
 import type { LocalDay } from '../../../core/records/period.ts';
 import { HOUR_MS, MINUTE_MS } from '../../../core/time/units.ts';
-import type { NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
+import type { SeriesAs } from '../../../platform/postgres/readings/read-series.ts';
 import { rollupsSql } from '../../../platform/postgres/readings/minutes.ts';
 import { loadTimeline } from './load-timeline.ts';
 import type { ReportPeriod } from './report-period.ts';
@@ -21,7 +21,7 @@ const LEAD_IN_MS = 48 * HOUR_MS;
 /** Summarises one series by local day, and sets `mkt_24h` of its excursions, which includes voided readings. */
 export async function summariseSeries(
   database: Pool,
-  series: NamedSeries & Probe & Pick<ReportMetric, 'continued_as'>,
+  series: SeriesAs<'stored'> & Probe & Pick<ReportMetric, 'continued_as'>,
   voids: readonly ReadingVoid[],
   period: ReportPeriod,
   query: Pick<ReportQuery, 'gap_minutes' | 'chart'>,

@@ -17,6 +17,7 @@ import type { Calibration } from '../../../contracts/api/calibrations.ts';
 import { listCalibrations } from '../calibrations/list-calibrations.ts';
 import type { ReadingVoid } from '../../../contracts/api/voids.ts';
 import { listVoids, periodOfVoid } from '../voids/list-voids.ts';
+import { loadSeriesAs } from '../readings/series-views.ts';
 
 /**
  * A statement reads half of the buffer. Small batches keep statements and turns of the event loop short, and are
@@ -117,7 +118,7 @@ async function* generateCsv(
   const [startMs, endMs] = [Math.max(period.fromMs, stored.fromMs), Math.min(period.toMs, stored.toMs)];
   for await (const devices of pageSelectedDevices(database, actor, query.device)) {
     const ids = devices.map(({ id }) => id);
-    const all = await listSeries(database, ids, query.metric);
+    const all = await loadSeriesAs(database, await listSeries(database, ids, query.metric), 'stored');
     for (const { id, name: deviceName } of devices) {
       const own = calibrations.filter(({ device }) => device === id);
       const series = all

@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
 import { MINUTE_MS } from '../../../core/time/units.ts';
-import type { NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
+import type { SeriesAs } from '../../../platform/postgres/readings/read-series.ts';
 import { readRollups } from '../../../platform/postgres/readings/minutes.ts';
 import { runThrottled } from '../../alerting/backtest/database-budget.ts';
 import { budgetOf } from './select-series.ts';
@@ -16,7 +16,7 @@ const MAX_WINDOW_MINUTES = 32 * 1440;
  */
 export async function loadTimeline(
   database: Pool,
-  series: NamedSeries,
+  series: SeriesAs<'stored'>,
   fromMs: number,
   toMs: number,
   minutesFromMs: number,

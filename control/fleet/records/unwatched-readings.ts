@@ -4,11 +4,11 @@ import type { ReportExcursion } from '../../../contracts/api/records.ts';
 import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
 import { DAY_MS } from '../../../core/time/units.ts';
 import { readExtremeReading } from '../../../platform/postgres/readings/extreme-reading.ts';
-import { listSeries, readLatestReadings, type NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
+import { listSeries, readLatestReadings, type SeriesAs } from '../../../platform/postgres/readings/read-series.ts';
 import { toIsoTimestamp } from '../../alerting/alerts/wire.ts';
 import { findRecoveryUs, type RecoverySearch } from '../../alerting/excursions/find-recovery.ts';
 import { findEndGapMs } from '../../alerting/excursions/measure-excursion.ts';
-import { withOffsets } from '../calibrations/list-calibrations.ts';
+import { loadSeriesAs } from '../readings/series-views.ts';
 import { knownUntilMs, signOf, type AlertExcursion } from './alert-excursion.ts';
 
 /** Bounds the search for the recovery of a sensor that has been put to another use. */
@@ -81,11 +81,12 @@ export const convertValue = (value: number, from: string | null, to: string | nu
   converterBetween(from ?? '', to ?? '')?.convert(value) ?? value;
 
 /** @param metric null for all of the device's */
-async function loadSeries(database: Pool, device: string, metric: string | null): Promise<readonly NamedSeries[]> {
-  return await withOffsets(database, await listSeries(database, [device], metric === null ? undefined : [metric]));
+async function loadSeries(database: Pool, device: string, metric: string | null) {
+  const series = await listSeries(database, [device], metric === null ? undefined : [metric]);
+  return await loadSeriesAs(database, series, 'calibrated');
 }
 
-function searchOf(series: NamedSeries, { excursion, recoveryThreshold }: AlertExcursion): RecoverySearch {
+function searchOf(series: SeriesAs<'calibrated'>, { excursion, recoveryThreshold }: AlertExcursion): RecoverySearch {
   const { measure, condition, threshold, unit } = excursion;
   const side = signOf(excursion) ?? 1;
   const limit = (recoveryThreshold ?? threshold ?? 0) * (condition === 'beyond' ? side : 1);

@@ -8,11 +8,11 @@ import { formatTimestamptz } from '../../../platform/postgres/readings/series-qu
 import { summarisePeriod } from '../../../platform/postgres/readings/summarise-period.ts';
 import { checkRole, deviceVisibleSql, type Actor } from '../../actor.ts';
 import { errorOutcome, fieldErrorOutcome, type Outcome } from '../../outcome.ts';
-import { withOffsets } from '../calibrations/list-calibrations.ts';
+import { loadSeriesAs } from '../readings/series-views.ts';
 import { deviceNotFound } from '../devices/stored-device.ts';
 import { listWatchingRules } from '../metrics/watching-rules.ts';
 import { loadRetentionLimits, type RecordStores } from '../records/retention-limits.ts';
-import { boundsOfPeriod, withVoids } from './list-voids.ts';
+import { boundsOfPeriod } from './list-voids.ts';
 
 const BOTH_BOUNDS = 'is missing: give both bounds, or neither to delete the whole metric';
 
@@ -63,13 +63,13 @@ export async function planVoid(
   return successResult({ series: series.value, period, check });
 }
 
-async function findSeries(database: Pool, actor: Actor, device: string, name: string): Promise<Outcome<NamedSeries>> {
+async function findSeries(database: Pool, actor: Actor, device: string, name: string) {
   const seen = await database.query(`SELECT FROM devices d WHERE id = $1 AND ${deviceVisibleSql('$2')}`, [
     device,
     actor.zones,
   ]);
   if (seen.rows.length === 0) return deviceNotFound(device);
-  const all = await withVoids(database, await withOffsets(database, await listSeries(database, [device])));
+  const all = await loadSeriesAs(database, await listSeries(database, [device]), 'corrected');
   const series = all.find((each) => each.name === name);
   if (series !== undefined) return successResult(series);
   const names = all.map((each) => each.name).join(', ');

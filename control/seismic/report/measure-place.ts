@@ -5,6 +5,7 @@ import { LOWER_BOUND_METRIC } from '../../../core/seismology/clipping.ts';
 import { measureRecordedIntensity } from '../../../core/seismology/recorded-intensity.ts';
 import { listSeries, readSeries } from '../../../platform/postgres/readings/read-series.ts';
 import { findStationsNear } from '../track-record/find-stations-near.ts';
+import { loadSeriesAs } from '../../fleet/readings/series-views.ts';
 
 const QUANTITIES = [
   ['acceleration', /^acc_[xyz]$/, 'm/s2'],
@@ -25,7 +26,7 @@ export async function measurePlace(database: Pool, place: Position, beganMs: num
   const read = (series: Parameters<typeof readSeries>[1], limit: number) =>
     readSeries(database, series, { fromUs, toUs, numbersOnly: true, limit });
   for (const { device } of await findStationsNear(database, place, NEAR_STATION_KM * 1000, beganMs, STATIONS_TRIED)) {
-    const all = await listSeries(database, [device]);
+    const all = await loadSeriesAs(database, await listSeries(database, [device]), 'stored');
     for (const [quantity, names, unit] of QUANTITIES) {
       const series = all.filter((each) => names.test(each.name) && (each.unit ?? unit) === unit);
       const axes = series.length === 0 ? [] : (await read(series, MAX_SAMPLES)).filter(({ length }) => length > 0);

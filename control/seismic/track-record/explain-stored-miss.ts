@@ -9,6 +9,7 @@ import { countReceivedReadings } from '../../../platform/postgres/readings/aggre
 import { listSeries } from '../../../platform/postgres/readings/read-series.ts';
 import { LATE_READING_THRESHOLD_US } from '../../../core/telemetry/reading.ts';
 import { findStationsNear } from './find-stations-near.ts';
+import { loadSeriesAs } from '../../fleet/readings/series-views.ts';
 
 /** A station's data counts from its P wave on, because the earthquake itself may cut its link. */
 const AFTER_P_WAVE_MS = 10_000;
@@ -25,7 +26,8 @@ export async function explainStoredMiss(
     if (station.status !== 'Actual') continue;
     const arrivalMs = Math.round(pWaveArrivalMs(event.origin, station.position));
     const range = { fromUs: arrivalMs * 1000, toUs: (arrivalMs + AFTER_P_WAVE_MS) * 1000 };
-    const series = await listSeries(database, [station.device], ['acc_z', 'vel_z']);
+    const vertical = await listSeries(database, [station.device], ['acc_z', 'vel_z']);
+    const series = await loadSeriesAs(database, vertical, 'stored');
     const { readings, timely } = await countReceivedReadings(database, series, range, LATE_READING_THRESHOLD_US);
     stations.push({ ...station, hasData: readings > 0, isTimely: timely > readings / 2 });
   }

@@ -3,6 +3,7 @@ import { parseMetricName } from '../../../core/telemetry/reading.ts';
 import { listPartitions } from '../../../platform/postgres/partitioned-tables.ts';
 import { listSeries, readSeries } from '../../../platform/postgres/readings/read-series.ts';
 import type { DatabaseStore } from '../../stores.ts';
+import { loadSeriesAs } from '../../fleet/readings/series-views.ts';
 
 /** A numeric reading in `readings`, with its index entry. */
 export const BYTES_PER_READING_ROW = 140;
@@ -71,7 +72,7 @@ export async function estimateChunkSavings(stores: DatabaseStore): Promise<Chunk
 
 /** The size of a device's newest messages with chunks, relative to their size as rows. */
 async function measureSizeRatio({ database }: DatabaseStore, device: string): Promise<number> {
-  const series = await listSeries(database, [device]);
+  const series = await loadSeriesAs(database, await listSeries(database, [device]), 'stored');
   const limit = Math.ceil(SAMPLED_READINGS_PER_DEVICE / Math.max(1, series.length));
   const newest = await readSeries(database, series, { limit, newest: true, fromUs: (Date.now() - 86_400_000) * 1000 });
   const metrics = series.flatMap(({ name }) => parseMetricName(name) ?? []);

@@ -3,6 +3,7 @@ import { MINUTE_US } from '../../../core/time/units.ts';
 import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 import { listSeries, readSeries } from '../../../platform/postgres/readings/read-series.ts';
 import { upperQuantile } from '../../../testbed/report/statistics.ts';
+import { loadSeriesAs } from '../../../control/fleet/readings/series-views.ts';
 
 const SHORT_HISTORY_US = 10 * MINUTE_US;
 const READS = 100;
@@ -30,7 +31,7 @@ export async function measureHistoryQueryTimes(
     devices,
   ]);
   await new PartitionCreator(database).ensureFor('chunks', [fromUs - 11 * SHORT_HISTORY_US, fromUs]);
-  const series = await listSeries(database, devices);
+  const series = await loadSeriesAs(database, await listSeries(database, devices), 'stored');
 
   const measure = async (copies: number): Promise<number> => {
     await database.query('TRUNCATE chunks');

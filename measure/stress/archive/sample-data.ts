@@ -10,6 +10,7 @@ import { readRecording, type RecordedSecond } from '../../../firmware-sim/replay
 import { listSeries } from '../../../platform/postgres/readings/read-series.ts';
 import { streamMessages } from '../../../platform/postgres/readings/stream-messages.ts';
 import { ReadingsStore } from '../../../services/worker/persist/readings-store.ts';
+import { loadSeriesAs } from '../../../control/fleet/readings/series-views.ts';
 
 const METRICS = ['acc_x', 'acc_y', 'acc_z'].flatMap((name) => parseMetricName(name) ?? []);
 
@@ -64,7 +65,7 @@ export async function storeNoise(database: Pool, device: string, day: string, ho
 /** The number of the devices' samples and a hash of their bits, read as FDSN reads them. */
 export async function digestSamples(database: Pool, devices: readonly string[]): Promise<string> {
   let [samples, hash] = [0, 0n];
-  for (const series of await listSeries(database, devices)) {
+  for (const series of await loadSeriesAs(database, await listSeries(database, devices), 'stored')) {
     for await (const page of streamMessages(database, series, 50_000)) {
       for (const { timesUs, values } of page) {
         samples += values.length;

@@ -5,8 +5,9 @@ import {
   querySeries,
   type Queryable,
   type SeriesFilter,
-  type SeriesKey,
+  type SeriesView,
   type TimeRange,
+  type ViewedSeries,
 } from './series-query.ts';
 import type { WindowedSeries, WindowFilter } from './series-window.ts';
 import { addOffset, offsetAt } from '../../../core/records/calibration.ts';
@@ -35,7 +36,7 @@ const SELECT_BUCKETS = `
 /** Returns the non-empty buckets of each series, in time order. A bucket gets the offset in force at its start. */
 export async function readSeriesBuckets(
   database: Queryable,
-  series: readonly WindowedSeries[],
+  series: readonly WindowedSeries<SeriesView>[],
   { originUs, widthUs, ...filter }: BucketQuery,
 ): Promise<SeriesBucket[][]> {
   const numbers = { ...filter, numbersOnly: true };
@@ -85,7 +86,7 @@ function mergeBuckets(rows: readonly SeriesBucket[]): Map<number, SeriesBucket> 
   return buckets;
 }
 
-function readPartsFromWindow(series: WindowedSeries, filter: WindowFilter) {
+function readPartsFromWindow(series: WindowedSeries<SeriesView>, filter: WindowFilter) {
   const readings = series.window?.read({ ...filter, ...intersectRanges(series, filter) });
   if (readings === undefined) return undefined;
   const timesUs = readings.map(({ timeUs }) => timeUs);
@@ -107,7 +108,7 @@ const SELECT_ARRIVALS = `
 /** Counts the readings of all the series together. */
 export async function countReceivedReadings(
   database: Queryable,
-  series: readonly SeriesKey[],
+  series: readonly ViewedSeries[],
   range: TimeRange,
   maxAgeUs: number,
 ): Promise<ReceivedReadingCounts> {

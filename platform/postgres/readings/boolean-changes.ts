@@ -1,4 +1,4 @@
-import { querySeries, unixMicrosecondsSql, type Queryable, type SeriesKey } from './series-query.ts';
+import { querySeries, unixMicrosecondsSql, type Queryable, type ViewedSeries } from './series-query.ts';
 
 interface ChangeRow {
   readonly time_us: number;
@@ -23,7 +23,7 @@ export interface BooleanChanges {
 /** Booleans have no rollups, so a long range is reduced to its changes. */
 export async function readBooleanChanges(
   database: Queryable,
-  series: SeriesKey,
+  series: ViewedSeries,
   limit: number,
 ): Promise<BooleanChanges> {
   const [part] = await querySeries<ChangeRow>(database, [series], { limit }, SELECT_CHANGES);

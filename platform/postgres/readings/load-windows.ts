@@ -17,12 +17,14 @@ export interface WindowRequest {
   readonly atUs: number;
 }
 
-export interface LoadedSeries extends NamedSeries, WindowedSeries {
+interface SeriesWithWindow extends NamedSeries, Pick<WindowedSeries, 'window'> {
   /** Null if the metric's type is unknown. */
   readonly isNumber: boolean | null;
 }
 
-interface WindowRow extends Pick<LoadedSeries, 'device' | 'metricId' | 'name' | 'unit' | 'isNumber'> {
+export type LoadedSeries = SeriesWithWindow & WindowedSeries;
+
+interface WindowRow extends Pick<SeriesWithWindow, 'device' | 'metricId' | 'name' | 'unit' | 'isNumber'> {
   readonly request: number;
   readonly has_samples: boolean;
   /** Unix seconds. The arrays are null without readings. */
@@ -53,8 +55,11 @@ const SELECT_WINDOWS = `
  * Returns the series of each request in the order of `listSeries`, with one statement. Each has a window on its nearest
  * readings, unless some of those may be in chunks or packed.
  */
-export async function loadWindows(database: Queryable, requests: readonly WindowRequest[]): Promise<LoadedSeries[][]> {
-  const series = requests.map((): LoadedSeries[] => []);
+export async function loadWindows(
+  database: Queryable,
+  requests: readonly WindowRequest[],
+): Promise<SeriesWithWindow[][]> {
+  const series = requests.map((): SeriesWithWindow[] => []);
   const wanted = requests.flatMap(({ device, names, atUs }, request) =>
     [...new Set(names)].map((name) => ({ request, device, name, atUs })),
   );

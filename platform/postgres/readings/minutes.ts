@@ -8,7 +8,7 @@ import {
   SERIES_DATA,
   unixMicrosecondsSql,
   type Queryable,
-  type SeriesKey,
+  type ViewedSeries,
 } from './series-query.ts';
 
 /** A day keeps its stored minutes for this long after its end, so queries for the last day can read the table alone. */
@@ -44,7 +44,7 @@ const PACKED_ROWS = `(SELECT json_agg(p) FROM (
 /** The first rollups with numbers that begin in a range. Decodes packed rows here, which is several times faster than SQL. */
 export async function readRollups(
   database: Queryable,
-  { device, metricId }: SeriesKey,
+  { device, metricId }: ViewedSeries<'stored'>,
   unit: Unit,
   [fromMs, toMs]: readonly [number, number],
   limit: number,

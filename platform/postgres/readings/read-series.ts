@@ -7,6 +7,8 @@ import {
   type Queryable,
   type SeriesFilter,
   type SeriesKey,
+  type SeriesView,
+  type ViewedSeries,
 } from './series-query.ts';
 import { addOffset, offsetAt } from '../../../core/records/calibration.ts';
 
@@ -42,7 +44,7 @@ const SELECT_ROWS = `
  */
 export async function readSeries(
   database: Queryable,
-  series: readonly SeriesKey[],
+  series: readonly ViewedSeries[],
   filter: SeriesFilter,
 ): Promise<SeriesReading[][]> {
   const { limit = Infinity, newest = false } = filter;
@@ -75,7 +77,7 @@ export async function readSeries(
 /** Series that fell silent in the same week share a statement, which costs about as much as planning its partitions. */
 const GROUP_US = 7 * DAY_US;
 
-interface Search extends SeriesKey {
+interface Search extends ViewedSeries {
   /** The position in the result. */
   readonly index: number;
   readonly fromUs: number;
@@ -88,7 +90,7 @@ interface Search extends SeriesKey {
  */
 export async function readLatestReadings(
   database: Queryable,
-  series: readonly SeriesKey[],
+  series: readonly ViewedSeries[],
   range: Pick<SeriesFilter, 'fromUs' | 'toUs' | 'arrival'> = {},
 ): Promise<(SeriesReading | undefined)[]> {
   const latest = series.map((): SeriesReading | undefined => undefined);
@@ -104,10 +106,8 @@ export async function readLatestReadings(
   const nowUs = Date.now() * 1000;
   const silent = await searchFrom(
     series.map((key, index) => {
-      const { fromUs, toUs } = intersectRanges(key, range);
-      const { device, metricId, offsets, voids } = key;
-      const search = { device, metricId, offsets, voids, index, fromUs, toUs };
-      return [search, Math.floor((Math.min(toUs, nowUs) - DAY_US) / HOUR_US) * HOUR_US];
+      const search = { ...key, ...intersectRanges(key, range), index };
+      return [search, Math.floor((Math.min(search.toUs, nowUs) - DAY_US) / HOUR_US) * HOUR_US];
     }),
   );
   const hoursUs = await findLastHours(database, silent);
@@ -146,6 +146,8 @@ export interface NamedSeries extends SeriesKey {
   readonly name: string;
   readonly unit: string | null;
 }
+
+export type SeriesAs<View extends SeriesView> = NamedSeries & ViewedSeries<View>;
 
 /**
  * Lists the metrics of some devices, by device and then in the order in which each device first sent them.

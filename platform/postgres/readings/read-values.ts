@@ -1,7 +1,7 @@
 /** Reads the times and values of a series from its window, or from the database if the window does not have them. */
 import { addOffset, offsetAt } from '../../../core/records/calibration.ts';
 import { readLatestReadings, readSeries } from './read-series.ts';
-import { intersectRanges, type Queryable, type SeriesKey } from './series-query.ts';
+import { intersectRanges, type Queryable } from './series-query.ts';
 import type { TimedValue, WindowedSeries, WindowFilter } from './series-window.ts';
 
 /** Like `readSeries`. */
@@ -26,9 +26,9 @@ export async function readLatestValues(
 
 function readFromWindow(series: WindowedSeries, filter: WindowFilter): TimedValue[] | undefined {
   const raw = series.window?.read({ ...filter, ...intersectRanges(series, filter) });
-  return raw?.map((reading) => corrected(reading, series));
+  return raw?.map((reading) => calibrated(reading, series));
 }
 
-function corrected({ timeUs, value }: TimedValue, { offsets = [] }: SeriesKey): TimedValue {
+function calibrated({ timeUs, value }: TimedValue, { offsets = [] }: WindowedSeries): TimedValue {
   return { timeUs, value: typeof value === 'number' ? addOffset(value, offsetAt(offsets, timeUs / 1000)) : value };
 }

@@ -29,11 +29,27 @@ export const intersectRanges = (a: TimeRange, b: TimeRange): { readonly fromUs: 
 export interface SeriesKey extends TimeRange {
   readonly device: string;
   readonly metricId: number;
-  /** With these, `readSeries`, its callers and `readSeriesBuckets` return corrected values instead of raw ones. */
+}
+
+/**
+ * - `stored`: every reading, with its raw value.
+ * - `calibrated`: every reading, with its offset. For rules and evidence.
+ * - `kept`: without deleted readings, with raw values.
+ * - `corrected`: without deleted readings, with offsets. For what people see.
+ */
+export type SeriesView = 'stored' | 'calibrated' | 'kept' | 'corrected';
+
+declare const VIEW: unique symbol;
+
+/** What readers accept. Only `loadSeriesAs` makes one. */
+export interface ViewedSeries<View extends SeriesView = SeriesView> extends SeriesKey {
+  readonly [VIEW]: View;
   readonly offsets?: readonly OffsetPeriod[] | undefined;
-  /** With these, ordered by their starts, the readings that they cover are left out. */
+  /** Ordered by their starts. */
   readonly voids?: readonly Period[] | undefined;
 }
+
+export type InView<Series, View extends SeriesView = SeriesView> = Omit<Series, typeof VIEW> & ViewedSeries<View>;
 
 export interface SeriesFilter extends TimeRange {
   /** Only readings that arrived in this range, by the server's clock. */
@@ -108,7 +124,7 @@ export function formatTimestamptz(unixUs: number): string {
  */
 export async function querySeries<Row extends object>(
   database: Queryable,
-  series: readonly SeriesKey[],
+  series: readonly ViewedSeries[],
   filter: SeriesFilter,
   selectRows: string,
   parameters: readonly unknown[] = [],

@@ -1,6 +1,6 @@
 import { MINUTE_US } from '../../../core/time/units.ts';
 import type { SeriesReading } from './read-series.ts';
-import { intersectRanges, type SeriesFilter, type SeriesKey } from './series-query.ts';
+import { intersectRanges, type SeriesFilter, type SeriesView, type ViewedSeries } from './series-query.ts';
 
 export type TimedValue = Pick<SeriesReading, 'timeUs' | 'value'>;
 
@@ -11,7 +11,7 @@ export interface MinuteExtremes {
   readonly max: number;
 }
 
-export interface WindowedSeries extends SeriesKey {
+export interface WindowedSeries<View extends SeriesView = 'calibrated'> extends ViewedSeries<View> {
   /** With this, `readValues`, `readSeriesBuckets` and `readExtremeReading` need no statement for what it covers. */
   readonly window?: SeriesWindow | undefined;
 }

@@ -1,5 +1,5 @@
 import type { SampleBlock } from './sample-blocks.ts';
-import { querySeries, unixMicrosecondsSql, type Queryable, type SeriesKey } from './series-query.ts';
+import { querySeries, unixMicrosecondsSql, type Queryable, type ViewedSeries } from './series-query.ts';
 
 const DEFAULT_PAGE_SAMPLES = 10_000;
 
@@ -22,7 +22,7 @@ const SELECT_ROWS = `
  */
 export async function* streamMessages(
   database: Queryable,
-  series: SeriesKey,
+  series: ViewedSeries<'stored'>,
   limit = DEFAULT_PAGE_SAMPLES,
 ): AsyncGenerator<StoredMessage[]> {
   // Every chunk that starts before this time, and every row before it, has been yielded.

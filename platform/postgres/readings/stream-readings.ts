@@ -1,12 +1,12 @@
 import { readSeries, type SeriesReading } from './read-series.ts';
-import { intersectRanges, type Queryable, type SeriesFilter, type SeriesKey } from './series-query.ts';
+import { intersectRanges, type Queryable, type SeriesFilter, type ViewedSeries } from './series-query.ts';
 import { keptPeriods } from '../../../core/records/voids.ts';
 
 /** Readings held in memory, and the most that one statement reads, unless there are too many series for that. */
 const DEFAULT_BUFFER_READINGS = 20_000;
 const MIN_PAGE_READINGS = 16;
 
-export interface StreamedReading<Series extends SeriesKey> extends SeriesReading {
+export interface StreamedReading<Series extends ViewedSeries> extends SeriesReading {
   readonly series: Series;
 }
 
@@ -27,7 +27,7 @@ interface Cursor<Series> {
  * Memory use does not depend on the time range. No transaction stays open, so a slow consumer blocks nothing, and a
  * reading that is stored meanwhile may or may not be included.
  */
-export async function* streamReadings<Series extends SeriesKey>(
+export async function* streamReadings<Series extends ViewedSeries>(
   database: Queryable,
   series: readonly Series[],
   { bufferReadings = DEFAULT_BUFFER_READINGS, ...filter }: ReadingStreamOptions = {},
@@ -54,7 +54,7 @@ export async function* streamReadings<Series extends SeriesKey>(
 }
 
 /** Reads the next page of every series whose buffer is at least half consumed. They share half of the free space. */
-async function refill<Series extends SeriesKey>(
+async function refill<Series extends ViewedSeries>(
   database: Queryable,
   cursors: readonly Cursor<Series>[],
   filter: SeriesFilter,

@@ -2,16 +2,16 @@ import { addOffset, splitByOffset } from '../../../core/records/calibration.ts';
 import { keptPeriods, type Period } from '../../../core/records/voids.ts';
 import { HOUR_US } from '../../../core/time/units.ts';
 import { rollupsSql, type Unit } from './minutes.ts';
-import { formatTimestamptz, type Queryable, type SeriesKey } from './series-query.ts';
+import { formatTimestamptz, type Queryable, type ViewedSeries } from './series-query.ts';
 
-export interface PeriodSummary {
+interface PeriodSummary {
   readonly readings: number;
   readonly min: number | null;
   readonly max: number | null;
 }
 
-/** Counts the corrected readings in a period of whole minutes, and finds their extremes, from the rollups. */
-export async function summarisePeriod(database: Queryable, series: SeriesKey, period: Period): Promise<PeriodSummary> {
+/** Counts the readings in a period of whole minutes, and finds their extremes, from the rollups. */
+export async function summarisePeriod(database: Queryable, series: ViewedSeries, period: Period) {
   const parts = keptPeriods(period, series.voids).flatMap(({ fromUs, toUs }) =>
     splitByOffset(series.offsets ?? [], fromUs / 1000, toUs / 1000),
   );

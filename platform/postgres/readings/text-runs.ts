@@ -1,4 +1,4 @@
-import { querySeries, unixMicrosecondsSql, type Queryable, type SeriesKey } from './series-query.ts';
+import { querySeries, unixMicrosecondsSql, type Queryable, type ViewedSeries } from './series-query.ts';
 
 /** Consecutive readings with the same text. */
 interface TextRun {
@@ -28,7 +28,7 @@ const SELECT_RUNS = `
  */
 export async function readTextRuns(
   database: Queryable,
-  series: readonly SeriesKey[],
+  series: readonly ViewedSeries[],
   { limit, maxGapS }: { readonly limit: number; readonly maxGapS: number },
 ): Promise<{ readonly runs: readonly TextRun[]; readonly isTruncated: boolean }> {
   const parts = await querySeries<RunRow>(database, series, { limit, newest: true }, SELECT_RUNS, [maxGapS]);

@@ -1,10 +1,11 @@
-import { withOffsets } from '../../../control/fleet/calibrations/list-calibrations.ts';
+import { listConfiguredSeries } from '../../../control/fleet/metrics/metric-settings.ts';
+import { loadSeriesAs } from '../../../control/fleet/readings/series-views.ts';
 import type { FormulaEvidenceFields } from '../../../core/alerts/formula-result.ts';
 import type { InputReading } from '../../../core/detection/formula/input-reading.ts';
 import { formulaOutcomeAt } from '../../../core/detection/formula/outcome.ts';
 import { programOf } from '../../../core/detection/formula/program.ts';
 import type { FormulaRule } from '../../../core/detection/rules/rule.ts';
-import { listSeries, readLatestReadings } from '../../../platform/postgres/readings/read-series.ts';
+import { readLatestReadings } from '../../../platform/postgres/readings/read-series.ts';
 import type { Queryable } from '../../../platform/postgres/readings/series-query.ts';
 
 export interface CurrentResult extends FormulaEvidenceFields {
@@ -12,14 +13,15 @@ export interface CurrentResult extends FormulaEvidenceFields {
   readonly atMs: number;
 }
 
-/** Evaluates a formula on the device's newest stored readings. Undefined if its result is unknown. */
+/** Evaluates a formula on the device's newest readings that are not deleted. Undefined if its result is unknown. */
 export async function loadCurrentResult(
   database: Queryable,
   rule: FormulaRule,
   device: string,
 ): Promise<CurrentResult | undefined> {
   const program = programOf(rule);
-  const series = await withOffsets(database, await listSeries(database, [device], program.metrics));
+  const used = (await listConfiguredSeries(database, [device])).filter(({ name }) => program.metrics.includes(name));
+  const series = await loadSeriesAs(database, used, 'corrected');
   const newest = await readLatestReadings(database, series);
   const readings = new Map<string, InputReading>();
   for (const [index, { name, unit }] of series.entries()) {

@@ -14,7 +14,8 @@ import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
 import { awaitWithTimeout } from '../../../platform/lifecycle/await-with-timeout.ts';
 import { listSeries, readLatestReadings } from '../../../platform/postgres/readings/read-series.ts';
 import type { Queryable } from '../../../platform/postgres/readings/series-query.ts';
-import { withOffsets } from '../../../control/fleet/calibrations/list-calibrations.ts';
+import { listConfiguredSeries } from '../../../control/fleet/metrics/metric-settings.ts';
+import { loadSeriesAs } from '../../../control/fleet/readings/series-views.ts';
 import { loadCurrentResult, type CurrentResult } from './current-result.ts';
 import { loadLastValues } from './last-values.ts';
 import type { LastValue } from '../messages/notification-details.ts';
@@ -52,7 +53,7 @@ export interface FoundExcursion extends MeasuredExcursion {
   readonly isStartObserved?: boolean;
   /** The first reading past the threshold follows a gap, in which the excursion may have begun. */
   readonly isStartAfterGap?: boolean;
-  /** The newest reading of an active alert's metric, in the excursion's unit. */
+  /** The newest reading of an active alert's metric that is not deleted, in the excursion's unit. */
   readonly latest?: { readonly value: number; readonly atMs: number };
 }
 
@@ -163,12 +164,14 @@ export class ExcursionLookup {
     measured: MeasuredExcursion,
   ): Promise<Pick<FoundExcursion, 'isStartObserved' | 'isStartAfterGap' | 'latest'>> {
     if (measure !== 'value' || measured.is_boolean) return {};
-    const raw = await listSeries(this.#database, [alert.subject], [metric ?? '']);
-    const [series] = await withOffsets(this.#database, raw);
+    const own = (await listConfiguredSeries(this.#database, [alert.subject])).filter(({ name }) => name === metric);
+    const [series] = await loadSeriesAs(this.#database, own, 'calibrated');
     if (series === undefined) return {};
+    const hasLatest = alert.state === 'active' && isAged(alert);
+    const quoted = hasLatest ? await loadSeriesAs(this.#database, [series], 'corrected') : [];
     const [preceding, [newest]] = await Promise.all([
       findPrecedingReading(this.#database, series, measured.started_ms),
-      alert.state === 'active' && isAged(alert) ? readLatestReadings(this.#database, [series]) : [],
+      readLatestReadings(this.#database, quoted),
     ]);
     const start = {
       isStartObserved: preceding?.isBeforeGap === false,
@@ -196,7 +199,7 @@ export class ExcursionLookup {
     const measured = await measureExcursion(this.#database, alert);
     if (measured !== undefined) return { measured, isPending: false };
     const series = await listSeries(this.#database, [alert.subject], [outline.metric ?? '']);
-    const [newest] = await readLatestReadings(this.#database, series);
+    const [newest] = await readLatestReadings(this.#database, await loadSeriesAs(this.#database, series, 'stored'));
     if (newest === undefined) return { isPending: mayBeBoolean(outline) };
     if (typeof newest.value !== 'boolean') return { isPending: alert.state !== 'active' || isAged(alert) };
     // A boolean has no peak, so any earlier reading tells all that is missing.

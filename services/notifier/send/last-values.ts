@@ -1,4 +1,4 @@
-import { withOffsets } from '../../../control/fleet/calibrations/list-calibrations.ts';
+import { loadSeriesAs } from '../../../control/fleet/readings/series-views.ts';
 import { isUnlisted, listConfiguredSeries } from '../../../control/fleet/metrics/metric-settings.ts';
 import { archivedMetricName } from '../../../core/telemetry/archived-metric.ts';
 import { HOUR_US } from '../../../core/time/units.ts';
@@ -18,7 +18,7 @@ export async function loadLastValues(database: Queryable, device: string, offlin
     .filter(({ unit, isHidden }) => !isHidden && !UNTOLD_UNITS.has(unit))
     .filter(({ name }) => archivedMetricName.originalOf(name) === undefined)
     .sort((a, b) => Number(b.unit === 'Cel') - Number(a.unit === 'Cel'));
-  const series = await withOffsets(database, told);
+  const series = await loadSeriesAs(database, told, 'corrected');
   const newest = await readLatestReadings(database, series, { fromUs: offlineUs - HOUR_US });
   const values = series.flatMap((each, index) => {
     const reading = newest[index];

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Pool } from 'pg';
-import { withOffsets } from '../../../control/fleet/calibrations/list-calibrations.ts';
+import { loadSeriesAs } from '../../../control/fleet/readings/series-views.ts';
 import { isHeldMetric, type HeldValue } from '../../../core/detection/series/series-store.ts';
 import { isAheadUs } from '../../../core/time/clock-step.ts';
 import { DAY_US } from '../../../core/time/units.ts';
@@ -63,11 +63,8 @@ export class SeriesFiller {
     const { series } = detector.states;
     const known = await listSeries(this.#database, devices);
     const empty = known.filter(({ device, name }) => isHeldMetric(name) && !series.valueOf(device, name));
-    const newest = await readSeries(this.#database, await withOffsets(this.#database, empty), {
-      fromUs,
-      limit: 1,
-      newest: true,
-    });
+    const calibrated = await loadSeriesAs(this.#database, empty, 'calibrated');
+    const newest = await readSeries(this.#database, calibrated, { fromUs, limit: 1, newest: true });
     for (const [index, key] of empty.entries()) {
       const [reading] = newest[index] ?? [];
       // A reading that detection has yet to evaluate will fill the series by itself.

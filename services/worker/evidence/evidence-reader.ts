@@ -8,8 +8,7 @@ import {
 import type { LoadedSeries, WindowRequest } from '../../../platform/postgres/readings/load-windows.ts';
 import { listSeries, readLatestReadings } from '../../../platform/postgres/readings/read-series.ts';
 import { readValues } from '../../../platform/postgres/readings/read-values.ts';
-import { withOffsets } from '../../../control/fleet/calibrations/list-calibrations.ts';
-import { loadCalibratedWindows } from '../../../control/fleet/calibrations/calibrated-windows.ts';
+import { loadCalibratedWindows, loadSeriesAs } from '../../../control/fleet/readings/series-views.ts';
 import { listConfiguredSeries } from '../../../control/fleet/metrics/metric-settings.ts';
 import { Pacer } from './pacer.ts';
 
@@ -44,7 +43,7 @@ export class EvidenceReader {
   async listCalibratedSeries(device: string, metrics: readonly string[]): Promise<readonly LoadedSeries[]> {
     const all = await listConfiguredSeries(this.#database, [device]);
     const series = all.filter(({ name }) => metrics.includes(name));
-    return await withOffsets(this.#database, series);
+    return await loadSeriesAs(this.#database, series, 'calibrated');
   }
 
   /** Lists the series of several devices with their offsets and windows. */
@@ -92,13 +91,13 @@ export class EvidenceReader {
     span: TimeSpanMs,
     maxAgeS: number,
   ): Promise<ReceivedReadingCounts> {
-    const series = await listSeries(this.#database, [device], metrics);
+    const series = await loadSeriesAs(this.#database, await listSeries(this.#database, [device], metrics), 'stored');
     return await this.#pacer.run(() => countReceivedReadings(this.#database, series, rangeOf(span), maxAgeS * 1e6));
   }
 
   /** Returns the time of the newest reading before `beforeMs` (Unix milliseconds), or undefined if there is none. */
   async readLastMs(device: string, metrics: readonly string[], beforeMs: number): Promise<number | undefined> {
-    const series = await listSeries(this.#database, [device], metrics);
+    const series = await loadSeriesAs(this.#database, await listSeries(this.#database, [device], metrics), 'stored');
     const newest = await this.#pacer.run(() => readLatestReadings(this.#database, series, { toUs: toUs(beforeMs) }));
     const timesMs = newest.flatMap((reading) => (reading === undefined ? [] : reading.timeUs / 1000));
     return timesMs.length === 0 ? undefined : Math.max(...timesMs);

@@ -11,6 +11,7 @@ import { inputMetricsOf } from '../../../core/detection/signal/geophone.ts';
 import { listSeries } from '../../../platform/postgres/readings/read-series.ts';
 import { streamReadings } from '../../../platform/postgres/readings/stream-readings.ts';
 import { TimeSlicer } from '../time-slicer.ts';
+import { loadSeriesAs } from '../../../control/fleet/readings/series-views.ts';
 
 /** Readings are regrouped into messages of this length. */
 const MESSAGE_US = 1e6;
@@ -34,11 +35,9 @@ export async function replayStoredReadings(
   period: Period,
   stop: AbortSignal | undefined,
 ): Promise<readonly ReplayTransition[]> {
-  const series = await listSeries(
-    database,
-    devices.map(({ device }) => device),
-    rules.flatMap(inputMetricsOf),
-  );
+  const ids = devices.map(({ device }) => device);
+  const listed = await listSeries(database, ids, rules.flatMap(inputMetricsOf));
+  const series = await loadSeriesAs(database, listed, 'stored');
   const replay = new DetectionReplay(rules, devices);
   const slicer = new TimeSlicer();
   const transitions: ReplayTransition[] = [];

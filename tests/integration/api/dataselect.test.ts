@@ -11,6 +11,7 @@ import { createReadingsStore } from '../../support/persisting.ts';
 import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
 import { Registry } from '../../../testbed/registry/registry.ts';
 import { openApi, operator, type RunningApi } from '../../support/running-api.ts';
+import { loadSeriesAs } from '../../../control/fleet/readings/series-views.ts';
 
 const QUERY = '/fdsnws/dataselect/1/query';
 /** The recordings cross the end of a leap year, and so a partition. */
@@ -85,7 +86,7 @@ test('pages of any size return each sample once', async () => {
     ['mixed', 22, [...timesOf(1, 15), ...timesOf(20, 22)]],
     ['stepped', 8, [...timesOf(1, 5), ...timesOf(4.005, 8.005)]],
   ] as const) {
-    const [series] = await listSeries(database, [device]);
+    const [series] = await loadSeriesAs(database, await listSeries(database, [device]), 'stored');
     assert.ok(series !== undefined);
     for (const limit of [70, 250, 401]) {
       const range = { fromUs: START_US + 1e6, toUs: START_US + toS * 1e6 };

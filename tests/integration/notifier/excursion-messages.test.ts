@@ -2,8 +2,10 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { findStoredAlert } from '../../../control/alerting/alerts/stored-alert.ts';
 import { measureExcursion } from '../../../control/alerting/excursions/measure-excursion.ts';
+import { addVoid } from '../../../control/fleet/voids/change-voids.ts';
 import { ExcursionLookup } from '../../../services/notifier/send/excursion-lookup.ts';
 import { numberReading } from '../../../testbed/readings/packs.ts';
+import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
 import { compose as composeForPeople, FOR_PROGRAMS, track } from '../../support/composed-alert.ts';
 import { readTransitions } from '../../support/detecting.ts';
@@ -51,6 +53,8 @@ before(async () => {
       'edited',
       'muted',
       'boiler-1',
+      'boiler-2',
+      'tested-1',
     ].map((id) => deviceRegistration(id)),
   );
   await region.project();
@@ -346,4 +350,50 @@ test("a formula's reminder gives the current result, and its all-clear the peak"
   assert.match(await textOf('reminder', withoutDatabase()), /^At .+ was 23 K/);
   await sendSupply(10, 60);
   assert.match(await textOf('resolved', withoutDatabase()), /^s - r is 15 K \(.+\)\. Peak: 50 K, above 20 K\.$/);
+});
+
+async function deleteReading(device: string, metric: string, agoS: number): Promise<void> {
+  const at = new Date(agoMs(agoS)).toISOString();
+  valueOf(await addVoid(stores, ADMIN, device, { metric, from: at, to: at, reason: 'Probe test' }));
+}
+
+test("a reminder's latest value is not a deleted reading, but the all-clear's peak is", async () => {
+  const tray = thresholdRule({ ...WARM, id: 'tray', scope: { metrics: ['tray'] } });
+  await new Registry(stores.database).applyRules([tray]);
+  await region.project();
+  const sendAt = (agoS: number, value: number) => {
+    const timeUs = agoMs(agoS) * 1000;
+    const readings = [numberReading('tray', timeUs, value, 'Cel')];
+    return region.send({ device: 'tested-1', readings, receivedUs: timeUs });
+  };
+  const messageOf = async (reason: 'reminder' | 'resolved') =>
+    await composeForPeople((await alertOf('tested-1')).tracked, { ...live(), rule: tray, reason });
+  await sendAt(400, 10);
+  await sendAt(300, 11.5);
+  await sendAt(150, 999);
+  await eventually(async () => assert.match((await messageOf('reminder')).mail.subject, /999/));
+  await deleteReading('tested-1', 'tray', 150);
+  assert.match((await messageOf('reminder')).mail.subject, /11\.5/);
+  await sendAt(10, 4);
+  await eventually(async () => assert.match((await messageOf('resolved')).content.text, /999/));
+});
+
+test("a formula's reminder computes the current result without deleted readings", async () => {
+  const formula = differenceRule({ id: 'delta', status: 'Actual' });
+  await new Registry(stores.database).applyRules([formula]);
+  await region.project();
+  for (const [agoS, supply] of [
+    [200, 68],
+    [160, 91],
+    [80, 999],
+  ] as const) {
+    const timeUs = agoMs(agoS) * 1000;
+    const readings = [numberReading('supply', timeUs, supply, 'Cel'), numberReading('return', timeUs, 45, 'Cel')];
+    await region.send({ device: 'boiler-2', readings, receivedUs: timeUs });
+  }
+  const { tracked } = await alertOf('boiler-2');
+  const remind = async () => (await compose(tracked, { ...live(), rule: formula, reason: 'reminder' })).content;
+  await eventually(async () => assert.match((await remind()).evidenceText ?? '', /^Latest result.+supply 999 °C/));
+  await deleteReading('boiler-2', 'supply', 80);
+  assert.match((await remind()).evidenceText ?? '', /^Latest result, at .+: s - r was 46 K \(supply 91 °C/);
 });

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { changeMetric } from '../../../control/fleet/metrics/change-metric.ts';
+import { addVoid } from '../../../control/fleet/voids/change-voids.ts';
 import { listDeliveries } from '../../../control/notifications/deliveries/deliveries.ts';
 import { ReadingsStore } from '../../../services/worker/persist/readings-store.ts';
 import { rowPack } from '../../../testbed/readings/waveforms.ts';
@@ -89,4 +90,28 @@ test('a silence email names an offline gateway and each further probe, and its d
   valueOf(await changeMetric({ database }, ADMIN, 'door', 'humdity', { merged_into: 'humidity' }));
   const offline = await found('updated', { offline_since_us: sinceUs });
   assert.match(offline, /door: offline since.*It last reported top 4\.5 °C, humidity 82 %\./s);
+});
+
+test('an offline email quotes the last reading that is not deleted', async () => {
+  await using server = await new MailServer().start();
+  await using platform = await openNotifying();
+  const { database } = platform.stores;
+  await database.query(`INSERT INTO devices (id, registry_version) VALUES ('fridge', 1)`);
+  await platform.addPerson('ana');
+  await platform.addMailChannel(server.port);
+  await platform.addRoute({ to: { people: ['ana'] }, channels: ['mail'] });
+  await platform.startNotifier();
+  const sinceUs = (Date.now() - 45_000) * 1000;
+  const packOf = (timeUs: number, value: number) => ({
+    ...rowPack({ device: 'fridge', timesUs: [timeUs], metrics: { top: () => value } }),
+    units: ['Cel'],
+  });
+  await new ReadingsStore(database, 1).store([packOf(sinceUs - 300e6, 4.5), packOf(sinceUs, 999)]);
+  const at = new Date(sinceUs / 1000).toISOString();
+  valueOf(await addVoid(platform.stores, ADMIN, 'fridge', { metric: 'top', from: at, to: at, reason: 'Probe test' }));
+
+  const evidence = { rule_version: 1, limit: 45, measure: 45, readings: [], offline_since_us: sinceUs };
+  await platform.tell('raised', { rule_kind: 'absence', headline: 'Silent', subject: 'fridge', evidence });
+  const mail = await eventually(() => server.mails.shift() ?? assert.fail('no email has arrived'));
+  assert.match(partOf(mail, 'text/plain'), /It last reported top 4\.5 °C\./);
 });

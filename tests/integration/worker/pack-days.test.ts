@@ -27,6 +27,7 @@ import { createReadingsStore } from '../../support/persisting.ts';
 import { assertRollupsAgree } from '../../support/rollups.ts';
 import { countTableRows } from '../../support/waveforms.ts';
 import { openWorkerStores } from '../../support/worker-stores.ts';
+import { loadSeriesAs } from '../../../control/fleet/readings/series-views.ts';
 
 test('a packed day reads as before, and its rows take no space', async () => {
   await using stores = await openWorkerStores();
@@ -79,7 +80,7 @@ test('packing any readings changes no answer of any reader', async () => {
       // The second half arrives after the first has been packed, so packed rows interleave.
       for (const half of [0, 1]) {
         await store.store(packs.filter((_, index) => index % 2 === half));
-        const series = await listSeries(database, [device]);
+        const series = await loadSeriesAs(database, await listSeries(database, [device]), 'stored');
         const read = async () => {
           const streamed: number[] = [];
           for await (const page of streamMessages(database, series[0]!, 9))

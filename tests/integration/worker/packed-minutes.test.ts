@@ -35,6 +35,7 @@ import { assertRollupsAgree } from '../../support/rollups.ts';
 import { openApi } from '../../support/running-api.ts';
 import { unheardObservers } from '../../support/worker-observers.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
+import { loadSeriesAs } from '../../../control/fleet/readings/series-views.ts';
 
 const atMs = (minute: number): number => CLOSED_DAY_US / 1000 + minute * 60_000;
 const iso = (minute: number): string => new Date(atMs(minute)).toISOString();
@@ -75,7 +76,7 @@ test('charts, reports, statistics, backtests, SQL and Grafana answer as with sto
     .flatMap(({ rawSql = '' }) => (/minute_parts|calibrated_series|calibrated_latest/.test(rawSql) ? rawSql : []));
   assert.equal(panels.length, 3);
   const read = async () => {
-    const [series] = await listSeries(database, ['dev']);
+    const [series] = await loadSeriesAs(database, await listSeries(database, ['dev']), 'calibrated');
     const range = { fromUs: atMs(0) * 1000, toUs: atMs(1700) * 1000 };
     const rule = thresholdRule({ scope: { metrics: ['t'] } });
     const answers: unknown[] = [

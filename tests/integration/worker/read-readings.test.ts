@@ -8,6 +8,7 @@ import {
   readLatestReadings,
   readSeries,
   type NamedSeries,
+  type SeriesAs,
   type SeriesReading,
 } from '../../../platform/postgres/readings/read-series.ts';
 import type { Queryable } from '../../../platform/postgres/readings/series-query.ts';
@@ -15,6 +16,7 @@ import { streamReadings } from '../../../platform/postgres/readings/stream-readi
 import { chunkPack, evenTimes, noise, rowPack, type Waveform } from '../../../testbed/readings/waveforms.ts';
 import { createReadingsStore } from '../../support/persisting.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
+import { loadSeriesAs } from '../../../control/fleet/readings/series-views.ts';
 
 const SECOND_US = 1_000_000;
 const START_US = Math.floor(Date.now() / 86_400_000) * 86_400e6 - 100 * SECOND_US;
@@ -46,14 +48,14 @@ function expectedReadings({ device, name }: NamedSeries): SeriesReading[] {
 }
 
 let stores: WorkerStores;
-let series: NamedSeries[];
+let series: SeriesAs<'stored'>[];
 before(async () => {
   stores = await openWorkerStores();
   // dev-2 has the same readings as dev-1, but only rows.
   await createReadingsStore(stores.database).store(
     MESSAGES.map((each) => (each.device === 'dev-1' ? chunkPack : rowPack)(each)),
   );
-  series = await listSeries(stores.database, ['dev-1', 'dev-2']);
+  series = await loadSeriesAs(stores.database, await listSeries(stores.database, ['dev-1', 'dev-2']), 'stored');
 });
 after(() => stores[Symbol.asyncDispose]());
 
@@ -156,7 +158,7 @@ test('reading a minute or the newest value touches no more pages with ten times 
     },
   } as Queryable;
   const measure = async (): Promise<number[]> => {
-    const keys = await listSeries(stores.database, ['long']);
+    const keys = await loadSeriesAs(stores.database, await listSeries(stores.database, ['long']), 'stored');
     const reads = [
       () => readSeries(explaining, keys, { fromUs: at(500), toUs: at(560) }),
       () => readLatestReadings(explaining, keys),
