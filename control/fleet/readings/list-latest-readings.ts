@@ -6,6 +6,7 @@ import { successResult } from '../../../core/result.ts';
 import { MAX_METRICS_PER_DEVICE } from '../../../core/telemetry/reading.ts';
 import { isStale } from '../../../core/telemetry/stale.ts';
 import { awaitWithTimeout } from '../../../platform/lifecycle/await-with-timeout.ts';
+import { stretchable } from '../../../platform/lifecycle/deadlines.ts';
 import { readLatestReadings } from '../../../platform/postgres/readings/read-series.ts';
 import { formatTimestamptz } from '../../../platform/postgres/readings/series-query.ts';
 import type { Actor } from '../../actor.ts';
@@ -32,7 +33,7 @@ export async function listLatestReadings(
   const found = await filterSeries(database, actor, query, query.limit + 1, cursor.value);
   const page = pageOfRows(found, query.limit, { map: (series) => series, sortKey: positionOfSeries });
   const newest = await readLatestReadings(database, await loadSeriesAs(database, page.items, 'corrected'));
-  const fleet = await awaitWithTimeout(PRESENCE_WAIT_MS, contacts.read()).catch(() => undefined);
+  const fleet = await awaitWithTimeout(stretchable(PRESENCE_WAIT_MS), contacts.read()).catch(() => undefined);
   const nowUs = Date.now() * 1000;
   const items = page.items.flatMap((series, index) => {
     const { device, name: metric, unit } = series;

@@ -12,6 +12,7 @@ import { startsAtEdit } from '../../../core/alerts/alert-start.ts';
 import type { FormulaRule } from '../../../core/detection/rules/rule.ts';
 import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
 import { awaitWithTimeout } from '../../../platform/lifecycle/await-with-timeout.ts';
+import { stretchable } from '../../../platform/lifecycle/deadlines.ts';
 import { listSeries, readLatestReadings } from '../../../platform/postgres/readings/read-series.ts';
 import type { Queryable } from '../../../platform/postgres/readings/series-query.ts';
 import { listConfiguredSeries } from '../../../control/fleet/metrics/metric-settings.ts';
@@ -108,10 +109,10 @@ export class ExcursionLookup {
     mayWaitForSlot: boolean,
     read: (lookup: Lookup<Found>) => Promise<void>,
   ): Promise<Found | undefined> {
-    const lookup: Lookup<Found> = { untilMs: performance.now() + waitMs };
+    const lookup: Lookup<Found> = { untilMs: performance.now() + stretchable(waitMs) };
     const running = this.#run(lookup, mayWaitForSlot, read).then(() => true);
     const isDown = this.#failedMs > Math.max(this.#respondedMs, performance.now() - OUTAGE.lastsMs);
-    const isDone = await awaitWithTimeout(isDown ? OUTAGE.waitMs : waitMs, running);
+    const isDone = await awaitWithTimeout(isDown ? OUTAGE.waitMs : stretchable(waitMs), running);
     // The database may have recovered meanwhile.
     if (!isDone && isDown && this.#respondedMs > this.#failedMs)
       await awaitWithTimeout(lookup.untilMs - performance.now(), running);
@@ -126,7 +127,8 @@ export class ExcursionLookup {
     read: (lookup: Lookup<Found>) => Promise<void>,
   ): Promise<void> {
     while (this.#pending.size >= MAX_PENDING) {
-      const isStuck = performance.now() - Math.max(this.#respondedMs, ...this.#pending.values()) > ACTIVE_WAIT_MS;
+      const isStuck =
+        performance.now() - Math.max(this.#respondedMs, ...this.#pending.values()) > stretchable(ACTIVE_WAIT_MS);
       if (!mayWaitForSlot || isStuck || performance.now() >= lookup.untilMs) return;
       await delay(QUEUE_POLL_MS);
     }
