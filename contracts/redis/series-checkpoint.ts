@@ -6,12 +6,13 @@ import { parseJsonWithSchema } from '../../core/text/parse-json-with.ts';
 /** Followed by the device's id. */
 export const SERIES_PREFIX = 'series:';
 /**
- * The position up to which the series are current.
+ * The position up to which the series are current, or `ALWAYS_CURRENT`. Release 0.5.0 and earlier leave it behind.
  *
- * Remove in 0.9.0, once 0.8.0 recognises a checkpoint of 0.5.0 or earlier in another way: the releases before it discard
- * the series if this position is missing.
+ * Remove in 0.9.0 from each checkpoint, and write `ALWAYS_CURRENT` on takeover and restore instead: 0.7.0 and 0.6.0 trust
+ * the series only if this field equals the checkpoint's position.
  */
 export const SERIES_POSITION_FIELD = 'series-position';
+const ALWAYS_CURRENT = 'current';
 /** Exists until the series that lack a value have been filled from the database. */
 const UNFILLED_FIELD = 'series-unfilled';
 /** Ingest's clock dates a device's last message, and that of Redis a position. */
@@ -72,9 +73,13 @@ interface SeriesProgress {
   readonly isUnfilled: boolean;
 }
 
-/** The two positions differ if a worker of release 0.5.0 or earlier has evaluated entries. */
+/** False if a worker of release 0.5.0 or earlier has evaluated entries. */
+export const areSeriesCurrent = (seriesPosition: unknown, position: unknown): boolean =>
+  seriesPosition === ALWAYS_CURRENT || seriesPosition === position;
+
 export function parseSeriesProgress(hash: Readonly<Record<string, string>>, position: string): SeriesProgress {
   const seriesPosition = hash[SERIES_POSITION_FIELD] ?? '0';
-  if (seriesPosition === position) return { staleFromUs: Infinity, isUnfilled: hash[UNFILLED_FIELD] !== undefined };
+  if (areSeriesCurrent(seriesPosition, position))
+    return { staleFromUs: Infinity, isUnfilled: hash[UNFILLED_FIELD] !== undefined };
   return { staleFromUs: Number.parseInt(seriesPosition, 10) * 1000 - CLOCK_TOLERANCE_US, isUnfilled: true };
 }

@@ -1,6 +1,11 @@
 import { CHECKPOINT_CURSOR_FIELD } from '../../../contracts/redis/detect-checkpoint.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { parseDeviceSeries, SERIES_POSITION_FIELD, SERIES_PREFIX } from '../../../contracts/redis/series-checkpoint.ts';
+import {
+  areSeriesCurrent,
+  parseDeviceSeries,
+  SERIES_POSITION_FIELD,
+  SERIES_PREFIX,
+} from '../../../contracts/redis/series-checkpoint.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
 import type { HeldValue } from '../../../core/detection/series/series-store.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
@@ -22,7 +27,7 @@ export async function readHeldValues(
     const fields = [CHECKPOINT_CURSOR_FIELD, SERIES_POSITION_FIELD, ...own.map((device) => SERIES_PREFIX + device)];
     const [position, seriesPosition, ...records] = await redis.hmget(redisKeys.detect(shard), ...fields);
     // The series in a checkpoint of release 0.5.0 or earlier are stale until a worker takes it over.
-    if (position !== seriesPosition) return;
+    if (!areSeriesCurrent(seriesPosition, position)) return;
     for (const [index, device] of own.entries()) {
       const record = records[index];
       const series = typeof record === 'string' ? parseDeviceSeries(record) : undefined;

@@ -180,3 +180,13 @@ test('a value that a worker of release 0.5.0 has left behind in the checkpoint i
     'telltale_reading{device="south-1",metric="temperature",unit="Cel"} 6',
   ]);
 });
+
+test('a value in a checkpoint whose series are always current is served', async () => {
+  await api.stores.redis.hset(redisKeys.detect(shardOf('south-1', SHARD_COUNT)), {
+    [SERIES_POSITION_FIELD]: 'current',
+    [`${SERIES_PREFIX}south-1`]: JSON.stringify({ values: [['temperature', NOW_US - MINUTE_US, 0, 0, 2, 'Cel']] }),
+  });
+  assert.deepEqual(await samples('device=south-1'), [
+    'telltale_reading{device="south-1",metric="temperature",unit="Cel"} 2',
+  ]);
+});
