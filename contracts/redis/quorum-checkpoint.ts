@@ -98,6 +98,7 @@ const eventFields = z.object({
   required: z.int().optional(),
   strongMotionStatus: capStatusSchema.optional(),
   isRenewal: z.literal(true).optional(),
+  renewedUs: z.int().optional(),
   measurements: z.array(measurementSchema).optional(),
   shaking: shakingSchema.optional(),
   severityIntensity: z.number().optional(),

@@ -1,20 +1,22 @@
 /**
- * A renewal is stored as if it had been raised an hour earlier. That also identifies it in a checkpoint of release 0.5.0,
- * which drops `isRenewal`.
+ * A renewal is stored with its true time in `renewedUs`, and with `raisedUs` an hour earlier. Releases before 0.8.0 drop
+ * `renewedUs`. Release 0.5.0 also drops `isRenewal`, so that only the hour identifies a renewal in its checkpoint.
  *
- * Remove in 0.9.0 from the writer, once 0.8.0 stores and prefers a field with the true time: the releases before it add
- * the hour to every renewal.
+ * Remove in 0.9.0 the hour from the writer, but not from the reader: 0.7.0 and 0.6.0 add it to every renewal.
  */
 import type { DetectedEarthquake } from '../../core/detection/quorum/earthquake/detected-earthquake.ts';
 
 /** Far longer than waves take to cross a network. */
 const BACKDATED_US = 3600e6;
 
-export function toStoredEvent(event: DetectedEarthquake): DetectedEarthquake {
-  return event.isRenewal ? { ...event, raisedUs: event.raisedUs - BACKDATED_US } : event;
+type StoredEvent = DetectedEarthquake & { readonly renewedUs?: number | undefined };
+
+export function toStoredEvent(event: DetectedEarthquake): StoredEvent {
+  return event.isRenewal ? { ...event, renewedUs: event.raisedUs, raisedUs: event.raisedUs - BACKDATED_US } : event;
 }
 
-export function fromStoredEvent(event: DetectedEarthquake): DetectedEarthquake {
+export function fromStoredEvent({ renewedUs, ...event }: StoredEvent): DetectedEarthquake {
+  if (renewedUs !== undefined) return { ...event, isRenewal: true, raisedUs: renewedUs };
   const isRenewal = event.isRenewal ?? isBackdated(event);
   return isRenewal ? { ...event, isRenewal, raisedUs: event.raisedUs + BACKDATED_US } : event;
 }

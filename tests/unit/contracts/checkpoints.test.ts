@@ -155,8 +155,21 @@ test('a renewal is restored with its time, even if an earlier release has droppe
   const ordinary = { ...unlocated, strongMotionStatus: 'Actual' } as const;
   const events = [ordinary, { ...ordinary, isRenewal: true } as const];
   const stored = serialiseQuorumStates(new Map([['quake', { ...state, events }]]))['state:quake'] ?? '';
-  for (const json of [stored, stored.replace('isRenewal', 'dropped')])
+  const rewritten = stored.replace('renewedUs', 'unknown');
+  for (const json of [stored, rewritten, rewritten.replace('isRenewal', 'dropped')])
     assert.deepEqual(parseQuorumCheckpoint({ 'state:quake': json }).states.get('quake')?.events, events);
+});
+
+test('a renewal that is stored without the hour keeps its time, and is stored with the hour again', () => {
+  const renewal = { ...QUORUM.events[0], isRenewal: true, raisedUs: US, renewedUs: US };
+  const { states } = parseQuorumCheckpoint({ 'state:quake': JSON.stringify({ ...QUORUM, events: [renewal] }) });
+  const restored = states.get('quake')?.events[0];
+  assert.deepEqual([restored?.isRenewal, restored?.raisedUs], [true, US]);
+  const stored = serialiseQuorumStates(states)['state:quake'] ?? '';
+  assert.match(stored, new RegExp(`"raisedUs":${US - 3600e6},.*"renewedUs":${US}`));
+  // As release 0.7.0 stores it again.
+  const rewritten = parseQuorumCheckpoint({ 'state:quake': stored.replace('renewedUs', 'unknown') });
+  assert.deepEqual(rewritten.states, states);
 });
 
 test('a restored aftershock still knows that it began in a coda', () => {
