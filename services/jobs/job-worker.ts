@@ -159,9 +159,8 @@ export class JobWorker {
   async #complete(job: Job<JobData>, token: string | undefined): Promise<void> {
     const { payloads } = this.#context;
     const id = job.id ?? '';
-    const resultKey = resultKeyOf(kindOfJob(job));
-    const hasResult = (await payloads.read(resultKey, id)) !== undefined;
-    if (!hasResult) await payloads.write(resultKey, id, await this.#run(job, token));
+    const hasResult = (await payloads.readResult(id)) !== undefined;
+    if (!hasResult) await payloads.write(resultKeyOf(kindOfJob(job)), id, await this.#run(job, token));
     await payloads.drop('input', id);
     await payloads.drop('plan', id);
   }

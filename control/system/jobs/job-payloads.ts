@@ -38,6 +38,10 @@ export class JobPayloadStore {
     return JSON.parse(gunzipSync(Buffer.from(packed, 'base64')).toString());
   }
 
+  async readResult(job: string): Promise<unknown> {
+    return (await this.read('report', job)) ?? (await this.read('result', job));
+  }
+
   /** Re-encrypts a job's payloads with the newest key. Returns how many were re-encrypted. */
   async reseal(job: string): Promise<number> {
     let count = 0;
@@ -72,5 +76,5 @@ export type JobData = z.infer<typeof jobDataSchema>;
 /** Releases 0.5.0 and 0.6.0 queue `past-earthquakes` with another `data.kind`. The job's name is its true kind. */
 export const kindOfJob = (job: { name: string; data: JobData }) => jobKindSchema.catch(job.data.kind).parse(job.name);
 
-/** Remove in 0.9.0, once 0.8.0 reads both keys: the releases before it look for this kind's result only under `report`. */
+/** Remove in 0.9.0, but keep reading both keys: 0.7.0 and 0.6.0 look for this kind's result only under `report`. */
 export const resultKeyOf = (kind: JobKind) => (kind === 'past-earthquakes' ? 'report' : 'result');

@@ -10,7 +10,7 @@ import { successResult } from '../../../core/result.ts';
 import type { Job as QueuedJob, JobsOptions, Queue } from '../../../platform/jobs/job-queues.ts';
 import { hasRole, type Actor } from '../../actor.ts';
 import { errorOutcome, type Outcome } from '../../outcome.ts';
-import { jobDataSchema, kindOfJob, resultKeyOf, type JobData, type JobPayloadStore } from './job-payloads.ts';
+import { jobDataSchema, kindOfJob, type JobData, type JobPayloadStore } from './job-payloads.ts';
 
 /** Limit of unfinished jobs per user or API token. */
 const MAX_JOBS_PER_ACTOR = 5;
@@ -83,7 +83,7 @@ export class JobService {
     // The job may have ended since it was read: read it again for its end time and failure reason.
     const ended = state === 'done' || state === 'failed' ? await this.#queue.getJob(id) : undefined;
     const described = describe(ended ?? job.value, state);
-    const result = described.state === 'done' ? await this.#payloads.read(resultKeyOf(described.kind), id) : undefined;
+    const result = described.state === 'done' ? await this.#payloads.readResult(id) : undefined;
     return successResult(jobDetailsSchema.parse({ ...described, result: result ?? null }));
   }
 

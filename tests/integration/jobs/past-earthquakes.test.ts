@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { jobDetailsSchema } from '../../../contracts/api/jobs.ts';
 import { pastEarthquakesSchema } from '../../../contracts/api/past-earthquakes.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { JobPayloadStore } from '../../../control/system/jobs/job-payloads.ts';
 import { runTelltale } from '../../support/command-line.ts';
 import { eventually } from '../../support/eventually.ts';
 import { FdsnServer } from '../../../testbed/seismic/fdsn-server.ts';
@@ -124,4 +125,15 @@ test('a job replays past earthquakes, behind the address guard', async () => {
   const released = jobDetailsSchema.parse((await api.ask('GET', `/v1/jobs/${id}`, { token })).body);
   assert.deepEqual([released.kind, released.result], [kind, result]);
   assert.equal(await redis.exists(redisKeys.jobPayload('result', id)), 0);
+
+  // As release 0.9.0 stores the result, and then as 0.7.0 does after running the job again.
+  const payloads = new JobPayloadStore(redis, api.accounts.keyRing);
+  const readResult = async () =>
+    jobDetailsSchema.parse((await api.ask('GET', `/v1/jobs/${id}`, { token })).body).result;
+  await payloads.drop('report', id);
+  await payloads.write('result', id, result);
+  assert.deepEqual(await readResult(), result);
+  const repeated = { ...result, earthquakes: [] };
+  await payloads.write('report', id, repeated);
+  assert.deepEqual(await readResult(), repeated);
 });
