@@ -1102,7 +1102,6 @@ CREATE TABLE public.channels (
     zones text[],
     needs_review boolean DEFAULT false NOT NULL,
     CONSTRAINT channels_id_check CHECK ((id ~ '^[a-z0-9][a-z0-9-]{0,63}$'::text)),
-    CONSTRAINT channels_kind_check CHECK ((kind = ANY (ARRAY['email'::text, 'webhook'::text, 'push'::text]))),
     CONSTRAINT channels_name_check CHECK (((name <> ''::text) AND (length(name) <= 100))),
     CONSTRAINT channels_zones_check CHECK ((cardinality(zones) > 0))
 );

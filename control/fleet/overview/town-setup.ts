@@ -3,6 +3,7 @@ import { RELAY_PRESETS } from '../../../contracts/operations/siren-channels.ts';
 import { isEarthquakeRule } from '../../../core/alerts/is-earthquake.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
 import { PUBLIC_DRILL_RULE } from '../../../core/residents/audience.ts';
+import { CHANNEL_VIA_SQL } from '../../notifications/channels/configuration.ts';
 import type { Stores } from '../../stores.ts';
 import { getHealthMonitor } from '../../system/health/monitor.ts';
 
@@ -13,7 +14,7 @@ const SELECT_TOWN = `
   SELECT p.id, p.name, z.id AS zone, ST_Y(p.position::geometry) AS lat, ST_X(p.position::geometry) AS lon, (
     SELECT bool_or(c.failing_since IS NULL) FROM channels c JOIN routes r ON r.definition->'channels' ? c.id
     WHERE NOT c.disabled AND NOT r.disabled AND r.definition->'status' ? 'Actual'
-      AND (c.settings#>>'{added,kind}' = 'mqtt' OR c.settings#>>'{added,preset}' = ANY($1))
+      AND (${CHANNEL_VIA_SQL} = 'mqtt' OR ${CHANNEL_VIA_SQL} = ANY($1))
       AND coalesce(r.definition->'kinds' ? 'quorum', true) AND coalesce(r.definition->'rules' ?| $2, true)
       AND coalesce(r.definition->'zones' ?| ARRAY(SELECT id FROM zones WHERE ST_Covers(area, p.position::geometry)), true)) AS siren
   FROM places p LEFT JOIN zones z ON ST_Covers(z.area, p.position::geometry)

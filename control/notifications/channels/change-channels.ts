@@ -122,8 +122,9 @@ export async function changeChannel(
     // Clear the failure state: it described the old settings.
     await client.query(
       `UPDATE channels SET name = $2, settings = coalesce($3, settings), sealed = coalesce($4, sealed), disabled = $5,
-         failing_since = NULL, failure = NULL, zones = $6, needs_review = $7, version = version + 1 WHERE id = $1`,
-      [id, is.name, columns?.settings, columns?.sealed, is.disabled, is.zones, is.needs_review],
+         failing_since = NULL, failure = NULL, zones = $6, needs_review = $7, kind = coalesce($8, kind),
+         version = version + 1 WHERE id = $1`,
+      [id, is.name, columns?.settings, columns?.sealed, is.disabled, is.zones, is.needs_review, columns?.kind],
     );
     await client.query(
       `UPDATE deliveries SET due_at = least(due_at, now()) WHERE channel_id = $1 AND state = 'waiting' AND attempts > 0`,
@@ -172,8 +173,10 @@ export async function rotateWebhookSecret(
       until_ms: Math.min(untilMs ?? Infinity, nowMs + overlapS * 1000),
     }));
     const secrets = [fresh, ...older.filter(({ until_ms: untilMs }) => untilMs > nowMs)];
-    const { sealed } = encryptChannelConfiguration(keyRing, id, { ...configuration, secrets });
-    await client.query('UPDATE channels SET sealed = $2, version = version + 1 WHERE id = $1', [id, sealed]);
+    const { settings, sealed } = encryptChannelConfiguration(keyRing, id, { ...configuration, secrets });
+    // Both columns must have the same form: see `toChannelColumns`.
+    const update = 'UPDATE channels SET settings = $2, sealed = $3, version = version + 1 WHERE id = $1';
+    await client.query(update, [id, settings, sealed]);
     const after = { overlap_s: overlapS };
     return successResult({
       result: { id, secret: fresh.secret },

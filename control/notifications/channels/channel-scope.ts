@@ -29,7 +29,7 @@ export const channelVisibleSql = (zones: string): string => `CASE
   WHEN ${zones}::text[] IS NULL THEN true
   WHEN cardinality(${zones}::text[]) = 0 THEN false
   WHEN c.zones IS NOT NULL THEN c.zones && ${zones}::text[]
-  WHEN c.kind <> 'webhook' AND coalesce((c.settings->>'recipients')::int, 0) = 0 THEN true
+  WHEN c.kind IN ('email', 'push') AND coalesce((c.settings->>'recipients')::int, 0) = 0 THEN true
   ELSE (SELECT coalesce(bool_or(${routeVisibleSql(zones)}), true) FROM routes r WHERE ${IS_USED_BY_ROUTE}) END`;
 
 /** Locks the channel's row. Rejects the request unless the actor has access to all of the channel's zones. */

@@ -40,13 +40,21 @@ export const isSealedField = (kind: ChannelType, field: string): boolean =>
 /**
  * Provider channels and other presets are stored as a `webhook` row, under the key `extended` or `added` of both columns.
  *
- * Remove in 0.9.0, once 0.8.0 allows and reads the real kind in `channels.kind`: the SQL of the releases before it takes
- * `webhook` to mean a channel with a fixed destination, and looks for sirens under `added`.
+ * Remove in 0.9.0 from the writer, which can store every type under its own kind, without a key: the SQL of 0.7.0 and
+ * 0.6.0 takes only `webhook` to mean a fixed destination, and looks for sirens under `added`.
  */
 const PLAIN_PRESETS: readonly string[] = ['standard', 'home-assistant', 'ntfy'];
 
 /** The kinds and presets under `extended`. */
 const EXTENDED_NAMES = new Set(['telegram', 'pushover', 'pagerduty', 'twilio', 'slack', 'discord', 'teams', 'apprise']);
+
+const SETTINGS_SQL = `coalesce(c.settings->'extended', c.settings->'added', c.settings)`;
+
+/** SQL: the preset of the channel `c` if it is a webhook, and otherwise its type. */
+export const CHANNEL_VIA_SQL = `coalesce(${SETTINGS_SQL}->>'preset', ${SETTINGS_SQL}->>'kind', c.kind)`;
+
+/** SQL: the kind of the channel `c`, where every type but email and push counts as `webhook`. */
+export const CHANNEL_KIND_SQL = `CASE WHEN c.kind IN ('email', 'push') THEN c.kind ELSE 'webhook' END`;
 
 export function toChannelColumns(configuration: ChannelConfiguration): Columns {
   const { kind, ...fields } = configuration;

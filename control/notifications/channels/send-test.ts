@@ -40,7 +40,7 @@ export async function sendTestNotification(
     const to = username ?? substitute ?? authorNameOf(actor);
     const { rows } = await client.query<{ disabled: boolean; kind: string; preset: string; recipient: string | null }>(
       `SELECT disabled, kind, CASE WHEN settings ? 'added' THEN '' ELSE coalesce(settings->>'preset', '') END AS preset,
-         CASE WHEN kind = 'webhook' OR coalesce((settings->>'recipients')::int, 0) > 0 THEN 'channel'
+         CASE WHEN kind NOT IN ('email', 'push') OR coalesce((settings->>'recipients')::int, 0) > 0 THEN 'channel'
          ELSE (SELECT 'account:' || id FROM accounts WHERE handle = $2) END AS recipient
        FROM channels WHERE id = $1`,
       [id, to],

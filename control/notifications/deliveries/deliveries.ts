@@ -12,6 +12,7 @@ import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { sharesZoneSql, coversZones } from '../../zone-scope.ts';
 import { channelVisibleSql } from '../channels/channel-scope.ts';
+import { CHANNEL_KIND_SQL } from '../channels/configuration.ts';
 import { routeVisibleSql, zonesOfRoute } from '../routes/route-scope.ts';
 import { loadRoutes } from '../routes/stored-route.ts';
 
@@ -82,7 +83,7 @@ async function loadDeliveries(
        (extract(epoch FROM d.created_at) * 1000000)::bigint::text AS created_us,
        CASE WHEN d.alert_id IS NOT NULL THEN json_build_object('id', d.alert_id, 'version', d.alert_version, 'kind', d.kind,
          'severity', d.severity, 'headline', a.headline, 'status', a.status) END AS alert,
-       json_build_object('id', c.id, 'name', c.name, 'kind', c.kind) AS channel,
+       json_build_object('id', c.id, 'name', c.name, 'kind', ${CHANNEL_KIND_SQL}) AS channel,
        CASE WHEN p.id IS NOT NULL THEN json_build_object('handle', p.handle, 'name', p.name) END AS recipient,
        left(encode(sha256(convert_to(coalesce(d.alert_id, d.id)::text
          || coalesce(nullif(d.recipient, 'channel'), 'channel:' || c.id), 'UTF8')), 'hex'), 16) AS recipient_key,

@@ -9,6 +9,7 @@ import { alertNotFound, alertVisibleSql } from '../../alerting/alerts/stored-ale
 import { findReadableAlert } from '../../alerting/alerts/warned-alert.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
+import { CHANNEL_VIA_SQL } from '../channels/configuration.ts';
 import { IS_DELIVERY_VISIBLE_SQL } from './deliveries.ts';
 
 const MAX_NAMES = 5;
@@ -25,9 +26,6 @@ const OUTCOME_SQL = `CASE WHEN d.state = 'delivered' OR tried.arrived_at IS NOT 
   WHEN d.state = 'waiting' THEN CASE WHEN d.attempts > 0 THEN 'retrying' ELSE 'waiting' END
   WHEN d.state = 'failed' OR tried.failure IS NOT NULL THEN 'failed' ELSE 'skipped' END`;
 
-/** See `toChannelColumns` for where a channel's type is stored. */
-const CHANNEL_SETTINGS_SQL = `coalesce(c.settings->'extended', c.settings->'added', c.settings)`;
-
 /**
  * $1 zones, $2 actor's name, $3 incident, $4 whether the actor is an operator, $5 alert. A channel is often named after its
  * address or topic, and a failure can quote one, so only operators get either. Deliveries to other zones are counted, or the
@@ -35,7 +33,7 @@ const CHANNEL_SETTINGS_SQL = `coalesce(c.settings->'extended', c.settings->'adde
  */
 const SELECT_MESSAGES = `
   SELECT d.alert_id AS alert, ${OCCASION_SQL} AS occasion, d.purpose = 'summary' AS in_summary, judged.outcome, d.wanted_at,
-    coalesce(${CHANNEL_SETTINGS_SQL}->>'preset', ${CHANNEL_SETTINGS_SQL}->>'kind', c.kind) AS via,
+    ${CHANNEL_VIA_SQL} AS via,
     CASE judged.outcome WHEN 'delivered' THEN coalesce(tried.arrived_at, d.done_at, d.wanted_at)
       WHEN 'waiting' THEN d.due_at ELSE d.wanted_at END AS at,
     split_part(d.recipient, ':', 1) AS audience, who.recipient,

@@ -6,6 +6,7 @@ import { checkRole, type Actor } from '../../actor.ts';
 import { pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
 import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
+import { CHANNEL_KIND_SQL } from '../channels/configuration.ts';
 
 export const drillNotFound = (id: string): Outcome<never> => errorOutcome('not-found', `there is no drill ${id}`);
 
@@ -112,7 +113,7 @@ async function loadParticipants(database: Queryable, { zones }: Actor, id: strin
          FROM zones z WHERE z.id = ANY(a.zones) AND ($2::text[] IS NULL OR z.id = ANY($2))) END AS zones,
        CASE WHEN p.answered_at IS NOT NULL THEN 'answered' WHEN d.state = 'delivered' THEN 'reached'
          WHEN d.state = 'waiting' AND g.ends_at > now() THEN 'waiting' ELSE 'unreached' END AS state,
-       CASE WHEN c.id IS NOT NULL THEN json_build_object('id', c.id, 'name', c.name, 'kind', c.kind) END AS channel,
+       CASE WHEN c.id IS NOT NULL THEN json_build_object('id', c.id, 'name', c.name, 'kind', ${CHANNEL_KIND_SQL}) END AS channel,
        CASE WHEN d.state = 'delivered' THEN d.done_at END AS reached_at,
        extract(epoch FROM p.answered_at - g.starts_at)::float8 AS after_s,
        CASE WHEN d.state <> 'delivered' THEN d.reason END AS reason

@@ -22,6 +22,7 @@ import { listNamedPlaces } from '../../alerting/places/list-places.ts';
 import { fieldErrorOutcome, type Outcome } from '../../outcome.ts';
 import { countPushSubscribers } from '../../residents/push-subscribers.ts';
 import type { Stores } from '../../stores.ts';
+import { CHANNEL_VIA_SQL } from '../channels/configuration.ts';
 import { loadRoutes } from '../routes/stored-route.ts';
 import { preparePlayback } from './playback.ts';
 
@@ -106,9 +107,7 @@ export const describeRunningDrill = ({
 async function findDrillRoutes({ database, redis }: Stores, drill: DrillTransition) {
   const rules = await readRules(redis);
   const { rows } = await database.query<{ id: string; name: string; kind: string; zones: string[] | null }>(
-    // Sirens and apps are stored under `added`: see channels/configuration.ts.
-    `SELECT id, name, zones, coalesce(settings#>>'{added,kind}', kind) AS kind, settings#>>'{added,preset}' AS preset
-     FROM channels WHERE NOT disabled`,
+    `SELECT id, name, zones, ${CHANNEL_VIA_SQL} AS kind FROM channels c WHERE NOT disabled`,
   );
   const lookups = {
     isEarthquakeRule: (id: string) => [...rules.values()].some((rule) => rule.id === id && isEarthquakeRule(rule)),

@@ -90,7 +90,7 @@ const rolesFrom = (roles: NewDrill['to']['roles']): readonly string[] =>
 /** Of the given channels, those that can address individual users; failing ones last. */
 async function findChannels(client: PoolClient, { zones }: Actor, ids: readonly string[]): Promise<readonly string[]> {
   const { rows } = await client.query<{ id: string }>(
-    `SELECT id FROM channels c WHERE id = ANY($1) AND NOT disabled AND kind <> 'webhook'
+    `SELECT id FROM channels c WHERE id = ANY($1) AND NOT disabled AND kind IN ('email', 'push')
        AND ${channelVisibleSql('$2')}
      ORDER BY failing_since IS NOT NULL, array_position($1, id)`,
     [ids, zones],

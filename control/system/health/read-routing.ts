@@ -189,13 +189,13 @@ export function toNotificationRoutingState({
 const mayCarry = (channel: RoutingChannel, account: RoutingAccount): boolean =>
   coversZones(channel.zones, account.zones);
 
-/** Every type but email and push is stored with the kind `webhook`, and has a fixed destination. */
+/** Every type but email and push has a fixed destination. */
 const toChannel = ({ id, kind, zones, settings, failing_since: since }: ChannelRow): RoutingChannel => ({
   id,
   zones,
   isMail: kind === 'email',
   isFailing: since !== null,
-  hasRecipients: kind === 'webhook' || (settings.recipients ?? 0) > 0,
+  hasRecipients: (kind !== 'email' && kind !== 'push') || (settings.recipients ?? 0) > 0,
   // Placeholders: these fields affect what is sent, not whether anything is.
   isMachine: false,
   needsEnd: false,

@@ -9,6 +9,8 @@ const NEW_OBJECT =
 /** Makes workers project rows again, as any change does. It needs no undoing. */
 const NEW_REGISTRY_VERSION =
   /^UPDATE (registry_state SET version = version \+ 1|\w+ SET registry_version = \[\]) WHERE /;
+/** Without a CHECK, a table still accepts whatever the previous release writes. Its statements may need any other constraint. */
+const DROPPED_CHECK = /^DROP CONSTRAINT [a-z_\d]+_check$/;
 
 /** Splits SQL into statements, without comments and strings, and with `[]` for whatever is in parentheses. */
 function outlineStatements(sql: string): string[] {
@@ -21,7 +23,7 @@ function outlineStatements(sql: string): string[] {
 }
 
 function checkAlteration(table: string, action: string): string[] {
-  if (action.startsWith('ADD CONSTRAINT ')) return [];
+  if (action.startsWith('ADD CONSTRAINT ') || DROPPED_CHECK.test(action)) return [];
   if (!action.startsWith('ADD COLUMN ')) return [`does not only expand: ${table} ${action}`];
   if (POSITIONAL_TABLE.test(table)) return [`the previous release uses the columns of ${table} by position`];
   if (/\b(NOT NULL|PRIMARY KEY)\b/i.test(action) && !/\bDEFAULT\b/i.test(action)) return [`needs a default: ${action}`];

@@ -38,6 +38,12 @@ test('tables, indexes, constraints and optional columns count as expanding', () 
   assert.equal(problemsOf(up), '');
 });
 
+test('dropping a CHECK counts as expanding, but dropping another constraint does not', () => {
+  assert.equal(problemsOf('ALTER TABLE zones DROP CONSTRAINT zones_name_check'), '');
+  for (const constraint of ['zones_pkey', 'zones_name_key', 'zones_name_check CASCADE'])
+    assert.match(problemsOf(`ALTER TABLE zones DROP CONSTRAINT ${constraint}`), /not only expand/, constraint);
+});
+
 test('whatever would break the previous release, a backup or a rollback is found', () => {
   for (const [up, problem] of [
     ['DROP TABLE zones', /not a plain/],
