@@ -13,7 +13,7 @@ const REACH_M = 300_000;
 const SELECT_TOWN = `
   SELECT p.id, p.name, z.id AS zone, ST_Y(p.position::geometry) AS lat, ST_X(p.position::geometry) AS lon, (
     SELECT bool_or(c.failing_since IS NULL) FROM channels c JOIN routes r ON r.definition->'channels' ? c.id
-    WHERE NOT c.disabled AND NOT r.disabled AND r.definition->'status' ? 'Actual'
+    WHERE NOT c.disabled AND NOT r.disabled AND r.definition->'status' ? 'Actual' AND NOT r.definition ? 'tags'
       AND (${CHANNEL_VIA_SQL} = 'mqtt' OR ${CHANNEL_VIA_SQL} = ANY($1))
       AND coalesce(r.definition->'kinds' ? 'quorum', true) AND coalesce(r.definition->'rules' ?| $2, true)
       AND coalesce(r.definition->'zones' ?| ARRAY(SELECT id FROM zones WHERE ST_Covers(area, p.position::geometry)), true)) AS siren

@@ -32,7 +32,8 @@ export const ROUTE_COLUMNS =
 /**
  * Stored as the `rules` of a route with tags. Without it, `tag_filter` is left over from before an edit in release 0.2.0.
  *
- * Remove in 0.9.0, once 0.8.0 clears such filters and applies all others: the releases before it need this marker.
+ * Remove in 0.9.0 from the writer, which can keep `tags` and `rules` in `definition` and leave `tag_filter` null: the
+ * notifiers of 0.7.0 and 0.6.0 load only the device tags that `tag_filter` names, and apply it only with this marker.
  */
 const TAG_FILTER_PLACEHOLDER = '(device tags need a newer release)';
 const tagFilterSchema = notificationRouteSchema.pick({ tags: true, rules: true }).strip();

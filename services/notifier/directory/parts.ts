@@ -39,9 +39,8 @@ export const DIRECTORY_QUERIES: Readonly<Record<keyof DirectoryRows, string>> = 
     FROM accounts a WHERE NOT a.disabled ORDER BY a.id`,
   stoppedMails: 'SELECT route_id AS route, account_id AS account FROM stopped_mails ORDER BY 1, 2',
   deviceTags: `
-    SELECT id AS device, tags FROM devices
-    WHERE EXISTS (SELECT FROM routes WHERE tag_filter IS NOT NULL)
-      AND tags && ARRAY(SELECT jsonb_array_elements_text(tag_filter->'tags') FROM routes) ORDER BY id`,
+    WITH routed AS (SELECT jsonb_array_elements_text(coalesce(definition->'tags', tag_filter->'tags')) FROM routes)
+    SELECT id AS device, tags FROM devices WHERE EXISTS (TABLE routed) AND tags && ARRAY(TABLE routed) ORDER BY id`,
   deviceGateways: 'SELECT device_id AS device, gateway_id AS gateway FROM gateway_devices ORDER BY 1',
   causes: `
     SELECT id AS alert, json_build_object('text', cause, 'by', cause_by, 'at', cause_at) AS cause

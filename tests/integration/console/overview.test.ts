@@ -280,6 +280,8 @@ test("a town's checklist takes over, and ticks only what would warn the town", a
   const routes = (await get('/v1/routes'))['items'] as { name: string }[];
   assert.match(JSON.stringify(routes.find(({ name }) => name === 'Siren')), /"min_intensity":4,"zones":\["south"]/);
   await change(`UPDATE channels SET failing_since = now() WHERE name = 'Siren'`, { siren: 'failing' });
+  await change(`UPDATE routes SET definition = definition || '{"tags": ["fridge"]}'`, { siren: 'todo' });
+  await change(`UPDATE routes SET definition = definition - 'tags'`, { siren: 'failing' });
   await change(`UPDATE routes SET definition = definition || '{"zones": ["north"]}'`, { siren: 'todo' });
 
   await press(page, 'Switch detection on');

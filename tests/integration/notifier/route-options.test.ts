@@ -7,6 +7,8 @@ import {
   previewAcknowledgeLink,
 } from '../../../control/notifications/routes/acknowledge-by-link.ts';
 import { createOptOutToken, setRouteEmailsEnabled } from '../../../control/notifications/routes/email-opt-out.ts';
+import { loadRoutes } from '../../../control/notifications/routes/stored-route.ts';
+import { DIRECTORY_QUERIES } from '../../../services/notifier/directory/parts.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { eventually } from '../../support/eventually.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
@@ -37,6 +39,28 @@ test('a route with tags notifies only of their devices, also in a notifier that 
   for (const subject of ['oven', 'f1']) await platform.append('cleared', { ...alert, subject });
   await eventually(() => assert.equal(server.mails.length, 2));
   assert.equal(subjects()[1], 'Resolved: Too warm: Fridge 1');
+});
+
+test("tags in a route's definition select devices, also after an edit has moved them to `tag_filter`", async () => {
+  await using platform = await openNotifying();
+  const { database } = platform.stores;
+  await database.query(`INSERT INTO devices (id, registry_version, name, tags)
+    VALUES ('f1', 1, 'Fridge 1', '{fridge}'), ('oven', 1, 'Oven', '{kitchen}')`);
+  await platform.addChannel({ kind: 'webhook', name: 'Hook', url: 'https://hook.example.org' });
+  await platform.addRoute({ id: 'fridges', channels: ['hook'] });
+  const readSelection = async () => {
+    const [{ route } = assert.fail()] = await loadRoutes(database);
+    const { rows } = await database.query<{ device: string }>(DIRECTORY_QUERIES.deviceTags);
+    return [route.tags, route.rules, rows.map(({ device }) => device)];
+  };
+  await database.query('UPDATE routes SET definition = definition || $1', [{ tags: ['fridge'], rules: ['warm'] }]);
+  assert.deepEqual(await readSelection(), [['fridge'], ['warm'], ['f1']]);
+
+  // Release 0.7.0 stores an edit in the same way.
+  await platform.changeRoute('fridges', { tags: ['kitchen'] });
+  assert.deepEqual(await readSelection(), [['kitchen'], ['warm'], ['oven']]);
+  const { rows } = await database.query(`SELECT definition ? 'tags' AS has_tags, tag_filter FROM routes`);
+  assert.deepEqual(rows, [{ has_tags: false, tag_filter: { tags: ['kitchen'], rules: ['warm'] } }]);
 });
 
 test('a personal acknowledge link is not sent through a channel that needs review', async () => {
