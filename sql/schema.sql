@@ -2053,6 +2053,7 @@ CREATE TABLE public.track_record_settings (
     read_at timestamp with time zone,
     month_read_at timestamp with time zone,
     problem text,
+    left_out jsonb,
     CONSTRAINT track_record_settings_singleton_check CHECK (singleton)
 );
 

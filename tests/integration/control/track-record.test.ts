@@ -12,6 +12,7 @@ import { findStoredEarthquake, PublicHistoryCache } from '../../../control/notif
 import { DataCentreClients } from '../../../control/seismic/data-centres/data-centre-clients.ts';
 import { readEarthquakeReport } from '../../../control/seismic/report/read-report.ts';
 import { CatalogueReader } from '../../../control/seismic/track-record/catalogue-reader.ts';
+import { LEFT_OUT_AT_SQL, loadLeftOut } from '../../../control/seismic/track-record/left-out-row.ts';
 import { readTrackRecord } from '../../../control/seismic/track-record/read-track-record.ts';
 import { changeTrackRecordSettings } from '../../../control/seismic/track-record/settings.ts';
 import { storeCounts } from '../../../control/seismic/track-record/store-counts.ts';
@@ -21,6 +22,7 @@ import { describeFinding } from '../../../core/health/describe-finding.ts';
 import { pWaveArrivalMs } from '../../../core/track-record/match-alerts.ts';
 import { comparePlace, originOfOfficial } from '../../../core/track-record/place-result.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
+import { readMigration, splitMigration } from '../../../platform/postgres/migration-files.ts';
 import { closePostgresPool, openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
 import { claimTrackRecordUpdate } from '../../../platform/postgres/track-record-store.ts';
 import { writeOfficialListings } from '../../../platform/redis/official-listings.ts';
@@ -97,6 +99,11 @@ const readRecord = () => readTrackRecord(platform.stores.database, 365);
 const readPage = async () => publicStatusPageSchema.parse(await (await fetch(`${origin}/v1/public`)).json());
 const change = async (settings: Parameters<typeof changeTrackRecordSettings>[2]) =>
   valueOf(await changeTrackRecordSettings(platform.stores, ADMIN, settings));
+
+async function rollBackAndUpgrade(migration: string): Promise<void> {
+  const { up, down = '' } = splitMigration(await readMigration(migration));
+  await platform.stores.database.query(down + up);
+}
 
 async function collectNotices(isSent = true): Promise<string[]> {
   const notices: string[] = [];
@@ -279,6 +286,27 @@ test('an alert near an unusable entry is not false, and the record and health sa
   serveRows(rowOf(quake, { type: 'quarry blast' }));
   assert.deepEqual(await update(1.1 * DAY_MS), ['false-alert']);
   assert.deepEqual([(await readRecord()).problem, await readCatalogueFindings()], [null, []]);
+});
+
+test('what was left out is read from the settings, unless an earlier release has stored it in its row', async () => {
+  const { database } = platform.stores;
+  const deleteRow = () => database.query(`DELETE FROM track_record WHERE at = ${LEFT_OUT_AT_SQL}`);
+  serveRows(rowOf(quake, { time: 'noon' }));
+  await update(1.1 * DAY_MS);
+  const { entries, readMs } = await loadLeftOut(database);
+  const assertLeftOut = async (expected: typeof entries) => {
+    const leftOut = await loadLeftOut(database);
+    assert.deepEqual([leftOut.entries, leftOut.readMs], [expected, readMs]);
+    assert.equal((await readCatalogueFindings()).length, expected.length);
+  };
+  assert.equal(entries.length, 1);
+  await database.query(`UPDATE track_record SET entry = entry || '{"entries": []}' WHERE at = ${LEFT_OUT_AT_SQL}`);
+  await assertLeftOut([]);
+  // As release 0.9.0 stores it.
+  await deleteRow();
+  await assertLeftOut(entries);
+  await rollBackAndUpgrade('0093_left_out_entries');
+  await assertLeftOut(entries);
 });
 
 test('an earthquake is not withdrawn by an entry that has become unusable, or by a reply that is cut off', async () => {
