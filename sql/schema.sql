@@ -1322,6 +1322,14 @@ CREATE TABLE public.devices (
 );
 
 --
+-- Name: doubted_alerts; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.doubted_alerts (
+    alert_id uuid NOT NULL
+);
+
+--
 -- Name: drill_people; Type: TABLE; Schema: public; Owner: -
 --
 

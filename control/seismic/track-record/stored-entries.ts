@@ -1,9 +1,8 @@
 /**
- * Entries of release 0.5.0 lack a mark, and may have a wrong match. They are corrected whenever they are read, until the
- * next update stores the correction.
+ * Entries of release 0.5.0 may have a wrong match, and the upgrade lists their alerts in `doubted_alerts`. They are corrected
+ * whenever they are read, until the next update stores the correction. An earlier release that does so only marks them.
  *
- * Remove in 0.9.0, once 0.8.0 corrects them during the upgrade and keeps the marks outside the JSON: the releases before
- * it check every entry again that lacks its mark.
+ * Remove in 0.9.0 every write of `MARK`, but keep reading it: 0.7.0 and 0.6.0 check every entry again that lacks it.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Pool } from 'pg';
@@ -20,8 +19,9 @@ export const MARKED_ENTRY_SQL = `entry || '{"${MARK}": true}'`;
 /** Marks a false alert that has had its last check against the catalogue. */
 const RECHECK_MARK = 'catalogue_rechecked';
 const ENTRY_SQL = `entry - '${MARK}' - '${RECHECK_MARK}'`;
-const IS_DOUBTED_SQL = `alert_id IS NOT NULL AND NOT entry ? '${MARK}'
+const IS_UNMARKED_SQL = `alert_id IS NOT NULL AND NOT entry ? '${MARK}'
   AND entry->>'outcome' IN ('hit', 'duplicate', 'miss', 'false-alert')`;
+const IS_DOUBTED_SQL = `${IS_UNMARKED_SQL} AND alert_id IN (TABLE doubted_alerts)`;
 /** An earthquake's waves have passed every station by then. */
 const AROUND_SQL = `interval '2 hours'`;
 
@@ -57,6 +57,7 @@ export async function storeCorrections(session: Database): Promise<void> {
   const { rows } = await session.query<{ id: string }>(
     `SELECT alert_id AS id FROM track_record WHERE ${IS_DOUBTED_SQL}`,
   );
+  await session.query('DELETE FROM doubted_alerts');
   if (rows.length === 0) return;
   const { removed, added } = await findCorrection(
     session,
@@ -73,7 +74,7 @@ export async function storeCorrections(session: Database): Promise<void> {
      FROM jsonb_array_elements($1) entry`,
     [JSON.stringify(added)],
   );
-  await session.query(`UPDATE track_record SET entry = ${MARKED_ENTRY_SQL} WHERE ${IS_DOUBTED_SQL}`);
+  await session.query(`UPDATE track_record SET entry = ${MARKED_ENTRY_SQL} WHERE ${IS_UNMARKED_SQL}`);
 }
 
 /** Newest first. */

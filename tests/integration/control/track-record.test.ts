@@ -408,6 +408,7 @@ test('matches that were stored by time alone are corrected, at any age and witho
     { stored: [{ ...right, alert: deleted }], expected: ['hit a 3.2'] },
     { stored: [{ ...wrong, alert: deleted }], expected: ['unconfirmed'] },
   ];
+  const { up: upgrade } = splitMigration(await readMigration('0094_doubted_alerts'));
   await change({ catalogue: null });
   for (const { stored, expected } of cases) {
     await database.query('DELETE FROM track_record');
@@ -417,6 +418,7 @@ test('matches that were stored by time alone are corrected, at any age and witho
         entry.alert?.id,
         entry,
       ]);
+    await database.query(`DROP TABLE doubted_alerts; ${upgrade}`);
     assert.deepEqual(await readLines(), expected);
     assert.notEqual((await findStoredEarthquake(database, 'on', alertId))?.official?.id, 'japan');
     assert.notEqual((await readEarthquakeReport(platform.stores, alertId))?.official?.id, 'japan');
@@ -426,6 +428,32 @@ test('matches that were stored by time alone are corrected, at any age and witho
   }
   // The town had been measured at the time of the wrong earthquake's S wave.
   assert.equal((await findStoredEarthquake(database, 'on', alertId))?.measured, undefined);
+});
+
+test('an entry without a mark is doubted only if the upgrade found it, and no earlier release has checked it', async () => {
+  const { database } = platform.stores;
+  const [last = assert.fail()] = (await readRecord()).entries;
+  const origin = { time: last.at, lat: 38, lon: 142, depth_m: 10_000 };
+  const official = { ...origin, id: 'japan', source: 'SSN', magnitude: 7.6, region: 'Honshu', felt_km: 900 };
+  // A check would take this match away.
+  const entry = { ...last, outcome: 'hit', official };
+  const store = (json: object) => database.query('UPDATE track_record SET entry = $1', [json]);
+  const trusted = ['hit japan 7.6'];
+
+  // As release 0.9.0 stores it.
+  await store(entry);
+  assert.deepEqual([await readLines(), await update(100 * DAY_MS)], [trusted, trusted]);
+  await rollBackAndUpgrade('0094_doubted_alerts');
+  assert.deepEqual(await readLines(), trusted);
+
+  await store(entry);
+  await database.query('INSERT INTO doubted_alerts VALUES ($1)', [entry.alert?.id]);
+  await rollBackAndUpgrade('0094_doubted_alerts');
+  assert.deepEqual(await readLines(), ['unconfirmed']);
+  // As release 0.7.0 stores it after its check.
+  await store({ ...entry, shaking_checked: true });
+  assert.deepEqual([await readLines(), await update(100 * DAY_MS)], [trusted, trusted]);
+  assert.equal((await database.query('TABLE doubted_alerts')).rowCount, 0);
 });
 
 test('"I heard it" is counted while PostgreSQL is down, and is stored afterwards', async (t) => {
