@@ -158,6 +158,7 @@ test('0.6.0: its data opens, and a rollback to it loses and duplicates nothing',
   await using formula = new FormulaAlert(admin, platform);
   await formula.raise();
   await using fleet = await startLoad(platform);
+  await subscriber.receives(20);
 
   await upgradeStopped(platform, CONTROL_PLANE);
   await subscriber.receives(20);
