@@ -26,6 +26,7 @@ import { LiveFleet } from '../support/live-fleet.ts';
 import { startPlatform, type TestPlatform } from '../support/platform.ts';
 import { startPrometheus } from '../support/prometheus.ts';
 import { findSecret, plantSecret } from '../support/secrets.ts';
+import { seededBytes } from '../support/seeded.ts';
 import { startFleet } from '../support/simulated-fleet.ts';
 import { DATA_PLANE_SERVICES } from '../../testbed/stack/data-plane.ts';
 
@@ -200,7 +201,7 @@ test('every query of every panel has an answer from a platform under load, and e
   }
 });
 
-const signature = randomBytes(64);
+const signature = seededBytes(64);
 
 for (const [what, line] of [
   ['an API key', `{"msg":"${createApiKey(randomBytes).text}"}`],
@@ -218,7 +219,7 @@ test('no log has a key, a token, a payload, a signature or a password, whatever 
   const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const jwt = await new SignJWT({ sub: 'app' }).setProtectedHeader({ alg: 'ES256', kid: 'k' }).sign(privateKey);
   const enrolment = createEnrolmentToken(randomBytes);
-  const planted = `planted-${randomBytes(8).toString('hex')}`;
+  const planted = `planted-${seededBytes(8).toString('hex')}`;
   assert.equal(findSecret(jwt), 'a JWT or JWS');
   for (const secret of [jwt, enrolment, planted, new URL(platform.stores.redisUrl).password]) plantSecret(secret);
   await using fleet = await LiveFleet.open(platform);

@@ -258,8 +258,10 @@ test('blind spots are where the devices that are online cannot agree', async () 
 test('one tap makes a phone a device', async () => {
   await browser.go(ana, '/devices#add');
   // What the sensor of a phone tells the ana.
-  await ana.evaluate(`setInterval(() => {
-    const accelerationIncludingGravity = { x: Math.random() / 100, y: 0, z: 9.81 };
+  await ana.evaluate(`let motions = 0;
+  setInterval(() => {
+    motions += 1;
+    const accelerationIncludingGravity = { x: Math.abs(Math.sin(motions)) / 100, y: 0, z: 9.81 };
     dispatchEvent(new DeviceMotionEvent('devicemotion', { accelerationIncludingGravity }));
   }, 16)`);
   await click(ana, 'This phone');

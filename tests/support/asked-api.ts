@@ -1,8 +1,8 @@
-import { randomBytes } from 'node:crypto';
 import { z } from 'zod';
 import type { Role } from '../../control/actor.ts';
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { openApi as startApi, type RunningApi } from './running-api.ts';
+import { seededBytes } from './seeded.ts';
 import { SHARD_COUNT, type WorkerStores } from './worker-stores.ts';
 
 export interface Rights {
@@ -58,7 +58,7 @@ export class AskedApi implements AsyncDisposable {
   }
 
   async grant({ role, zones }: Rights): Promise<string> {
-    const handle = `h${randomBytes(6).toString('hex')}`;
+    const handle = `h${seededBytes(6).toString('hex')}`;
     return await this.running.signInAs({ handle, role, zones: zones === null ? null : [...zones] });
   }
 

@@ -1,4 +1,5 @@
 import { WebSocket } from 'ws';
+import { seededRandom } from './seeded.ts';
 
 /** Sockets whose connections a test can break at any moment, as a network does. */
 export class BreakableSockets {
@@ -22,6 +23,6 @@ export class BreakableSockets {
 
   /** Breaks each with this probability. */
   break(probability: number): void {
-    for (const socket of [...this.#open]) if (Math.random() < probability) socket.terminate();
+    for (const socket of [...this.#open]) if (seededRandom() < probability) socket.terminate();
   }
 }

@@ -21,6 +21,7 @@ import { toRegistrations } from '../../testbed/load/register-fleet.ts';
 import { sum } from '../../testbed/report/statistics.ts';
 import { eventually } from './eventually.ts';
 import type { TestPlatform } from './platform.ts';
+import { seededRandom } from './seeded.ts';
 import { openExpected, type ExpectedReadings } from './stored-as-expected.ts';
 
 const SEED = 1;
@@ -135,7 +136,7 @@ export class LiveFleet implements AsyncDisposable {
       assert.ok(nonces !== undefined && transport !== undefined);
       const clock = new DeviceClock(() => Date.now() + aheadMs);
       const signer = createSigner('http-signature', device);
-      const parts = { signer, nonces, clock, transport, observer: account, random: Math.random };
+      const parts = { signer, nonces, clock, transport, observer: account, random: seededRandom };
       return new SimulatedDevice(device.id, clock, new Outbox(parts, this.#abandon.signal));
     });
     const stop = new AbortController();

@@ -1,9 +1,9 @@
-import { randomUUID } from 'node:crypto';
 import type { SecurityEvent } from '../../contracts/redis/security-event.ts';
+import { seededUuid } from './seeded.ts';
 
 export function securityEvent(overrides: Partial<SecurityEvent> = {}): SecurityEvent {
   return {
-    id: randomUUID(),
+    id: seededUuid(),
     at_ms: 1_795_250_000_123,
     kind: 'bad-signature',
     device: 'dev-1',

@@ -1,6 +1,5 @@
 /** Alerts on series of every kind, to compare what the worker saves in groups with what each alert reads alone. */
 import assert from 'node:assert/strict';
-import { randomUUID } from 'node:crypto';
 import type { Pool } from 'pg';
 import { transitionSchema } from '../../contracts/alerts/alert-transition.ts';
 import { AlertStore, type StoredTransition } from '../../control/alerting/alerts/alert-store.ts';
@@ -23,6 +22,7 @@ import { Registry } from '../../testbed/registry/registry.ts';
 import { thresholdRule } from '../../testbed/registry/threshold-rule.ts';
 import { packOf } from './admitted-packs.ts';
 import { createReadingsStore } from './persisting.ts';
+import { seededUuid } from './seeded.ts';
 
 interface Sensor {
   readonly periodUs: number;
@@ -86,7 +86,7 @@ function createTransitions(device: SensorName, readings: readonly Reading[], see
     const raised = highs[Math.floor(uniformAt(seed, index) * highs.length)];
     assert.ok(raised && 'limit' in rule);
     const cleared = index === 0 ? undefined : readings.find((each) => each.timeUs > raised.timeUs && isLow(each));
-    const id = randomUUID();
+    const id = seededUuid();
     return (cleared === undefined ? [raised] : [raised, cleared]).map(({ timeUs, value }, place) => ({
       cursor: `${id}:${place}`,
       transition: transitionSchema.parse({

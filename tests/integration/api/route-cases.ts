@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
-import { randomUUID } from 'node:crypto';
 import type { Role } from '../../../control/actor.ts';
+
+const UNKNOWN_ID = 'ffffffff-ffff-4fff-8fff-ffffffffffff';
 
 interface AskedFor {
   readonly path: string;
@@ -97,7 +98,7 @@ const IN_NORTH = { ...SHAKING, scope: { metrics: ['x'], zones: ['north'] } };
 const ofNoJob = (suffix: string): RouteCases => ({
   needs: 'viewer',
   right: {
-    path: `/v1/jobs/${randomUUID()}${suffix}`,
+    path: `/v1/jobs/${UNKNOWN_ID}${suffix}`,
     status: 404,
     check: ({ code }: { code: string }) => assert.equal(code, 'not-found'),
   },

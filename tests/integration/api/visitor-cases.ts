@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
-import { randomUUID } from 'node:crypto';
 import type { RouteCases } from './route-cases.ts';
+
+const UNKNOWN_ID = 'ffffffff-ffff-4fff-8fff-ffffffffffff';
 
 /** What they are about is in request-log.test.ts and visitors.test.ts. */
 export const VISITOR_CASES: Readonly<Record<string, RouteCases>> = {
@@ -74,7 +75,7 @@ export const VISITOR_CASES: Readonly<Record<string, RouteCases>> = {
     needs: 'admin',
     isGlobal: true,
     right: {
-      path: `/v1/blocks/${randomUUID()}`,
+      path: `/v1/blocks/${UNKNOWN_ID}`,
       status: 404,
       check: ({ code }: { code: string }) => assert.equal(code, 'not-found'),
     },

@@ -1,4 +1,3 @@
-import { randomUUID } from 'node:crypto';
 import { ruleSchema } from '../../../core/detection/rules/rule.ts';
 import type { Position } from '../../../core/geo/position.ts';
 import { numberReading } from '../../../testbed/readings/packs.ts';
@@ -6,6 +5,7 @@ import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
 import { ObservedRegion, PLACES } from '../../support/observed-region.ts';
 import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
 import { startRegistryWorker } from '../../support/registry-worker.ts';
+import { seededUuid } from '../../support/seeded.ts';
 import { Registry } from '../../../testbed/registry/registry.ts';
 import { shakingOfMagnitude } from '../../../testbed/alerts/shaking.ts';
 import type { Platform } from './platform.ts';
@@ -136,7 +136,7 @@ export async function raiseQuake(
   const raised = await notifying.tell('raised', {
     rule: 'quake',
     rule_kind: 'quorum',
-    subject: randomUUID(),
+    subject: seededUuid(),
     headline: 'Earthquake',
     severity: 'Extreme',
     at_us: atUs,

@@ -13,6 +13,7 @@ import { projectQuorums } from '../../support/earthquakes.ts';
 import { eventually } from '../../support/eventually.ts';
 import { startRedis } from '../../support/redis.ts';
 import { startBroadcasterHere } from '../../support/running-broadcaster.ts';
+import { seededRandom } from '../../support/seeded.ts';
 
 let folder: string;
 let keys: TokenSigningKeys;
@@ -118,7 +119,7 @@ for (const failure of ['slow', 'failing'] as const) {
 
 test('a function whose every token is rejected still gets earthquakes, and the rest once one is accepted', async () => {
   await using app = await openApp(sign);
-  app.token = () => Promise.resolve(`invalid-${Math.random()}`);
+  app.token = () => Promise.resolve(`invalid-${seededRandom()}`);
   await app.interrupt(() => app.log.append('raised', flood('missed')));
   await app.log.append('raised', quorumOf('earthquake', '1-0'));
   await app.shows(['earthquake'], false);

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { createHash, randomBytes } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
@@ -151,6 +151,7 @@ import { FENCE, TOKEN } from '../../support/held.ts';
 import { keepRequests } from '../../support/kept-requests.ts';
 import { deviceRegistration, newDeviceKey } from '../../../testbed/registry/registrations.ts';
 import { startRegistryWorker } from '../../support/registry-worker.ts';
+import { seededBytes } from '../../support/seeded.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 import { unheardObservers } from '../../support/worker-observers.ts';
 
@@ -267,7 +268,7 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
     const request = parseRegistryRequest(
       JSON.stringify({
         kind: 'key',
-        id: randomBytes(16).toString('base64url'),
+        id: seededBytes(16).toString('base64url'),
         received_ms: Date.now(),
         device: 'dev-1',
         signed_by: 'b',

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { randomUUID } from 'node:crypto';
 import { after, before, test } from 'node:test';
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import { timelineQuerySchema } from '../../../contracts/api/alert-timeline.ts';
@@ -22,6 +21,7 @@ import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
 import { Registry } from '../../../testbed/registry/registry.ts';
 import { runTelltale } from '../../support/command-line.ts';
 import { FENCE } from '../../support/held.ts';
+import { seededUuid } from '../../support/seeded.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 
 const START_MS = Date.now() - 100 * HOUR_MS;
@@ -39,7 +39,7 @@ type Changes = Partial<Omit<Transition, 'evidence'>> & { readonly isByMaintenanc
 
 /** A new device, whose transitions pass the alert log and are then stored. */
 async function openDevice() {
-  const device = `cellar-${randomUUID()}`;
+  const device = `cellar-${seededUuid()}`;
   await new Registry(stores.database).registerDevices([deviceRegistration(device)]);
   const log = new AlertLog(stores.redis);
   const store = async (transition: Transition | undefined): Promise<Transition> => {
@@ -212,7 +212,7 @@ test('an alert of an earlier release is an incident of its own, and its reason i
   ] as const;
   for (const [hour, [changes, evidence]] of endings.entries()) {
     const { transition } = transitionRequest('raised', 0, { subject: device, at_us: usOf(hour) });
-    const raise = { ...transition, alert_id: randomUUID(), version: 1, decided_us: usOf(hour) };
+    const raise = { ...transition, alert_id: seededUuid(), version: 1, decided_us: usOf(hour) };
     const end: Transition = {
       ...raise,
       version: 2,
@@ -221,7 +221,7 @@ test('an alert of an earlier release is an incident of its own, and its reason i
       evidence: { ...raise.evidence, ...evidence },
     };
     await new AlertStore(stores.database).store(
-      [raise, end].map((each) => ({ cursor: randomUUID(), transition: each })),
+      [raise, end].map((each) => ({ cursor: seededUuid(), transition: each })),
     );
   }
   const { items } = await list({ group: 'incident' });

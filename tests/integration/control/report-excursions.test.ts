@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { randomUUID } from 'node:crypto';
 import { after, before, test } from 'node:test';
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import { AlertStore } from '../../../control/alerting/alerts/alert-store.ts';
@@ -15,6 +14,7 @@ import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
 import { Registry } from '../../../testbed/registry/registry.ts';
 import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
 import { ObservedRegion } from '../../support/observed-region.ts';
+import { seededUuid } from '../../support/seeded.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 
 const START_MS = (Math.floor(Date.now() / HOUR_MS) - 100) * HOUR_MS;
@@ -52,7 +52,7 @@ type Step = readonly [
 
 /** A device with readings by hour, and the transitions of its alerts, each with the reading that held at its time. */
 async function record(values: Readonly<Record<number, number>>, ...steps: readonly Step[]) {
-  const device = `fridge-${randomUUID()}`;
+  const device = `fridge-${seededUuid()}`;
   await new Registry(stores.database).registerDevices([deviceRegistration(device)]);
   const readings = Object.entries(values)
     .map(([hour, value]) => ({ device, metric: 'temperature', time_us: msOf(Number(hour)) * 1000, value }))
@@ -68,7 +68,7 @@ async function record(values: Readonly<Record<number, number>>, ...steps: readon
     const transition: Transition = {
       ...transitionRequest(kind, 0, { rule: `max-${limit}`, subject: device, status: 'Actual', at_us: atUs })
         .transition,
-      alert_id: last?.alert_id ?? randomUUID(),
+      alert_id: last?.alert_id ?? seededUuid(),
       version: (last?.version ?? 0) + 1,
       decided_us: atUs,
       evidence: {
@@ -80,7 +80,7 @@ async function record(values: Readonly<Record<number, number>>, ...steps: readon
       ...more,
     };
     latest.set(limit, transition);
-    await new AlertStore(stores.database).store([{ cursor: randomUUID(), transition }]);
+    await new AlertStore(stores.database).store([{ cursor: seededUuid(), transition }]);
   }
   const list = async (from = 0, to = 100) =>
     valueOf(await listExcursions(stores.database, ADMIN, device, { fromMs: msOf(from), toMs: msOf(to) }));

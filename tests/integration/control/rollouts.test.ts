@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { generateKeyPairSync, hash, randomBytes } from 'node:crypto';
+import { generateKeyPairSync, hash } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -34,6 +34,7 @@ import { eventually } from '../../support/eventually.ts';
 import { FENCE } from '../../support/held.ts';
 import { ObservedRegion, PLACES } from '../../support/observed-region.ts';
 import { createPersistGroups } from '../../support/persisting.ts';
+import { seededBytes } from '../../support/seeded.ts';
 import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
 import { Registry } from '../../../testbed/registry/registry.ts';
 import { openWorkerStores, SHARD_COUNT, type WorkerStores } from '../../support/worker-stores.ts';
@@ -135,7 +136,7 @@ test('settings reach one device, then batches; a failed value is taken back, and
 test('a rollout names the cancelled one that it waits for, and explains a missing firmware key', async () => {
   await using town = await openTown(3);
   const { stores, telltale, json, report, send, step } = town;
-  const image = randomBytes(100);
+  const image = seededBytes(100);
   const manifest = { board: 'esp32c3', version: '2.0.0', size: image.length, sha256: hash('sha256', image) };
   valueOf(await uploadFirmwareImage(stores, ADMIN, { ...manifest, signature: 'A'.repeat(86) }, image));
   for (const id of town.ids) await report(id);
@@ -185,7 +186,7 @@ test('firmware is signed offline, withdrawn during an earthquake, and survives t
   await using town = await openTown(4);
   await using folder = await createScratchFolder();
   const { stores, telltale, json, configOf, report, send, step } = town;
-  const [key, file, image] = [join(folder.path, 'key.pem'), join(folder.path, 'node.bin'), randomBytes(600_000)];
+  const [key, file, image] = [join(folder.path, 'key.pem'), join(folder.path, 'node.bin'), seededBytes(600_000)];
   const publicKey = (await runTelltale(['firmware', 'keygen', key], {})).stdout.trim();
   assert.match((await runTelltale(['firmware', 'keygen', key], {})).stderr, /already exists/);
   await writeFile(file, image);
@@ -295,7 +296,7 @@ test('a backup brings back the configuration key, the images and a rollout, whic
   await using town = await openTown(4);
   await using folder = await createScratchFolder();
   const { stores, telltale, json, report, step } = town;
-  const image = randomBytes(300_000);
+  const image = seededBytes(300_000);
   const manifest = { board: 'esp32c3', version: '2.0.0', size: image.length, sha256: hash('sha256', image) };
   valueOf(await uploadFirmwareImage(stores, ADMIN, { ...manifest, signature: 'A'.repeat(86) }, image));
   for (const id of town.ids) await report(id);

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { createHash, randomBytes, randomUUID } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 import { limitInputSchema } from '../../../contracts/api/limits.ts';
 import { newEnrolmentTokenSchema } from '../../../contracts/operations/enrolment.ts';
@@ -23,6 +23,7 @@ import type { DeviceId, DeviceKeyId } from '../../../core/identity/ids.ts';
 import { loadRegistryRows, loadRegistryVersions } from '../../../services/worker/project/registry-source.ts';
 import { actorWith, ADMIN, refusalOf, resultOf, valueOf } from '../../../testbed/registry/control.ts';
 import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
+import { seededBytes, seededUuid } from '../../support/seeded.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 
 const OF_DEPOT = actorWith({ role: 'operator', zones: ['depot'] });
@@ -115,16 +116,16 @@ test("an operator moves no device into or out of another's site, and claims none
     resultOf(
       await registerDevices(stores, ADMIN, [{ ...deviceRegistration(device, { site }), keys: [], apiKeys: [] }]),
     );
-    const random = () => randomBytes(32).toString('base64url');
+    const random = () => seededBytes(32).toString('base64url');
     const outcome = await executeRegistryRequest(stores, {
       kind: 'enrolment',
-      id: randomUUID(),
+      id: seededUuid(),
       device: device as DeviceId,
       token: createHash('sha256').update(token).digest('base64url'),
       received_ms: Date.now(),
-      key: { id: 'k1' as DeviceKeyId, public_key: randomBytes(65).toString('base64url'), thumbprint: random() },
+      key: { id: 'k1' as DeviceKeyId, public_key: seededBytes(65).toString('base64url'), thumbprint: random() },
       api_key: {
-        id: randomBytes(6).toString('hex'),
+        id: seededBytes(6).toString('hex'),
         hash: random(),
         broker_hash: `$7$101$${'A'.repeat(16)}$${'A'.repeat(86)}==`,
       },

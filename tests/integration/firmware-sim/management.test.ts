@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { generateKeyPairSync, hash, randomBytes } from 'node:crypto';
+import { generateKeyPairSync, hash } from 'node:crypto';
 import { after, before, describe, test } from 'node:test';
 import {
   formatConfig,
@@ -18,6 +18,7 @@ import * as management from '../../../platform/redis/device-management.ts';
 import { toRegistrations } from '../../../testbed/load/register-fleet.ts';
 import { eventually } from '../../support/eventually.ts';
 import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-platform.ts';
+import { seededBytes } from '../../support/seeded.ts';
 
 const createKey = () => generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey;
 const [configKey, firmwareKey] = [createKey(), createKey()];
@@ -78,7 +79,7 @@ const failed = (reason: string) => ({ firmware: '1.0.0', update: { version: '1.1
 
 describe('a managed simulated device', { concurrency: true }, () => {
   test('updates itself', async () => {
-    await using device = await startDevice('good', await offer(randomBytes(40_000)));
+    await using device = await startDevice('good', await offer(seededBytes(40_000)));
     await device.reports({ firmware: '1.1.0', reset_cause: 'update', config: 5 });
   });
 
@@ -88,8 +89,8 @@ describe('a managed simulated device', { concurrency: true }, () => {
   });
 
   test('refuses a tampered, a truncated and a forged image', async () => {
-    const [whole, { firmware }] = [randomBytes(100), await offer(randomBytes(100))];
-    await using tampered = await startDevice('tampered', await offer(randomBytes(100), randomBytes(100)));
+    const [whole, { firmware }] = [seededBytes(100), await offer(seededBytes(100))];
+    await using tampered = await startDevice('tampered', await offer(seededBytes(100), seededBytes(100)));
     await using truncated = await startDevice('truncated', await offer(whole, whole.subarray(0, 50)));
     const signature = signText(configKey, formatManifest(firmware));
     await using forged = await startDevice('forged', { firmware: { ...firmware, signature } });

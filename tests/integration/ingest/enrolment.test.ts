@@ -21,6 +21,7 @@ import { readDevice } from '../../support/projecting.ts';
 import { readEverything } from '../../support/read-everything.ts';
 import { send } from '../../../testbed/protocol/raw-http.ts';
 import { startRegistryWorker } from '../../support/registry-worker.ts';
+import { seededBytes } from '../../support/seeded.ts';
 import { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 
 let platform: IngestPlatform;
@@ -266,7 +267,7 @@ test('the state of a request is told to whoever knows its id, and to nobody else
   for (const target of [
     answer.location.slice(0, -1),
     `${answer.location}A`,
-    `/v1/enrolments/${randomBytes(16).toString('base64url')}`,
+    `/v1/enrolments/${seededBytes(16).toString('base64url')}`,
     answer.location.replace('enrolments', 'keys'),
   ]) {
     assertProblem(await send(port, getRequest(target)), 404, 'not-found');

@@ -11,6 +11,7 @@ import { assertAccepted, assertProblem } from '../../support/problem-assertions.
 import { send, type RawRequest, type RawResponse } from '../../../testbed/protocol/raw-http.ts';
 import { readSample, startIngestHere } from '../../support/running-ingest.ts';
 import type { ServiceSettings } from '../../support/process.ts';
+import { seededBytes } from '../../support/seeded.ts';
 import type { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 
 const LIMIT = 8;
@@ -103,7 +104,7 @@ test('who repeats one wrong API key where others are admitted is blocked alone, 
 
 /** An API key with the id of another: well formed, with a checksum that is right. */
 function otherSecretOf(id: string): string {
-  const bytes = (length: number): Uint8Array => randomBytes(length);
+  const bytes = (length: number): Uint8Array => seededBytes(length);
   const idBytes = Uint8Array.from(id, (letter) => BASE62.indexOf(letter));
   let calls = 0;
   return createApiKey((length) => {

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { randomBytes } from 'node:crypto';
 import { after, before, test } from 'node:test';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import * as management from '../../../platform/redis/device-management.ts';
@@ -8,6 +7,7 @@ import { eventually } from '../../support/eventually.ts';
 import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-platform.ts';
 import { keyRequest, type KeyRequestParts } from '../../support/key-requests.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';
+import { seededBytes } from '../../support/seeded.ts';
 import { send, type RawRequest } from '../../../testbed/protocol/raw-http.ts';
 import { DeviceKey, type SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 
@@ -76,7 +76,7 @@ test('the configuration key is public once it exists', async () => {
 test('an image is served in pieces to devices, within a quota that readings do not share', async () => {
   const device = await platform.addDevice();
   const apiKey = device.apiKey.text;
-  const image = randomBytes(100_000);
+  const image = seededBytes(100_000);
   await management.publishImage(platform.stores.redis, SHA256, image);
   assert.equal(await platform.stores.redis.ttl(redisKeys.firmwareImage(SHA256)), -1);
   const pieces = [await getPiece(apiKey, 'bytes=0-65535'), await getPiece(apiKey, 'bytes=65536-131071')];

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { randomUUID } from 'node:crypto';
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -19,6 +18,7 @@ import { transitionRequest } from '../../../testbed/alerts/alert-requests.ts';
 import { eventually } from '../../support/eventually.ts';
 import { startRedis } from '../../support/redis.ts';
 import { requireVariable } from '../../support/require-variable.ts';
+import { seededUuid } from '../../support/seeded.ts';
 
 const parent = requireVariable('TELLTALE_TEST_DATA');
 
@@ -95,7 +95,7 @@ test('a master whose replica does not answer publishes no alert, if the worker w
   await eventually(async () => {
     await redis.config('RESETSTAT');
     const { cause, transition } = transitionRequest('raised', 1);
-    const requests = [1, 2, 3].map(() => ({ cause, transition: { ...transition, subject: randomUUID() } }));
+    const requests = [1, 2, 3].map(() => ({ cause, transition: { ...transition, subject: seededUuid() } }));
     await Promise.all(requests.map((request) => log.append(request, { lease: 'operator', token: 0 })));
   });
   assert.match(await redis.info('commandstats'), /cmdstat_wait:calls=1,/, 'concurrent alerts share one wait');

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { createHash, randomBytes } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import {
@@ -19,6 +19,7 @@ import { addPendingDevice } from '../../../control/fleet/devices/add-device.ts';
 import { issueEnrolmentToken } from '../../../control/fleet/enrolment/create-enrolment-token.ts';
 import { actorWith, ADMIN, resultOf } from '../../../testbed/registry/control.ts';
 import { ObservedRegion, PLACES } from '../../support/observed-region.ts';
+import { seededBytes } from '../../support/seeded.ts';
 import { deviceIdSchema } from '../../../contracts/protocol/enrolment.ts';
 
 const base64url = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64url');
@@ -29,7 +30,7 @@ function enrolmentOf(device: string, token: string): RegistryRequest {
   const request = parseRegistryRequest(
     JSON.stringify({
       kind: 'enrolment',
-      id: randomBytes(16).toString('base64url'),
+      id: seededBytes(16).toString('base64url'),
       received_ms: Date.now(),
       device,
       token: createHash('sha256').update(token).digest('base64url'),

@@ -11,6 +11,7 @@ import { createWorkerMetrics } from '../../../services/worker/metrics.ts';
 import { startRedis, type TestRedis } from '../../support/redis.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
+import { seededRandom } from '../../support/seeded.ts';
 
 const log = createLogger('test', 'silent');
 const TAGS: readonly LeaseName[] = [0, 1, 2, 3, 4, 5, 6, 7, 'alerts', 'registry'];
@@ -252,11 +253,11 @@ test('however workers stand still, start and stop, no two have one lease, and it
   };
   const live = async (leases: Leases): Promise<void> => {
     while (!done.signal.aborted) {
-      const fate = Math.random();
+      const fate = seededRandom();
       if (fate < 0.05) await leases.release();
       else if (fate < 0.15) await delay(durationMs * 1.5);
       else await leases.check();
-      await delay(Math.random() * leases.checkIntervalMs);
+      await delay(seededRandom() * leases.checkIntervalMs);
     }
   };
   const watch = async (): Promise<void> => {

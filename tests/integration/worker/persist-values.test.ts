@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { randomUUID } from 'node:crypto';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import type { Reading } from '../../../core/telemetry/reading.ts';
@@ -7,6 +6,7 @@ import { DAY_US } from '../../../core/time/units.ts';
 import { metricName } from '../../../testbed/readings/packs.ts';
 import { appendPack } from '../../support/admitted-packs.ts';
 import { createPersistGroups, createPersisting, persistAll } from '../../support/persisting.ts';
+import { seededUuid } from '../../support/seeded.ts';
 import { countRows, expectedRows, readStoredRows } from '../../support/stored-rows.ts';
 import { openWorkerStores } from '../../support/worker-stores.ts';
 
@@ -58,7 +58,7 @@ test('every value, type, unit and microsecond of a pack is in its row', async ()
   const { loop } = createPersisting(stores);
   await fc.assert(
     fc.asyncProperty(packs, async (generated) => {
-      const device = `urn:dev:test:${randomUUID()}`;
+      const device = `urn:dev:test:${seededUuid()}`;
       const seen = new Set<string>();
       const distinct: Reading[] = [];
       for (const readings of generated) {

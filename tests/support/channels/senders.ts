@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { createECDH, randomUUID } from 'node:crypto';
+import { createECDH } from 'node:crypto';
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import { newChannelSchema } from '../../../contracts/operations/channels.ts';
 import {
@@ -18,6 +18,7 @@ import type { AlertMessageContent } from '../../../services/notifier/messages/al
 import type { AppMessage } from '../../../services/notifier/messages/earthquake/details.ts';
 import { exerciseDisclaimer } from '../../../services/notifier/messages/notice.ts';
 import { MemoryTopicLedger } from './fcm.ts';
+import { seededUuid } from '../seeded.ts';
 
 export const ALERT_ID = 'daf9823d-0319-8a07-99e7-7676e891eaf2';
 
@@ -63,7 +64,7 @@ export function channelOf(input: object): StoredChannel {
   };
   const configuration = fromChannelColumns(toChannelColumns({ ...fields, ...generated } as ChannelConfiguration));
   const health = { disabled: false, needs_review: false, failing_since: null, failure: null };
-  return { id: randomUUID(), name, version: 1, zones: null, ...health, configuration };
+  return { id: seededUuid(), name, version: 1, zones: null, ...health, configuration };
 }
 
 /** A minimal fixture: channel senders read only the rendered texts and a few fields of the alert. */
@@ -107,7 +108,7 @@ export function contentOf(alert: Partial<Alert> = {}, content: Partial<AlertMess
 }
 
 export const messageOf = (fields: Partial<AppMessage> = {}): AppMessage => ({
-  id: randomUUID(),
+  id: seededUuid(),
   purpose: 'alert',
   dueMs: 0,
   language: 'en',

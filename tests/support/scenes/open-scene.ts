@@ -2,6 +2,7 @@ import { copySceneDatabase } from '../../../testbed/scenes/scene-database.ts';
 import { restoreSceneKeys, saveSceneKeys } from '../../../testbed/scenes/scene-redis.ts';
 import { countStart } from '../file-account.ts';
 import { requireVariable } from '../require-variable.ts';
+import { withOwnSequence } from '../seeded.ts';
 import { openWorkerStores, type WorkerStores } from '../worker-stores.ts';
 
 /** Encrypts the personal data in scenes. */
@@ -23,7 +24,8 @@ export async function openScene({ name, build }: Scene): Promise<WorkerStores> {
       scene: name,
       build: async (databaseUrl) => {
         await using original = await openWorkerStores(databaseUrl);
-        await build(original);
+        // Whichever file builds the scene, neither its ids nor the scene's change.
+        await withOwnSequence(`scene ${name}`, () => build(original));
         await saveSceneKeys(original);
       },
     }),

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { ManualClock } from '../../../support/manual-clock.ts';
+import { seededBytes } from '../../../support/seeded.ts';
 
 /** The delay at the end of the thermometers' loop. */
 export const LOOP_MS = 10_000;
@@ -76,7 +76,7 @@ export class HostBoard implements AsyncDisposable {
 
   async cutPower(): Promise<void> {
     await this.reset();
-    writeFileSync(join(this.#folder, 'rtc'), randomBytes(8192));
+    writeFileSync(join(this.#folder, 'rtc'), seededBytes(8192));
     this.#rtcMs = 0;
   }
 

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { randomBytes } from 'node:crypto';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { deviceStatusSchema, type DeviceConfig } from '../../../../contracts/protocol/management.ts';
@@ -8,6 +7,7 @@ import { buildCProgram } from '../../../support/c-build.ts';
 import type { DeviceRequest } from '../../../support/c-device.ts';
 import { FIRST, manifestOf, signConfig, vectors } from '../../../support/c-management.ts';
 import { httpReply, startRegisteredDevice } from '../../../support/c-replies.ts';
+import { seededBytes } from '../../../support/seeded.ts';
 
 /** The device of the test vectors, with its first configuration applied, and a scripted platform. */
 async function startManagedDevice() {
@@ -177,7 +177,7 @@ test('a restart happens once, and an idle device reports hourly, also to a platf
 test('a download yields to readings, pauses while withdrawn, and resumes after an outage and a reboot', async () => {
   await using managed = await startManagedDevice();
   const { device, server, send, publish, count } = managed;
-  server.image = randomBytes(50_000).toString('hex');
+  server.image = seededBytes(50_000).toString('hex');
   const offsets = () =>
     managed.requestsTo('/v1/firmware').map(({ head }) => Number(/bytes=(\d+)/.exec(head)?.[1]) / 4096);
   const events = new Map<number, () => unknown>([

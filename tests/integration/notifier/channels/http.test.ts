@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { randomUUID } from 'node:crypto';
 import { after, test } from 'node:test';
 import type { OutgoingMessage } from '../../../../services/notifier/messages/message.ts';
 import { GooglePushModel } from '../../../support/channels/google-throttle.ts';
@@ -13,6 +12,7 @@ import {
   openTestSenders,
 } from '../../../support/channels/senders.ts';
 import { HookReceiver, jsonOf } from '../../../support/hook-receiver.ts';
+import { seededUuid } from '../../../support/seeded.ts';
 
 const senders = openTestSenders();
 after(() => senders[Symbol.asyncDispose]());
@@ -199,7 +199,7 @@ test('after 50 alerts, Google delivers the next web push at once', async () => {
   const channel = channelOf(PROVIDERS.push.channel());
   // These senders resolve every name to loopback.
   const pushTargets = [browser.target(`http://fcm.googleapis.com:${server.port}/phone`)];
-  const alerts = [...Array.from({ length: 50 }, () => randomUUID()), ALERT_ID];
+  const alerts = [...Array.from({ length: 50 }, () => seededUuid()), ALERT_ID];
   for (const id of alerts) await senders.send(channel, messageOf({ pushTargets, contents: [contentOf({ id })] }));
   assert.deepEqual(
     google.receivedBy('/phone').map((post) => browser.read(post).tag),
