@@ -3,6 +3,9 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { runInNewContext } from 'node:vm';
 import { transformSync } from 'esbuild';
+import { useFixedDate } from '../../support/fixed-date.ts';
+
+useFixedDate();
 
 const { code } = transformSync(readFileSync('console/push-worker.ts', 'utf8'), { loader: 'ts' });
 
@@ -11,6 +14,7 @@ function shownFor(type: string, body?: object): Record<string, unknown> {
   const listeners = new Map<string, (event: object) => void>();
   let shown = {};
   runInNewContext(code, {
+    Date,
     addEventListener: listeners.set.bind(listeners),
     navigator: { language: 'es-MX' },
     registration: { showNotification: (title: string, options: object) => (shown = { title, ...options }) },

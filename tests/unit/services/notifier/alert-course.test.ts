@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { compose, track } from '../../../support/composed-alert.ts';
+import { FIXED_NOW_MS, useFixedDate } from '../../../support/fixed-date.ts';
 import { NotificationWorld, OUTAGE } from '../../../support/notification-world.ts';
+
+useFixedDate();
 
 const rule = {
   id: 'mains',
@@ -16,7 +19,11 @@ const rule = {
   duration_s: 600,
 };
 const reading = (value: number, limit = 207) => ({
-  evidence: { rule_version: 1, limit, readings: [{ device: 'meter', metric: 'v', time_us: Date.now() * 1000, value }] },
+  evidence: {
+    rule_version: 1,
+    limit,
+    readings: [{ device: 'meter', metric: 'v', time_us: FIXED_NOW_MS * 1000, value }],
+  },
 });
 const RAISED = { ...reading(205.2), agoS: 312 };
 const WORSE = { ...reading(150, 180), severity: 'Extreme', agoS: 100 } as const;

@@ -5,6 +5,9 @@ import { endLostAlert } from '../../../../core/notifications/tracked-alert.ts';
 import { summaryTitle } from '../../../../services/notifier/messages/summary-title.ts';
 import { formatTimestamp, formatValue } from '../../../../services/notifier/messages/format.ts';
 import { compose, FOR_PROGRAMS, track, type Setting } from '../../../support/composed-alert.ts';
+import { FIXED_NOW_MS, useFixedDate } from '../../../support/fixed-date.ts';
+
+useFixedDate();
 
 const COMMON = { id: 'mains', version: 1, severity: 'Minor', headline: 'Low voltage', scope: { metrics: ['v'] } };
 const LIMITS = { when: 'below', limit: 207, clear_limit: 210 };
@@ -15,7 +18,7 @@ const reading = (value: number, limit = 207, more = {}) => ({
 const readingAt = (atMs: number) =>
   reading(205.2, 207, { readings: [{ device: 'meter', metric: 'v', time_us: atMs * 1000, value: 205.2 }] });
 const RECOVERED = [
-  { ...readingAt(Date.now()), agoS: 312 },
+  { ...readingAt(FIXED_NOW_MS), agoS: 312 },
   { ...reading(150, 180), severity: 'Extreme', agoS: 100 },
   { ...reading(230, 210), kind: 'cleared' },
 ] as const;
@@ -195,7 +198,7 @@ test('for programs, messages count from the crossing and name the measured peak,
 
 test('for programs, a boolean is yes or no, not a number above a threshold', async () => {
   const door = { ...rule, when: 'above', limit: 0.5, clear_limit: 0.5 };
-  const measured = { started_ms: Date.now(), ended_ms: null, is_boolean: true, peak: null };
+  const measured = { started_ms: FIXED_NOW_MS, ended_ms: null, is_boolean: true, peak: null };
   const raised = await composeForPrograms(track(reading(1, 0.5)), {
     rule: door,
     excursion: { ...measured, version: 1 },
@@ -248,10 +251,10 @@ test('an alert that new limits ended is no recovery, also if an earlier release 
 });
 
 test('for programs, without the database, every message of an incident counts from the recorded start', async () => {
-  const sinceUs = (Date.now() - 912_000) * 1000;
-  const raise = { ...reading(205.2, 207, { ...readingAt(Date.now()).evidence, since_us: sinceUs }), agoS: 312 };
+  const sinceUs = (FIXED_NOW_MS - 912_000) * 1000;
+  const raise = { ...reading(205.2, 207, { ...readingAt(FIXED_NOW_MS).evidence, since_us: sinceUs }), agoS: 312 };
   const takeover = { evidence: { ...raise.evidence, replaces: 'old' } };
-  const began = formatTimestamp(sinceUs / 1000, { language: 'en', timeZone: 'UTC' }, Date.now());
+  const began = formatTimestamp(sinceUs / 1000, { language: 'en', timeZone: 'UTC' }, FIXED_NOW_MS);
   for (const alert of [track(raise), track(takeover)])
     assert.equal((await composeForPrograms(alert, { rule })).content.began, began);
   const { text } = (await composeForPrograms(track(raise, RECOVERED[2]), { rule, reason: 'resolved' })).content;
@@ -259,7 +262,7 @@ test('for programs, without the database, every message of an incident counts fr
 });
 
 test('an alert that an edit raised on an older value does not give the edit as a certain start', async () => {
-  const evidence = { ...readingAt(Date.now() - 60_000).evidence, since_us: Date.now() * 1000 };
+  const evidence = { ...readingAt(FIXED_NOW_MS - 60_000).evidence, since_us: FIXED_NOW_MS * 1000 };
   await assertSays(track({ evidence }), { rule }, /since .+ or earlier\./, /o antes\./);
 });
 
@@ -283,7 +286,7 @@ test('maintenance has its own title, except for programs, which may match the ea
 });
 
 test('the first message about an old reading allows for a backlog that is still to come', async () => {
-  const alert = track({ ...reading(205.2), agoS: 45, decided_us: Date.now() * 1000 });
+  const alert = track({ ...reading(205.2), agoS: 45, decided_us: FIXED_NOW_MS * 1000 });
   await assertSays(alert, { rule }, /since .+ or earlier\./, /o antes\./);
 });
 
@@ -362,7 +365,7 @@ test('a cancellation gives the reason of the operator', async () => {
 });
 
 test('a lost alert is not reported as resolved', async () => {
-  const alert = endLostAlert(track(reading(205.2)), Date.now());
+  const alert = endLostAlert(track(reading(205.2)), FIXED_NOW_MS);
   const { mail } = await assertSays(alert, { rule, reason: 'resolved' }, /^Status unknown: .+lost track/s, /perdió/);
   assert.doesNotMatch(mail.text, /Resolved|back to|was low for/);
 });

@@ -4,7 +4,10 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { ExcursionLookup } from '../../../../services/notifier/send/excursion-lookup.ts';
 import { thresholdRule } from '../../../../testbed/registry/threshold-rule.ts';
 import { compose, track, type Setting } from '../../../support/composed-alert.ts';
+import { useFixedDate } from '../../../support/fixed-date.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
+
+useFixedDate();
 
 const LIMITS = { id: 'mains', scope: { metrics: ['v'] }, when: 'above', limit: 250, clear_limit: 245 };
 

@@ -6,7 +6,10 @@ import { passesRouteFilters } from '../../../../core/notifications/route-match.t
 import type { AlertChange } from '../../../../core/notifications/tracked-alert.ts';
 import { renderSms } from '../../../../services/notifier/channels/sms-text.ts';
 import { compose, FOR_PROGRAMS, track, type Setting } from '../../../support/composed-alert.ts';
+import { useFixedDate } from '../../../support/fixed-date.ts';
 import { differenceRule, formulaChange } from '../../../support/formula-alerts.ts';
+
+useFixedDate();
 
 type Change = Partial<AlertChange> & { readonly agoS?: number };
 

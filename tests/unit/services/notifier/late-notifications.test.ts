@@ -2,8 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ZoneOutline } from '../../../../core/geo/zone-outline.ts';
 import { compose, track } from '../../../support/composed-alert.ts';
+import { useFixedDate } from '../../../support/fixed-date.ts';
 import { NotificationWorld, ORIGIN, OUTAGE } from '../../../support/notification-world.ts';
 import { shakingOfMagnitude } from '../../../../testbed/alerts/shaking.ts';
+
+useFixedDate();
 
 function open() {
   const world = new NotificationWorld();

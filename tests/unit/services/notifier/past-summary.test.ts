@@ -2,6 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { toMessageText } from '../../../../services/notifier/channels/message-text.ts';
 import { compose, track } from '../../../support/composed-alert.ts';
+import { useFixedDate } from '../../../support/fixed-date.ts';
+
+useFixedDate();
 
 async function composePast(value: number, limit: number, agoS: number) {
   const evidence = { rule_version: 1, limit, readings: [{ device: 'meter', metric: 'v', time_us: 0, value }] };

@@ -10,7 +10,10 @@ import { teamsPreset } from '../../../../services/notifier/channels/presets/team
 import { buildWebPushPayload } from '../../../../services/notifier/channels/push-body.ts';
 import { QUORUM_RULES, quorumOf } from '../../../../testbed/alerts/quorums.ts';
 import { compose, track, type Setting } from '../../../support/composed-alert.ts';
+import { FIXED_NOW_MS, useFixedDate } from '../../../support/fixed-date.ts';
 import { differenceRule, formulaChange } from '../../../support/formula-alerts.ts';
+
+useFixedDate();
 
 const COMMON = { id: 'mains', version: 1, severity: 'Minor', headline: 'Low voltage', scope: { metrics: ['v'] } };
 const rule = { ...COMMON, kind: 'threshold', when: 'below', limit: 207, clear_limit: 210 };
@@ -18,7 +21,7 @@ const SWITCH = { ...rule, when: 'above', limit: 0.5, clear_limit: 0.5 };
 const TIME = /\d\d:\d\d UTC( (on|del) .+? \d{4})?/g;
 
 function reading(value: number, { metric = 'v', limit = 207, agoS = 0, more = {} } = {}) {
-  const readings = [{ device: 'meter', metric, time_us: (Date.now() - agoS * 1000) * 1000, value }];
+  const readings = [{ device: 'meter', metric, time_us: (FIXED_NOW_MS - agoS * 1000) * 1000, value }];
   return { agoS, evidence: { rule_version: 1, limit, readings, ...more } };
 }
 

@@ -7,6 +7,9 @@ import { PushDispatcher } from '../../../../services/notifier/residents/push-dis
 import { PushSender, type PushSenderOptions } from '../../../../services/notifier/residents/push-sender.ts';
 import { earthquakeFields } from '../../../../testbed/load/earthquake.ts';
 import { createTransition } from '../../../support/create-transition.ts';
+import { useFixedDate } from '../../../support/fixed-date.ts';
+
+useFixedDate();
 
 for (const [fault, reply] of [
   ['fails', () => Promise.reject(new Error('connection lost'))],

@@ -7,6 +7,9 @@ import { SirenDriver } from '../../../../services/notifier/sirens/siren-driver.t
 import { SirenLog } from '../../../../services/notifier/sirens/siren-log.ts';
 import type { SirenDemand } from '../../../../services/notifier/sirens/siren-output.ts';
 import { channelOf } from '../../../support/channels/senders.ts';
+import { useFixedDate } from '../../../support/fixed-date.ts';
+
+useFixedDate();
 
 const CHANNEL = channelOf({ kind: 'webhook', preset: 'shelly', url: 'https://siren.example' });
 const ACCEPTED: Sent = { ok: true };
