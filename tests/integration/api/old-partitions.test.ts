@@ -19,7 +19,8 @@ const BLOCKING = {
   terms: { firstMs: 60_000, longestMs: 200_000, quietMs: 3_600_000 },
 };
 
-const daysAgoUs = (days: number): number => (Date.now() - days * 86_400_000) * 1000;
+const NOW_MS = Date.now();
+const daysAgoUs = (days: number): number => (NOW_MS - days * 86_400_000) * 1000;
 const daysAgo = (days: number): string => new Date(daysAgoUs(days) / 1000).toISOString();
 
 /** A statement locks every partition that it plans for, so one that includes a locked partition never ends. */

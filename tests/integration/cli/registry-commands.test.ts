@@ -303,7 +303,9 @@ test('what the database keeps is shown, and dropped when somebody says so', asyn
 
   const drop = ['retention', 'drop', '--before', '2020-01-02'];
   await assertRefused(2, /drop readings_p20200101 \(.*\)\? Add --yes/, ...drop);
-  const tomorrow = new Date(Date.now() + 86_400_000).toISOString().slice(0, 10);
+  // Just before midnight this is a day later, so that it is still to come when the commands run.
+  const marginMs = 600_000;
+  const tomorrow = new Date(Date.now() + marginMs + 86_400_000).toISOString().slice(0, 10);
   const future = ['retention', 'drop', '--before', tomorrow];
   await assertRefused(
     2,

@@ -288,7 +288,9 @@ test('a retired device is restored from its filter, and an erased one is gone bu
   });
   await says(page, 'Test board erased');
   const today = new Date().toISOString().slice(0, 10);
-  await browser.load(page, `/records?zone=bench&from=${today}&to=${today}&time_zone=UTC&show=report`);
+  // Midnight may have passed since the erasure.
+  const yesterday = new Date(Date.parse(today) - 86_400_000).toISOString().slice(0, 10);
+  await browser.load(page, `/records?zone=bench&from=${yesterday}&to=${today}&time_zone=UTC&show=report`);
   await shows(page, /Erased device: Test board.*by ana\. Reason: <b>Bench<\/b> test/s, '.report');
 
   const review = { from: today, to: today, time_zone: 'UTC', devices: [{ id: 'south-1', digest: '0', metrics: [] }] };

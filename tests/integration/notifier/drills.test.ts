@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { randomUUID } from 'node:crypto';
 import { after, before, test } from 'node:test';
 import { newDrillSchema, newPublicDrillSchema } from '../../../contracts/operations/drills.ts';
 import { newEmailSubscriptionSchema } from '../../../contracts/operations/subscriptions.ts';
@@ -23,6 +22,7 @@ import { HookReceiver } from '../../support/hook-receiver.ts';
 import { MailServer } from '../../../testbed/stack/mail-server.ts';
 import { headerOf, partOf } from '../../support/mail-parts.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';
+import { seededUuid } from '../../support/seeded.ts';
 
 let platform: Notifying;
 let server: MailServer;
@@ -80,16 +80,25 @@ test('people answer an exercise, and the report says who, how fast and by what',
   );
 });
 
+/** Next year's second Sunday in March, when Los Angeles changes to summer time, or a day near it. */
+function clockChangeDate(daysLater = 0): string {
+  const year = new Date().getUTCFullYear() + 1;
+  const secondSunday = 14 - new Date(Date.UTC(year, 2, 14)).getUTCDay();
+  return new Date(Date.UTC(year, 2, secondSunday + daysLater)).toISOString().slice(0, 10);
+}
+
 test('nobody is woken by an exercise unless somebody says so', async () => {
-  const at = { at: '2030-03-10T03:19', time_zone: 'America/Los_Angeles', at_night: false };
+  const at = { at: `${clockChangeDate()}T03:19`, time_zone: 'America/Los_Angeles', at_night: false };
   const refused = await startDrill(platform.accounts, ADMIN, drill(at));
   assert.equal(refused.ok ? 'started' : refused.error.code, 'drill-at-night');
 });
 
 test('a drill comes at its time of day there, before and after the clocks are changed', async () => {
+  const saturday = clockChangeDate(-1);
+  const sunday = clockChangeDate();
   for (const [at, starts] of [
-    ['2030-03-09T10:19', '2030-03-09T18:19:00.000Z'],
-    ['2030-03-10T10:19', '2030-03-10T17:19:00.000Z'],
+    [`${saturday}T10:19`, `${saturday}T18:19:00.000Z`],
+    [`${sunday}T10:19`, `${sunday}T17:19:00.000Z`],
   ] as const) {
     const planned = drill({ at, time_zone: 'America/Los_Angeles', at_night: false });
     const { id } = valueOf(await startDrill(platform.accounts, ADMIN, planned));
@@ -248,7 +257,7 @@ test('an exercise is played on the public page only, with the versions and timin
   await switchPage('off');
   assert.equal((await play({ magnitude: 7 })).ok, false);
   await switchPage('on');
-  assert.equal((await play({ alert: randomUUID() })).ok, false);
+  assert.equal((await play({ alert: seededUuid() })).ok, false);
 
   const { id: simulated } = valueOf(await play({ magnitude: 6, distance_km: 100, alert_after_s: 5 }));
   const first = await running();
