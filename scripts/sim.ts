@@ -49,8 +49,7 @@ function parseSimArguments(args: string[]): SimArguments {
 
 async function hasEnabledRule(databaseUrl: string): Promise<boolean> {
   const pool = new pg.Pool({ Client: PrimaryClient, connectionString: databaseUrl });
-  const newest = 'SELECT DISTINCT ON (id) enabled FROM rules ORDER BY id, version DESC';
-  return (await pool.query(`SELECT FROM (${newest}) r WHERE enabled`).finally(() => pool.end())).rowCount !== 0;
+  return (await pool.query('SELECT FROM current_rules WHERE enabled').finally(() => pool.end())).rowCount !== 0;
 }
 
 /** Registers a fleet with the running platform, then runs it. */

@@ -1107,6 +1107,43 @@ CREATE TABLE public.channels (
 );
 
 --
+-- Name: rules; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.rules (
+    id text NOT NULL,
+    version integer NOT NULL,
+    kind text NOT NULL,
+    definition jsonb NOT NULL,
+    enabled boolean NOT NULL,
+    created_at timestamp with time zone DEFAULT now() NOT NULL,
+    registry_version bigint NOT NULL,
+    extensions jsonb NOT NULL,
+    CONSTRAINT rules_version_check CHECK ((version > 0))
+);
+
+--
+-- Name: current_rules; Type: VIEW; Schema: public; Owner: -
+--
+
+CREATE VIEW public.current_rules AS
+ SELECT r.id,
+    r.version,
+    r.kind,
+    r.enabled,
+    r.created_at,
+    r.registry_version,
+    r.definition AS stored_definition,
+    r.extensions,
+    (r.definition || ( SELECT COALESCE(jsonb_object_agg(jsonb_each.key, jsonb_each.value), '{}'::jsonb) AS "coalesce"
+           FROM jsonb_each(r.extensions) jsonb_each(key, value)
+          WHERE (jsonb_each.key = ANY ('{intensity_levels,strong_motion,adaptive,or_below,per_metric,removed_probes,sends_changes}'::text[])))) AS definition
+   FROM public.rules r
+  WHERE (NOT (EXISTS ( SELECT
+           FROM public.rules newer
+          WHERE ((newer.id = r.id) AND (newer.version > r.version)))));
+
+--
 -- Name: data_centres; Type: TABLE; Schema: public; Owner: -
 --
 
@@ -1867,22 +1904,6 @@ CREATE TABLE public.routes (
     drills boolean,
     CONSTRAINT routes_id_check CHECK ((id ~ '^[a-z0-9][a-z0-9-]{0,63}$'::text)),
     CONSTRAINT routes_min_intensity_check CHECK (((min_intensity >= (3)::double precision) AND (min_intensity <= (10)::double precision)))
-);
-
---
--- Name: rules; Type: TABLE; Schema: public; Owner: -
---
-
-CREATE TABLE public.rules (
-    id text NOT NULL,
-    version integer NOT NULL,
-    kind text NOT NULL,
-    definition jsonb NOT NULL,
-    enabled boolean NOT NULL,
-    created_at timestamp with time zone DEFAULT now() NOT NULL,
-    registry_version bigint NOT NULL,
-    extensions jsonb NOT NULL,
-    CONSTRAINT rules_version_check CHECK ((version > 0))
 );
 
 --

@@ -1,7 +1,6 @@
 import { readdirSync } from 'node:fs';
 import type { Pool } from 'pg';
 import { lintRules } from '../../../control/alerting/rules/lint-rules.ts';
-import { RULES_WITH_EXTENSIONS_SQL } from '../../../control/alerting/rules/rule-extensions.ts';
 import { loadQuorumTriggerRules } from '../../../control/alerting/rules/trigger-sources.ts';
 import { recommendEarthquakeFields } from '../../../core/detection/rules/earthquake-fields.ts';
 import { ruleValidationErrors } from '../../../core/detection/rules/rule-validation.ts';
@@ -27,7 +26,7 @@ export interface DatabaseCheckResult {
   /** Reads the registry version. Undefined if the schema has not been created. */
   readonly readVersion: (() => Promise<string | undefined>) | undefined;
   /**
-   * Checks rules and zones. Undefined without the schema or PostGIS.
+   * Checks rules and zones. Undefined if a migration or PostGIS is missing.
    * @param redisUrl undefined if Redis is unreachable
    */
   readonly checkRules: ((redisUrl: string | undefined) => Promise<readonly DoctorFinding[]>) | undefined;
@@ -75,11 +74,9 @@ export async function checkDatabase(
     return {
       findings: [reachable, await checkClock(database), postgis, ...findings, ...devices],
       readVersion: isMigrated ? () => readVersion(database) : undefined,
-      // Both checks query geometry columns.
-      checkRules:
-        isMigrated && !isProblem(postgis)
-          ? async (redisUrl) => [...(await checkRules(database, redisUrl)), ...(await checkZones(database))]
-          : undefined,
+      checkRules: [postgis, ...findings].some(isProblem)
+        ? undefined
+        : async (redisUrl) => [...(await checkRules(database, redisUrl)), ...(await checkZones(database))],
       usable: findings.some(isProblem) ? undefined : database,
       close,
     };
@@ -208,7 +205,7 @@ async function readVersion(database: Pool): Promise<string | undefined> {
 async function checkRules(database: Pool, redisUrl: string | undefined): Promise<readonly DoctorFinding[]> {
   const { rows } = await database.query<{ id: string; definition: object }>(
     `SELECT id, definition || jsonb_build_object('version', version, 'enabled', enabled) AS definition
-     FROM (SELECT DISTINCT ON (id) * FROM ${RULES_WITH_EXTENSIONS_SQL} ORDER BY id, version DESC) newest WHERE enabled ORDER BY id`,
+     FROM current_rules WHERE enabled ORDER BY id`,
   );
   const rules: Rule[] = [];
   const findings: DoctorFinding[] = [];

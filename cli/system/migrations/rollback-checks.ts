@@ -34,10 +34,14 @@ interface ReleaseChecks {
   readonly unknownSettings: readonly string[];
 }
 
-/** Release 0.6.0 reads such a limit as an ordinary rule for that device, whose alerts are exercises. */
-const IS_HARMLESS_LIMIT = `(${IS_DEMO_DEVICE_LIMIT_SQL} AND NOT ${IS_OFFLINE_SWITCH_SQL} AND NOT definition ? 'exempt')`;
+/** Stands in for the view, which a database of 0.7.0 lacks. */
+const WITH_CURRENT_RULES = `WITH current_rules AS (
+  SELECT DISTINCT ON (id) id, enabled, definition AS stored_definition FROM rules ORDER BY id, version DESC)`;
 
-const IS_EXEMPTION = `definition @> '{"exempt": true}'`;
+/** Release 0.6.0 reads such a limit as an ordinary rule for that device, whose alerts are exercises. */
+const IS_HARMLESS_LIMIT = `(${IS_DEMO_DEVICE_LIMIT_SQL} AND NOT ${IS_OFFLINE_SWITCH_SQL} AND NOT stored_definition ? 'exempt')`;
+
+const IS_EXEMPTION = `stored_definition @> '{"exempt": true}'`;
 
 const MAX_NAMED_ALERTS = 10;
 
@@ -48,10 +52,10 @@ const ACTIVE_ALERTS = `coalesce((
   FROM alerts WHERE rule_id = newest.id AND state = 'active' HAVING count(*) > 0), '')`;
 
 /** Selects the limits and offline switches that block a rollback and meet the condition. Both arguments are SQL. */
-const blockingLimitsSql = (name: string, condition: string): string => `
+const blockingLimitsSql = (name: string, condition: string): string => `${WITH_CURRENT_RULES}
   SELECT ${name} || ${ACTIVE_ALERTS} AS object
-  FROM (SELECT DISTINCT ON (id) id, enabled, definition FROM rules ORDER BY id, version DESC) newest
-  WHERE (definition ? 'limit_for' OR ${IS_OFFLINE_SWITCH_SQL}) AND ${condition}
+  FROM current_rules newest
+  WHERE (stored_definition ? 'limit_for' OR ${IS_OFFLINE_SWITCH_SQL}) AND ${condition}
     AND NOT ${IS_HARMLESS_LIMIT} AND id NOT IN (${IDLE_OFFLINE_SWITCH_SQL}) ORDER BY id`;
 
 const BLOCKERS_OF_0_6: readonly RollbackBlocker[] = [
@@ -61,8 +65,8 @@ const BLOCKERS_OF_0_6: readonly RollbackBlocker[] = [
     remedy: 'run a worker of this release until "telltale devices list --retired" no longer lists the device',
   },
   {
-    sql: `SELECT 'rule ' || id AS object FROM (SELECT DISTINCT ON (id) id, definition FROM rules ORDER BY id, version DESC) newest
-          WHERE definition->>'formula' ~ '\\mmod\\s*\\(' ORDER BY id`,
+    sql: `${WITH_CURRENT_RULES} SELECT 'rule ' || id AS object FROM current_rules
+          WHERE stored_definition->>'formula' ~ '\\mmod\\s*\\(' ORDER BY id`,
     remedy: 'write mod(x, y) in its formula as (x % y + y) % y, or delete the rule',
   },
   {
@@ -104,7 +108,7 @@ const BLOCKERS_OF_0_6: readonly RollbackBlocker[] = [
   {
     // The query also reads the sites of report schedules.
     migration: '0084_report_schedule_sites',
-    sql: `SELECT 'site ' || id AS object FROM zones
+    sql: `${WITH_CURRENT_RULES} SELECT 'site ' || id AS object FROM zones
           WHERE is_site AND id NOT IN (SELECT id FROM (${DEMO_ONLY_SITES_SQL}) demo_sites) ORDER BY id`,
     remedy: 'delete it with "telltale zones delete"; its devices keep its name as a label',
   },
@@ -113,12 +117,12 @@ const BLOCKERS_OF_0_6: readonly RollbackBlocker[] = [
 const LOSSES_OF_0_6: readonly RollbackLoss[] = [
   {
     migration: '0089_installation',
-    sql: `SELECT 'the sites of the demo' AS object WHERE EXISTS (${DEMO_ONLY_SITES_SQL})`,
-    deletion: `DELETE FROM zones WHERE id IN (SELECT id FROM (${DEMO_ONLY_SITES_SQL}) demo_sites)`,
+    sql: `${WITH_CURRENT_RULES} SELECT 'the sites of the demo' AS object WHERE EXISTS (${DEMO_ONLY_SITES_SQL})`,
+    deletion: `${WITH_CURRENT_RULES} DELETE FROM zones WHERE id IN (SELECT id FROM (${DEMO_ONLY_SITES_SQL}) demo_sites)`,
   },
   {
-    sql: `SELECT 'the offline switch ' || id || ', which watches only the demo' AS object FROM (${IDLE_OFFLINE_SWITCH_SQL}) idle`,
-    deletion: `DELETE FROM rules WHERE id IN (${IDLE_OFFLINE_SWITCH_SQL})`,
+    sql: `${WITH_CURRENT_RULES} SELECT 'the offline switch ' || id || ', which watches only the demo' AS object FROM (${IDLE_OFFLINE_SWITCH_SQL}) idle`,
+    deletion: `${WITH_CURRENT_RULES} DELETE FROM rules WHERE id IN (${IDLE_OFFLINE_SWITCH_SQL})`,
   },
   {
     migration: '0089_installation',

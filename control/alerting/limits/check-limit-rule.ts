@@ -41,9 +41,8 @@ export async function checkLimitTargets(
   if (limits.size === 0) return undefined;
   const { rows } = await database.query<{ ids: string[]; site: string | null; is_site: boolean | null }>(
     `SELECT ids, scope->'zones'->>0 AS site, z.is_site
-     FROM (SELECT definition->'scope' AS scope, array_agg(id ORDER BY id) AS ids
-           FROM (SELECT DISTINCT ON (id) id, definition FROM rules ORDER BY id, version DESC) newest
-           WHERE definition ? 'limit_for' GROUP BY 1) targets
+     FROM (SELECT stored_definition->'scope' AS scope, array_agg(id ORDER BY id) AS ids
+           FROM current_rules WHERE stored_definition ? 'limit_for' GROUP BY 1) targets
      LEFT JOIN zones z ON z.id = scope->'zones'->>0
      WHERE (cardinality(ids) > 1 OR (scope ? 'zones' AND z.is_site IS NOT TRUE))`,
   );

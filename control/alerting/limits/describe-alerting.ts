@@ -12,7 +12,7 @@ import type { DatabaseStore } from '../../stores.ts';
 import { ruleVisibleSql } from '../rules/stored-rule.ts';
 import { loadTargetsWithSeries, type TargetWithSeries } from '../rules/watched-devices.ts';
 import { findNotified } from './find-notified.ts';
-import { isLimitLike, loadRulesSelecting, NEWEST_RULES_SQL, parseRuleRows, toLimit } from './load-limits.ts';
+import { isLimitLike, loadRulesSelecting, SELECT_RULES_SQL, parseRuleRows, toLimit } from './load-limits.ts';
 import { rulesReading, rulesWatching } from './watching-rules.ts';
 
 /** The limits that bear on one metric of a device, the other rules that watch it, and who is notified. */
@@ -72,7 +72,7 @@ async function countDevices(database: Pool, actor: Actor, target: TargetWithSeri
 async function keepVisible(database: Pool, { zones }: Actor, rules: readonly Rule[]): Promise<readonly Rule[]> {
   if (zones === null || rules.length === 0) return rules;
   const { rows } = await database.query<{ definition: unknown }>(
-    `${NEWEST_RULES_SQL} AND r.id = ANY($2) AND ${ruleVisibleSql('$1')} ORDER BY r.id`,
+    `${SELECT_RULES_SQL} WHERE r.id = ANY($2) AND ${ruleVisibleSql('$1')} ORDER BY r.id`,
     [zones, rules.map(({ id }) => id)],
   );
   return parseRuleRows(rows);

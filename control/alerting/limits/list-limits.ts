@@ -12,7 +12,7 @@ import {
   findScopeOf,
   isLimitLike,
   loadRulesSelecting,
-  NEWEST_RULES_SQL,
+  SELECT_RULES_SQL,
   parseRuleRows,
   toLimit,
 } from './load-limits.ts';
@@ -34,8 +34,8 @@ export async function listLimits(
     return successResult(pageOfRows(rest, limit, { map: ([, each]) => each, sortKey: ([name]) => [name] }));
   }
   const { rows } = await database.query<{ definition: unknown }>(
-    `${NEWEST_RULES_SQL} AND r.definition ? 'limit_for' AND r.id > $2 AND ${ruleVisibleSql('$1')}
-       AND ($4::text IS NULL OR r.definition->'scope'->'metrics' ? $4) ORDER BY r.id LIMIT $3`,
+    `${SELECT_RULES_SQL} WHERE r.stored_definition ? 'limit_for' AND r.id > $2 AND ${ruleVisibleSql('$1')}
+       AND ($4::text IS NULL OR r.stored_definition->'scope'->'metrics' ? $4) ORDER BY r.id LIMIT $3`,
     [actor.zones, last, limit + 1, metric ?? null],
   );
   const rules = parseRuleRows(rows).filter(isLimitLike);

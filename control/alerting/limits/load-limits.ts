@@ -11,7 +11,6 @@ import { ignoringUnknownFields } from '../../../core/unknown-fields.ts';
 import type { Actor } from '../../actor.ts';
 import { findSite } from '../../fleet/zones/find-site.ts';
 import { fieldErrorOutcome, type Outcome } from '../../outcome.ts';
-import { ruleWithExtensionsSql } from '../rules/rule-extensions.ts';
 import { loadTargetsWithSeries } from '../rules/watched-devices.ts';
 
 export type Queryable = Pick<PoolClient, 'query'>;
@@ -24,10 +23,9 @@ export interface LimitTarget {
 /** A device that has no site, zone or tag, and that no rule names. */
 export const ANY_DEVICE: ScopedDevice = { device: '', zones: [], tags: [] };
 
-/** SQL for the newest version `r` of each rule. Add conditions with AND. */
-export const NEWEST_RULES_SQL = `
-  SELECT ${ruleWithExtensionsSql('r.definition', 'r.extensions')} || jsonb_build_object('version', r.version, 'enabled', r.enabled) AS definition
-  FROM rules r WHERE NOT EXISTS (SELECT FROM rules newer WHERE newer.id = r.id AND newer.version > r.version)`;
+/** Selects each current rule `r` for `parseRuleRows`. */
+export const SELECT_RULES_SQL = `
+  SELECT definition || jsonb_build_object('version', version, 'enabled', enabled) AS definition FROM current_rules r`;
 
 export const parseRuleRows = (rows: readonly { readonly definition: unknown }[]): readonly Rule[] =>
   rows.flatMap(({ definition }) => ignoringUnknownFields(ruleSchema).safeParse(definition).data ?? []);
@@ -58,10 +56,10 @@ export async function loadRulesSelecting(
   metric?: string,
 ): Promise<readonly Rule[]> {
   const selects = (list: string, names: string): string =>
-    `coalesce(r.definition->'scope'->'${list}' ?| ${names}::text[], true)`;
+    `coalesce(r.stored_definition->'scope'->'${list}' ?| ${names}::text[], true)`;
   const { rows } = await database.query<{ definition: unknown }>(
-    `${NEWEST_RULES_SQL} AND r.kind <> 'quorum' AND ${selects('devices', '$1')} AND ${selects('zones', '$2')} AND ${selects('tags', '$3')}
-       AND ($4::text IS NULL OR r.definition->'scope'->'metrics' ? $4) ORDER BY r.id`,
+    `${SELECT_RULES_SQL} WHERE r.kind <> 'quorum' AND ${selects('devices', '$1')} AND ${selects('zones', '$2')} AND ${selects('tags', '$3')}
+       AND ($4::text IS NULL OR r.stored_definition->'scope'->'metrics' ? $4) ORDER BY r.id`,
     [[device], zones, tags, metric ?? null],
   );
   return parseRuleRows(rows);

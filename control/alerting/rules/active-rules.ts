@@ -4,7 +4,6 @@ import { inputMetricsOf, VERTICAL_VELOCITY } from '../../../core/detection/signa
 import { RuleIndex, type RuleTargetDevice } from '../../../core/detection/engine/rule-index.ts';
 import { ignoringUnknownFields } from '../../../core/unknown-fields.ts';
 import { TtlCache } from '../../ttl-cache.ts';
-import { RULES_WITH_EXTENSIONS_SQL } from './rule-extensions.ts';
 
 const CACHE_TTL_MS = 5000;
 
@@ -68,9 +67,8 @@ const parseRule = (json: string): Rule | undefined =>
 /** Loads the enabled rules, skipping any that this release cannot parse. */
 export async function loadActiveRules(database: Pool): Promise<readonly Rule[]> {
   const { rows } = await database.query<{ json: string }>(
-    `SELECT definition::text AS json FROM (
-       SELECT DISTINCT ON (id) definition || jsonb_build_object('version', version, 'enabled', enabled) AS definition, enabled
-       FROM ${RULES_WITH_EXTENSIONS_SQL} ORDER BY id, version DESC) newest WHERE enabled`,
+    `SELECT (definition || jsonb_build_object('version', version, 'enabled', enabled))::text AS json
+     FROM current_rules WHERE enabled ORDER BY id`,
   );
   const known = lastParsed.get(database);
   const parsed = new Map(rows.map(({ json }) => [json, known?.get(json) ?? parseRule(json)]));

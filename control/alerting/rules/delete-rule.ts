@@ -10,7 +10,7 @@ import { changeRegistry, type RegistryWriteResult } from '../../change-registry.
 import type { Outcome } from '../../outcome.ts';
 import { waitForProjection } from '../../projection.ts';
 import type { AuditedFields, AuditEvent } from '../../security/audit/audit-entry.ts';
-import { NEWEST_RULES_SQL, parseRuleRows } from '../limits/load-limits.ts';
+import { SELECT_RULES_SQL, parseRuleRows } from '../limits/load-limits.ts';
 import type { Stores } from '../../stores.ts';
 import { findEditableRule } from './stored-rule.ts';
 import { setRuleEnabled } from './save-rule.ts';
@@ -78,7 +78,7 @@ async function removeOverrides(
   registryVersion: string,
 ): Promise<readonly AuditEvent[]> {
   const { rows } = await client.query<{ definition: unknown }>(
-    `${NEWEST_RULES_SQL} AND r.definition->'overrides' ? $1`,
+    `${SELECT_RULES_SQL} WHERE r.stored_definition->'overrides' ? $1`,
     [id],
   );
   const limits = parseRuleRows(rows)

@@ -51,10 +51,9 @@ export async function lintRules(
 async function findLimitsBeside(database: Pool, rule: Rule, actorZones: ZoneScope): Promise<readonly string[]> {
   if (rule.kind !== 'threshold' || rule.emits !== 'alert' || isLimit(rule) || isRangeOfDevices(rule)) return [];
   const { rows } = await database.query<{ metric: string }>(
-    `SELECT DISTINCT definition->'scope'->'metrics'->>0 AS metric
-     FROM (SELECT DISTINCT ON (id) * FROM rules WHERE definition->'scope'->'metrics' ?| $2 ORDER BY id, version DESC) r
-     WHERE enabled AND definition ? 'limit_for' AND NOT ${IS_DEMO_DEVICE_LIMIT_SQL}
-       AND id <> $3 AND ${ruleVisibleSql('$1')} ORDER BY 1`,
+    `SELECT DISTINCT stored_definition->'scope'->'metrics'->>0 AS metric FROM current_rules r
+     WHERE stored_definition->'scope'->'metrics' ?| $2 AND enabled AND stored_definition ? 'limit_for'
+       AND NOT ${IS_DEMO_DEVICE_LIMIT_SQL} AND id <> $3 AND ${ruleVisibleSql('$1')} ORDER BY 1`,
     [actorZones, rule.scope.metrics, rule.id],
   );
   return rows.map(

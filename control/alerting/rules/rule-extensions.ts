@@ -8,9 +8,10 @@ export const ruleWithExtensionsSql = (definition: string, extensions: string): s
   SELECT coalesce(jsonb_object_agg(key, value), '{}') FROM jsonb_each(${extensions})
   WHERE key = ANY('{${RULE_EXTENSION_FIELDS.join(',')}}')))`;
 
-/** SQL to select from instead of the table `rules`, whose `definition` lacks the extensions. */
+/** SQL for all versions of the rules, each whole, as the view `current_rules` has the newest. */
 export const RULES_WITH_EXTENSIONS_SQL = `(
-  SELECT id, version, kind, enabled, created_at, ${ruleWithExtensionsSql('definition', 'extensions')} AS definition FROM rules) rules`;
+  SELECT id, version, kind, enabled, created_at, definition AS stored_definition,
+    ${ruleWithExtensionsSql('definition', 'extensions')} AS definition FROM rules) rules`;
 
 /** SQL for the rule that raised the alert `a`, given the version `r` of `rules` that its evidence names, which may be deleted. */
 export const ALERT_RULE_SQL = ruleWithExtensionsSql(

@@ -2,7 +2,6 @@ import type { PoolClient } from 'pg';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { errorOutcome, type Outcome, type OperationError } from '../../outcome.ts';
 import { successResult } from '../../../core/result.ts';
-import { RULES_WITH_EXTENSIONS_SQL } from './rule-extensions.ts';
 
 /** An unvalidated rule definition, possibly written by another release. */
 export type RuleDefinition = Readonly<Record<string, unknown>>;
@@ -16,12 +15,11 @@ export interface StoredRule {
 }
 
 /**
- * SQL condition: the rule is unscoped, or names one of the actor's zones or devices.
+ * SQL condition: the row `r` of `current_rules` is unscoped, or names one of the actor's zones or devices.
  * @param parameter placeholder of the actor's zones, such as `$1`
- * @param rule alias of the `rules` table
  */
-export function ruleVisibleSql(parameter: string, rule = 'r'): string {
-  const scope = `${rule}.definition->'scope'`;
+export function ruleVisibleSql(parameter: string): string {
+  const scope = `r.stored_definition->'scope'`;
   return `(${parameter}::text[] IS NULL OR (cardinality(${parameter}::text[]) > 0 AND (
     (${scope}->'zones' IS NULL AND ${scope}->'devices' IS NULL) OR ${scope}->'zones' ?| ${parameter}::text[]
     OR EXISTS (SELECT 1 FROM devices own_device WHERE own_device.id IN (SELECT jsonb_array_elements_text(${scope}->'devices'))
@@ -39,8 +37,7 @@ export async function findEditableRule(
   expectedVersion?: number,
 ): Promise<Outcome<StoredRule>> {
   const { rows } = await client.query<StoredRule>(
-    `SELECT id, version, kind, enabled, definition
-     FROM (SELECT * FROM ${RULES_WITH_EXTENSIONS_SQL} WHERE id = $1 ORDER BY version DESC LIMIT 1) r WHERE ${ruleVisibleSql('$2')}`,
+    `SELECT id, version, kind, enabled, definition FROM current_rules r WHERE id = $1 AND ${ruleVisibleSql('$2')}`,
     [id, actor.zones],
   );
   const [rule] = rows;

@@ -4,7 +4,6 @@ import { ruleSchema, type QuorumRule, type Rule } from '../../../core/detection/
 import { ignoringUnknownFields } from '../../../core/unknown-fields.ts';
 import type { ZoneScope } from '../../zone-scope.ts';
 import { readMetricsInScope } from './rule-references.ts';
-import { RULES_WITH_EXTENSIONS_SQL } from './rule-extensions.ts';
 
 /**
  * The trigger rules of a quorum, with the metrics that their devices send. None for a zone-limited caller, who cannot
@@ -20,8 +19,7 @@ export async function loadQuorumTriggerRules(
 ): Promise<readonly TriggerRuleWithMetrics[]> {
   if (actorZones !== null) return [];
   const { rows } = await database.query<{ definition: unknown }>(
-    `SELECT DISTINCT ON (id) definition || jsonb_build_object('version', version) AS definition
-     FROM ${RULES_WITH_EXTENSIONS_SQL} WHERE id = ANY($1) ORDER BY id, version DESC`,
+    `SELECT definition || jsonb_build_object('version', version) AS definition FROM current_rules WHERE id = ANY($1)`,
     [triggers],
   );
   const candidates = [

@@ -21,9 +21,9 @@ interface RuleRow {
 }
 
 /** SQL expression for the mutes of the rule `r`, without devices that are hidden from the actor ($1). */
-const VISIBLE_MUTES = `CASE WHEN jsonb_typeof(r.definition->'mutes') = 'array' THEN (
+const VISIBLE_MUTES = `CASE WHEN jsonb_typeof(r.stored_definition->'mutes') = 'array' THEN (
   SELECT coalesce(jsonb_agg(mute || jsonb_build_object('devices', muted.devices) ORDER BY place), '[]')
-  FROM jsonb_array_elements(r.definition->'mutes') WITH ORDINALITY AS mutes (mute, place) CROSS JOIN LATERAL (
+  FROM jsonb_array_elements(r.stored_definition->'mutes') WITH ORDINALITY AS mutes (mute, place) CROSS JOIN LATERAL (
     SELECT jsonb_agg(device) AS devices FROM jsonb_array_elements_text(mute->'devices') device LEFT JOIN devices d ON d.id = device
     WHERE ${deviceVisibleSql('$1')} OR (d.id IS NULL AND ${ruleWithinZonesSql('$1')})) muted
   WHERE mute->'devices' IS NULL OR muted.devices IS NOT NULL) END`;
@@ -35,21 +35,19 @@ const VISIBLE_MUTES = `CASE WHEN jsonb_typeof(r.definition->'mutes') = 'array' T
 const selectVisible = (rules: string): string => `
   SELECT r.id, r.version, r.kind, r.enabled, r.created_at, ${ruleWithinZonesSql('$1')} AS is_within,
     CASE WHEN $1::text[] IS NULL THEN r.definition ELSE
-      r.definition || jsonb_strip_nulls(jsonb_build_object('mutes', ${VISIBLE_MUTES}, 'scope', r.definition->'scope'
+      r.definition || jsonb_strip_nulls(jsonb_build_object('mutes', ${VISIBLE_MUTES}, 'scope', r.stored_definition->'scope'
         || jsonb_strip_nulls(jsonb_build_object('zones', named.zones, 'devices', named.devices)))) END AS definition
   FROM (${rules}) r CROSS JOIN LATERAL (
     SELECT
-      (SELECT jsonb_agg(zone) FROM jsonb_array_elements_text(r.definition->'scope'->'zones') zone WHERE zone = ANY($1)) AS zones,
-      (SELECT jsonb_agg(d.id) FROM jsonb_array_elements_text(r.definition->'scope'->'devices') device
+      (SELECT jsonb_agg(zone) FROM jsonb_array_elements_text(r.stored_definition->'scope'->'zones') zone WHERE zone = ANY($1)) AS zones,
+      (SELECT jsonb_agg(d.id) FROM jsonb_array_elements_text(r.stored_definition->'scope'->'devices') device
        JOIN devices d ON d.id = device WHERE ${deviceVisibleSql('$1')}) AS devices) named
   WHERE $1::text[] IS NULL
-    OR (cardinality($1::text[]) > 0 AND (r.definition->'scope'->'zones' IS NULL OR named.zones IS NOT NULL)
-      AND (r.definition->'scope'->'devices' IS NULL OR named.devices IS NOT NULL)
-      AND (r.definition->>'zone' IS NULL OR r.definition->>'zone' = ANY($1)))`;
+    OR (cardinality($1::text[]) > 0 AND (r.stored_definition->'scope'->'zones' IS NULL OR named.zones IS NOT NULL)
+      AND (r.stored_definition->'scope'->'devices' IS NULL OR named.devices IS NOT NULL)
+      AND (r.stored_definition->>'zone' IS NULL OR r.stored_definition->>'zone' = ANY($1)))`;
 
-const VISIBLE_RULES = selectVisible(
-  `SELECT DISTINCT ON (id) * FROM ${RULES_WITH_EXTENSIONS_SQL} ORDER BY id, version DESC`,
-);
+const VISIBLE_RULES = selectVisible('TABLE current_rules');
 
 /** Lists one page of the rules visible to the actor, ordered by id. */
 export async function listVisibleRules(
@@ -139,7 +137,7 @@ export async function listRules({ database }: DatabaseStore, actor: Actor): Prom
   const { rows } = await database.query<ListedRule>(
     `SELECT id AS rule, version, kind, enabled, definition,
             to_char(created_at AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"') AS applied_at
-     FROM (SELECT DISTINCT ON (id) * FROM ${RULES_WITH_EXTENSIONS_SQL} ORDER BY id, version DESC) r WHERE ${ruleVisibleSql('$1')} ORDER BY id`,
+     FROM current_rules r WHERE ${ruleVisibleSql('$1')} ORDER BY id`,
     [actor.zones],
   );
   return rows;

@@ -7,7 +7,7 @@ import { diffFields, type AuditEvent } from '../../security/audit/audit-entry.ts
 import type { Outcome } from '../../outcome.ts';
 import { checkLimitTargets, checkOverrides } from '../limits/check-limit-rule.ts';
 import { checkRuleWithinZones, checkRuleVersion, type RuleDefinition, type StoredRule } from './stored-rule.ts';
-import { RULES_WITH_EXTENSIONS_SQL, ruleWithExtensionsSql } from './rule-extensions.ts';
+import { ruleWithExtensionsSql } from './rule-extensions.ts';
 
 /** Expected version of each rule by id, for optimistic locking; 0 for a new rule. */
 export type ExpectedRuleVersions = ReadonlyMap<string, number>;
@@ -48,10 +48,10 @@ export async function insertRuleVersions(
     `INSERT INTO rules (id, version, kind, definition, extensions, enabled, registry_version)
      SELECT g.id, coalesce(n.version, 0) + 1, g.kind, g.definition, merged.extensions, g.enabled, $2
      FROM json_to_recordset($1) AS g (id text, kind text, enabled boolean, definition jsonb, extensions jsonb)
-     LEFT JOIN LATERAL (SELECT * FROM rules r WHERE r.id = g.id ORDER BY r.version DESC LIMIT 1) n ON true
+     LEFT JOIN current_rules n ON n.id = g.id
      CROSS JOIN LATERAL (
        SELECT CASE WHEN n.kind = g.kind THEN n.extensions - $3::text[] ELSE '{}' END || g.extensions AS extensions) merged
-     WHERE n.id IS NULL OR n.definition <> g.definition OR n.extensions <> merged.extensions OR n.enabled <> g.enabled
+     WHERE n.id IS NULL OR n.stored_definition <> g.definition OR n.extensions <> merged.extensions OR n.enabled <> g.enabled
      RETURNING id, version, enabled, ${ruleWithExtensionsSql('definition', 'extensions')} AS definition`,
     [JSON.stringify(given), registryVersion, RULE_EXTENSION_FIELDS],
   );
@@ -62,8 +62,7 @@ export async function insertRuleVersions(
 
 async function loadNewest(client: PoolClient, ids: readonly string[]): Promise<ReadonlyMap<string, StoredRule>> {
   const { rows } = await client.query<StoredRule>(
-    `SELECT DISTINCT ON (id) id, version, kind, enabled, definition FROM ${RULES_WITH_EXTENSIONS_SQL}
-     WHERE id = ANY($1) ORDER BY id, version DESC`,
+    'SELECT id, version, kind, enabled, definition FROM current_rules WHERE id = ANY($1)',
     [ids],
   );
   return new Map(rows.map((row) => [row.id, row]));

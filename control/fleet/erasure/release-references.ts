@@ -4,7 +4,7 @@ import type { ErasurePreview } from '../../../contracts/api/erasure.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { withoutDevice } from '../../../core/detection/rules/without-device.ts';
 import { SYSTEM_ACTOR } from '../../actor.ts';
-import { NEWEST_RULES_SQL, parseRuleRows } from '../../alerting/limits/load-limits.ts';
+import { SELECT_RULES_SQL, parseRuleRows } from '../../alerting/limits/load-limits.ts';
 import { writeRuleDeletion } from '../../alerting/rules/delete-rule.ts';
 import { insertRuleVersions } from '../../alerting/rules/write-rules.ts';
 import { reportScheduleAuditSubject, type AuditEvent } from '../../security/audit/audit-entry.ts';
@@ -21,7 +21,7 @@ interface RulePlan {
 
 async function planRules(database: Queryable, device: string): Promise<RulePlan> {
   const { rows } = await database.query<{ definition: unknown }>(
-    `${NEWEST_RULES_SQL} AND (r.kind = 'quorum' OR strpos(concat(r.definition, r.extensions), $1) > 0) ORDER BY r.id`,
+    `${SELECT_RULES_SQL} WHERE (r.kind = 'quorum' OR strpos(concat(r.stored_definition, r.extensions), $1) > 0) ORDER BY r.id`,
     [device],
   );
   const rules = parseRuleRows(rows);

@@ -6,9 +6,8 @@ import type { Stores } from '../../stores.ts';
 export async function readRuleRevisions({ database, redis }: Stores): Promise<Record<string, number> | undefined> {
   const { rows } = await database.query<{ metric: string; revision: number }>(
     `SELECT metric, max(registry_version)::float8 AS revision
-     FROM (SELECT DISTINCT ON (id) definition, enabled, registry_version FROM rules ORDER BY id, version DESC) r,
-       jsonb_array_elements_text(
-         coalesce(definition #> '{scope,metrics}', jsonb_path_query_array(definition, '$.inputs.*.metric'))) metric
+     FROM current_rules, jsonb_array_elements_text(
+       coalesce(stored_definition #> '{scope,metrics}', jsonb_path_query_array(stored_definition, '$.inputs.*.metric'))) metric
      WHERE enabled AND metric <> $1 GROUP BY metric ORDER BY metric`,
     [ANY_METRIC],
   );

@@ -9,10 +9,9 @@ import type { DatabaseStore } from '../../stores.ts';
 export async function listVotingMetrics(database: DatabaseStore['database']): Promise<string[]> {
   const { rows } = await database.query<{ metric: string }>(
     `SELECT DISTINCT metric
-     FROM (SELECT DISTINCT ON (id) kind, definition FROM rules ORDER BY id, version DESC) r,
-       jsonb_array_elements_text(
-         CASE kind WHEN 'geofence' THEN '["lat","lon"]' ELSE definition #> '{scope,metrics}' END) metric
-     WHERE definition ->> 'emits' = 'trigger' AND metric <> $1 ORDER BY metric`,
+     FROM current_rules, jsonb_array_elements_text(
+       CASE kind WHEN 'geofence' THEN '["lat","lon"]' ELSE stored_definition #> '{scope,metrics}' END) metric
+     WHERE stored_definition ->> 'emits' = 'trigger' AND metric <> $1 ORDER BY metric`,
     [ANY_METRIC],
   );
   const metrics = rows.map(({ metric }) => metric);

@@ -54,16 +54,15 @@ const SELECT_SETUP = `
   WITH own_devices AS NOT MATERIALIZED (
       SELECT id FROM devices d WHERE retired_at IS NULL AND NOT EXISTS (SELECT FROM demo_devices WHERE device_id = d.id)),
     own_rules AS (
-      SELECT DISTINCT ON (id) enabled, definition FROM rules r
+      SELECT enabled, stored_definition->>'emits' AS emits FROM current_rules r
       WHERE NOT EXISTS (SELECT FROM demo_rules WHERE rule_id = r.id)
-        AND NOT ${IS_OFFLINE_SWITCH_SQL} AND NOT ${IS_DEMO_LIMIT_SQL}
-      ORDER BY id, version DESC),
+        AND NOT ${IS_OFFLINE_SWITCH_SQL} AND NOT ${IS_DEMO_LIMIT_SQL}),
     routed AS (
       SELECT id, name FROM channels c
       WHERE NOT disabled AND EXISTS (SELECT FROM routes r WHERE NOT r.disabled AND ${IS_USED_BY_ROUTE}))
   SELECT
     ${step('SELECT FROM own_devices d JOIN metrics m ON m.device_id = d.id', 'SELECT FROM own_devices')} AS device,
-    ${step(`SELECT FROM own_rules WHERE enabled AND definition->>'emits' IS DISTINCT FROM 'trigger'`, 'SELECT FROM own_rules')} AS rule,
+    ${step(`SELECT FROM own_rules WHERE enabled AND emits IS DISTINCT FROM 'trigger'`, 'SELECT FROM own_rules')} AS rule,
     ${step('SELECT FROM routed', 'SELECT FROM channels')} AS channel,
     CASE WHEN EXISTS (
       SELECT FROM deliveries WHERE state = 'delivered' AND purpose = 'test'

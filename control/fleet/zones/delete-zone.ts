@@ -33,8 +33,8 @@ export async function deleteZone(
       return errorOutcome('version-mismatch', detail);
     }
     const { rows: rules } = await client.query<{ id: string }>(
-      `SELECT id FROM (SELECT DISTINCT ON (id) id, definition FROM rules ORDER BY id, version DESC) newest
-       WHERE definition->>'zone' = $1 OR definition->'scope'->'zones' ? $1 ORDER BY id`,
+      `SELECT id FROM current_rules
+       WHERE stored_definition->>'zone' = $1 OR stored_definition->'scope'->'zones' ? $1 ORDER BY id`,
       [id],
     );
     if (rules.length > 0) {

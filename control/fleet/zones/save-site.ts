@@ -64,8 +64,7 @@ async function findSiteToSave(
   }
   // A geofence may name a zone that does not exist yet.
   const { rows: geofences } = await client.query<{ id: string }>(
-    `SELECT id FROM (SELECT DISTINCT ON (id) id, definition FROM rules ORDER BY id, version DESC) newest
-     WHERE definition->>'zone' = $1 ORDER BY id LIMIT 1`,
+    `SELECT id FROM current_rules WHERE stored_definition->>'zone' = $1 ORDER BY id LIMIT 1`,
     [id],
   );
   const [geofence] = geofences;

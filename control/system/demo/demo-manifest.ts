@@ -1,6 +1,5 @@
 import type { Pool, PoolClient } from 'pg';
 import type { DemoState } from '../../../contracts/api/demo.ts';
-import { RULES_WITH_EXTENSIONS_SQL } from '../../alerting/rules/rule-extensions.ts';
 import { IS_DEMO_DEVICE_LIMIT_SQL, IS_OFFLINE_SWITCH_SQL } from './demo-belongings.ts';
 
 type Queryable = Pick<Pool, 'query'>;
@@ -24,7 +23,7 @@ export async function hasOnlyDemo(database: Queryable): Promise<boolean> {
   const { rowCount } = await database.query(
     `SELECT FROM demo WHERE state = 'installed' AND EXISTS (TABLE demo_devices)
        AND NOT EXISTS (SELECT FROM devices WHERE retired_at IS NULL AND id NOT IN (TABLE demo_devices))
-       AND NOT EXISTS (SELECT FROM rules WHERE id NOT IN (SELECT rule_id FROM demo_rules)
+       AND NOT EXISTS (SELECT FROM current_rules WHERE id NOT IN (SELECT rule_id FROM demo_rules)
          AND NOT ${IS_OFFLINE_SWITCH_SQL} AND NOT ${IS_DEMO_DEVICE_LIMIT_SQL})`,
   );
   return rowCount === 1;
@@ -64,9 +63,9 @@ export interface DemoRule {
 export async function listDemoRules(database: Queryable): Promise<readonly DemoRule[]> {
   const { rows } = await database.query<DemoRule>(
     `WITH newest AS (
-       SELECT DISTINCT ON (id) r.*, m.rule_id IS NOT NULL AS is_listed,
+       SELECT r.*, m.rule_id IS NOT NULL AS is_listed,
               coalesce(r.definition - 'mutes' = m.definition - 'mutes', false) AS is_original
-       FROM (SELECT * FROM ${RULES_WITH_EXTENSIONS_SQL}) r LEFT JOIN demo_rules m ON m.rule_id = r.id ORDER BY id, version DESC)
+       FROM current_rules r LEFT JOIN demo_rules m ON m.rule_id = r.id)
      SELECT id AS rule, version, enabled, CASE
        WHEN NOT is_original THEN 'edited'
        WHEN EXISTS (SELECT FROM newest other WHERE NOT other.is_original AND other.definition->'triggers' ? r.id) THEN 'in-use'

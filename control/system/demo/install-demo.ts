@@ -152,7 +152,7 @@ async function recordUnscopedRules(client: PoolClient, rules: readonly Rule[], i
          VALUES (given.definition), (${ruleWithExtensionsSql('given.definition', 'recorded.definition')} || given.definition)
        ) shipped (definition)
        JOIN (SELECT * FROM ${RULES_WITH_EXTENSIONS_SQL}) r ON r.id = given.id AND r.definition - 'mutes' = shipped.definition - 'mutes'
-       WHERE $2 OR (recorded.rule_id IS NOT NULL AND r.version = (SELECT max(version) FROM rules WHERE id = r.id))
+       WHERE $2 OR (recorded.rule_id IS NOT NULL AND r.version = (SELECT version FROM current_rules WHERE id = r.id))
        ORDER BY given.id, r.version DESC
        ON CONFLICT (rule_id) DO UPDATE SET definition = excluded.definition WHERE demo_rules.definition <> excluded.definition
        RETURNING rule_id`,

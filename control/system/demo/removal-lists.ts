@@ -7,8 +7,7 @@ import { listDemoRules, type DemoRule } from './demo-manifest.ts';
 /** The demo's rules, and every limit for its devices and sites. Those go even if they are the user's, as they would watch nothing. */
 export async function listRulesOfRemoval({ database }: DatabaseStore): Promise<readonly DemoRule[]> {
   const { rows: limits } = await database.query<DemoRule>(
-    `SELECT id AS rule, version, enabled, NULL AS kept
-     FROM (SELECT DISTINCT ON (id) * FROM rules ORDER BY id, version DESC) newest WHERE ${IS_DEMO_LIMIT_SQL} ORDER BY id`,
+    `SELECT id AS rule, version, enabled, NULL AS kept FROM current_rules WHERE ${IS_DEMO_LIMIT_SQL} ORDER BY id`,
   );
   const others = (await listDemoRules(database)).filter(({ rule }) => !limits.some((limit) => limit.rule === rule));
   // Limits go first, because deleting a rule gives a new version to each limit that overrides it.

@@ -88,7 +88,7 @@ export class QuorumEvidenceCollector {
    */
   async #findMetrics({ rule }: QuorumAlertEvent, { evidence }: StoredAlert): Promise<readonly string[]> {
     const { rows } = await this.#database.query<{ readonly definition: unknown }>(
-      'SELECT DISTINCT ON (id) definition FROM rules WHERE id = ANY($1) ORDER BY id, version DESC',
+      'SELECT definition FROM current_rules WHERE id = ANY($1) ORDER BY id',
       [rule.triggers],
     );
     const reported = evidence.readings.map(({ metric }) => metric);

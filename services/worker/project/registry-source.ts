@@ -100,6 +100,7 @@ export async function loadRegistryRows(database: Pool, afterVersion: string): Pr
   const devices = await database.query<{ record: DeviceRecordJson }>(DEVICES, [devicesAfter]);
   const apiKeys = await database.query<{ id: string; record: ApiKeyRecord }>(API_KEYS, [afterVersion]);
   const probeDevices = await database.query<ProbeDeviceRow>(PROBE_DEVICES, [afterVersion]);
+  // Reads the table instead of `current_rules`, so that rules reach the workers while the migration waits.
   const rules = await database.query<{ id: string; definition: unknown; extended: RuleExtensionsRecord | null }>(
     `SELECT DISTINCT ON (id) id, definition || jsonb_build_object('version', version, 'enabled', enabled) AS definition,
        CASE WHEN extensions <> '{}' THEN jsonb_build_object('kind', kind, 'extensions', extensions) END AS extended

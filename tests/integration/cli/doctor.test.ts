@@ -162,6 +162,15 @@ test('a database without our tables, one of an older version, and one without Po
   });
 });
 
+test('a database of 0.7.0, which lacks the view of current rules, is reported as not migrated', async () => {
+  await using database = await createTestDatabase();
+  await stores
+    .openDatabase(database.url)
+    .query(`DROP VIEW current_rules; DELETE FROM schema_migrations WHERE name = '0091_current_rules'`);
+  const diagnosis = await diagnose({ ...healthy, DATABASE_URL: database.url });
+  assertFinds(diagnosis, 'migrations', 'problem', { found: /missing: 0091_current_rules/, fix: /telltale migrate/ });
+});
+
 test('a uWebSockets.js that is no native binding, and one that cannot be loaded: node:http serves', async () => {
   const sources = {
     'module.exports = { App: () => ({}) };': /is not the native binding/,
