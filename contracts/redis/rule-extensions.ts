@@ -1,8 +1,8 @@
 /**
  * These fields are stored beside a rule's definition, as its extensions. List no more: a new field goes into the definition.
  *
- * Remove in 0.9.0, with the trigger that calls `inherit_rule_extensions`, once 0.8.0 compares whole rules: the releases
- * before it compare each part, and would save an unchanged rule as a new version.
+ * Remove in 0.9.0 `splitRuleExtensions` and the trigger `inherit_extensions`, because 0.8.0 reads and compares whole rules.
+ * The merging stays while 0.8.0, which splits them, can run. docs/adr/0024-unknown-fields.md says how to write a whole rule.
  */
 import { z } from 'zod';
 import type { AbsenceRule, QuorumRule, RateRule, ThresholdRule } from '../../core/detection/rules/rule.ts';
@@ -43,12 +43,13 @@ export type RuleExtensionsRecord = z.infer<typeof extensionsRecordSchema>;
 
 /**
  * Joins a rule's two projected records into its complete JSON. They are not written atomically, so the
- * extensions can briefly belong to another version. They still apply, unless the rule's kind has changed.
+ * extensions can briefly belong to another version. They still apply, unless the rule is whole or of another kind.
  */
 export function mergeRuleExtensionsJson(ruleJson: string, extensionsJson: string | null | undefined): string {
   if (extensionsJson === null || extensionsJson === undefined) return ruleJson;
   try {
     const definition = ruleFieldsSchema.parse(JSON.parse(ruleJson));
+    if (RULE_EXTENSION_FIELDS.some((name) => name in definition)) return ruleJson;
     const { kind, extensions } = extensionsRecordSchema.parse(JSON.parse(extensionsJson));
     return kind === definition['kind'] ? JSON.stringify(mergeRuleExtensions(definition, extensions)) : ruleJson;
   } catch {

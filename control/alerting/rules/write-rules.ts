@@ -51,7 +51,7 @@ export async function insertRuleVersions(
      LEFT JOIN current_rules n ON n.id = g.id
      CROSS JOIN LATERAL (
        SELECT CASE WHEN n.kind = g.kind THEN n.extensions - $3::text[] ELSE '{}' END || g.extensions AS extensions) merged
-     WHERE n.id IS NULL OR n.stored_definition <> g.definition OR n.extensions <> merged.extensions OR n.enabled <> g.enabled
+     WHERE n.id IS NULL OR n.definition <> g.definition || g.extensions OR n.enabled <> g.enabled
      RETURNING id, version, enabled, ${ruleWithExtensionsSql('definition', 'extensions')} AS definition`,
     [JSON.stringify(given), registryVersion, RULE_EXTENSION_FIELDS],
   );

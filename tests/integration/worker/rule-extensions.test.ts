@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { splitRuleExtensions } from '../../../contracts/redis/rule-extensions.ts';
 import { listRules, listRuleVersions } from '../../../control/alerting/rules/visible-rules.ts';
-import { muteRule } from '../../../control/alerting/rules/mute-rule.ts';
+import { muteRule, unmuteRule } from '../../../control/alerting/rules/mute-rule.ts';
 import { loadActiveRules } from '../../../control/alerting/rules/active-rules.ts';
 import { setRuleEnabled } from '../../../control/alerting/rules/save-rule.ts';
 import type { QuorumRule } from '../../../core/detection/rules/rule.ts';
@@ -30,6 +30,21 @@ const PLAIN: QuorumRule = { ...quorum, intensity_levels: undefined, strong_motio
 const log = createLogger('test', 'silent');
 
 const extensionsOf = (rule: object | undefined): object => splitRuleExtensions({ ...rule }).extensions;
+
+/** Stores the next version of a rule as 0.9.0 does: whole, and without the trigger. */
+async function storeWhole(stores: WorkerStores, { version: _given, enabled, ...definition }: QuorumRule) {
+  await stores.database.query(
+    `DROP TRIGGER IF EXISTS inherit_extensions ON rules; ALTER TABLE rules ALTER extensions SET DEFAULT '{}'`,
+  );
+  await changeRegistry(
+    stores,
+    `INSERT INTO rules (id, version, kind, definition, enabled, registry_version)
+     SELECT $2, coalesce(max(version), 0) + 1, 'quorum', $3, $4, $1 FROM rules WHERE id = $2`,
+    definition.id,
+    JSON.stringify(definition),
+    enabled,
+  );
+}
 
 async function storedExtensions(stores: WorkerStores): Promise<object> {
   return extensionsOf((await listRules(stores, ADMIN)).find(({ rule }) => rule === quorum.id)?.definition);
@@ -102,4 +117,44 @@ test('workers and notifiers get the extensions of a version that an earlier rele
   await changeRegistry(stores, 'DELETE FROM rules WHERE registry_version <= $1');
   await projector.check();
   assert.deepEqual(await redis.hkeys(redisKeys.ruleExtensions), []);
+});
+
+test('a rule that is stored whole is read, and gets a new version only if it changes', async () => {
+  await using stores = await openWorkerStores();
+  const [registry, projector] = [new Registry(stores.database), createProjector(stores)];
+  const assertCurrent = async (expected: QuorumRule): Promise<void> => {
+    await projector.check();
+    const active = (await loadActiveRules(stores.database)).find(({ id }) => id === quorum.id);
+    for (const rule of [active, (await readRules(stores.redis)).get(quorum.id)])
+      assert.deepEqual(rule, JSON.parse(JSON.stringify(expected)));
+  };
+  await registry.applyRules([trigger, { ...EXTENDED, strong_motion: { intensity: 5 } }]);
+  await projector.check();
+  await storeWhole(stores, EXTENDED);
+  await assertCurrent({ ...EXTENDED, version: 2 });
+  assert.deepEqual(await stores.redis.hkeys(redisKeys.ruleExtensions), []);
+
+  await registry.applyRules([EXTENDED]);
+  valueOf(await unmuteRule(stores, ADMIN, quorum.id));
+  await assertCurrent({ ...EXTENDED, version: 2 });
+  for (const enabled of [false, true]) valueOf(await setRuleEnabled(stores, ADMIN, quorum.id, { enabled }));
+  await assertCurrent({ ...EXTENDED, version: 4 });
+
+  await registry.applyRules([{ ...EXTENDED, k: 6 }]);
+  await assertCurrent({ ...EXTENDED, k: 6, version: 5 });
+  const { rows } = await stores.database.query('SELECT extensions FROM rules WHERE version = 5');
+  assert.deepEqual(rows, [{ extensions: EXTENSIONS }], 'an edit is stored as 0.7.0 compares it');
+
+  await storeWhole(stores, EXTENDED);
+  await registry.applyRules([PLAIN]);
+  await assertCurrent({ ...PLAIN, version: 7 });
+});
+
+test('a rule that is projected whole ignores the extensions of its previous version', async () => {
+  await using stores = await openWorkerStores();
+  await new Registry(stores.database).applyRules([trigger, EXTENDED]);
+  await createProjector(stores).check();
+  const whole = { ...PLAIN, strong_motion: { intensity: 5 }, version: 2 };
+  await stores.redis.hset(redisKeys.rules, quorum.id, JSON.stringify(whole));
+  assert.deepEqual(extensionsOf((await readRules(stores.redis)).get(quorum.id)), { strong_motion: { intensity: 5 } });
 });
