@@ -12,7 +12,7 @@ import type { DatabaseStore } from '../../stores.ts';
 import { ruleVisibleSql } from '../rules/stored-rule.ts';
 import { loadTargetsWithSeries, type TargetWithSeries } from '../rules/watched-devices.ts';
 import { findNotified } from './find-notified.ts';
-import { isLimitLike, loadRulesSelecting, SELECT_RULES_SQL, parseRuleRows, toLimit } from './load-limits.ts';
+import { isLimitLike, loadRulesSelecting, parseRuleRows, SELECT_RULES_SQL, toLimit } from './load-limits.ts';
 import { rulesReading, rulesWatching } from './watching-rules.ts';
 
 /** The limits that bear on one metric of a device, the other rules that watch it, and who is notified. */

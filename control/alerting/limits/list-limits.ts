@@ -12,8 +12,8 @@ import {
   findScopeOf,
   isLimitLike,
   loadRulesSelecting,
-  SELECT_RULES_SQL,
   parseRuleRows,
+  SELECT_RULES_SQL,
   toLimit,
 } from './load-limits.ts';
 

@@ -10,7 +10,7 @@ import { changeRegistry, type RegistryWriteResult } from '../../change-registry.
 import type { Outcome } from '../../outcome.ts';
 import { waitForProjection } from '../../projection.ts';
 import type { AuditedFields, AuditEvent } from '../../security/audit/audit-entry.ts';
-import { SELECT_RULES_SQL, parseRuleRows } from '../limits/load-limits.ts';
+import { parseRuleRows, SELECT_RULES_SQL } from '../limits/load-limits.ts';
 import type { Stores } from '../../stores.ts';
 import { findEditableRule } from './stored-rule.ts';
 import { setRuleEnabled } from './save-rule.ts';

@@ -18,8 +18,8 @@ export async function loadRegistryNames(
      UNION ALL SELECT 'zone', id, false FROM zones WHERE $1::text[] IS NULL OR id = ANY($1)
      UNION ALL SELECT DISTINCT 'tag', unnest(tags), false FROM seen
      UNION ALL SELECT DISTINCT 'metric', name, false FROM metrics WHERE device_id IN (SELECT id FROM seen)
-     UNION ALL SELECT 'rule', id, coalesce(stored_definition->>'emits' = 'trigger', false)
-       FROM current_rules r WHERE ${ruleVisibleSql('$1')}`,
+     UNION ALL (SELECT 'rule', id, coalesce(stored_definition->>'emits' = 'trigger', false)
+       FROM current_rules r WHERE ${ruleVisibleSql('$1')} ORDER BY id)`,
     [actorZones],
   );
   const named = (what: string): ReadonlySet<string> =>

@@ -1,8 +1,8 @@
 import type { Pool } from 'pg';
 import type { TriggerRuleWithMetrics } from '../../../core/detection/rules/earthquake-fields.ts';
-import { ruleSchema, type QuorumRule, type Rule } from '../../../core/detection/rules/rule.ts';
-import { ignoringUnknownFields } from '../../../core/unknown-fields.ts';
+import type { QuorumRule, Rule } from '../../../core/detection/rules/rule.ts';
 import type { ZoneScope } from '../../zone-scope.ts';
+import { parseRuleRows, SELECT_RULES_SQL } from '../limits/load-limits.ts';
 import { readMetricsInScope } from './rule-references.ts';
 
 /**
@@ -18,14 +18,8 @@ export async function loadQuorumTriggerRules(
   actorZones: ZoneScope,
 ): Promise<readonly TriggerRuleWithMetrics[]> {
   if (actorZones !== null) return [];
-  const { rows } = await database.query<{ definition: unknown }>(
-    `SELECT definition || jsonb_build_object('version', version) AS definition FROM current_rules WHERE id = ANY($1)`,
-    [triggers],
-  );
-  const candidates = [
-    ...given,
-    ...rows.flatMap(({ definition }) => ignoringUnknownFields(ruleSchema).safeParse(definition).data ?? []),
-  ];
+  const { rows } = await database.query<{ definition: unknown }>(`${SELECT_RULES_SQL} WHERE id = ANY($1)`, [triggers]);
+  const candidates = [...given, ...parseRuleRows(rows)];
   const sources: TriggerRuleWithMetrics[] = [];
   for (const id of new Set(triggers)) {
     const rule = candidates.find((candidate) => candidate.id === id);

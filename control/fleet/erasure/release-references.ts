@@ -4,7 +4,7 @@ import type { ErasurePreview } from '../../../contracts/api/erasure.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { withoutDevice } from '../../../core/detection/rules/without-device.ts';
 import { SYSTEM_ACTOR } from '../../actor.ts';
-import { SELECT_RULES_SQL, parseRuleRows } from '../../alerting/limits/load-limits.ts';
+import { parseRuleRows, SELECT_RULES_SQL } from '../../alerting/limits/load-limits.ts';
 import { writeRuleDeletion } from '../../alerting/rules/delete-rule.ts';
 import { insertRuleVersions } from '../../alerting/rules/write-rules.ts';
 import { reportScheduleAuditSubject, type AuditEvent } from '../../security/audit/audit-entry.ts';

@@ -140,7 +140,8 @@ export async function findRouteWarnings(
 ): Promise<string[]> {
   if (route.disabled) return [];
   const { rows } = await database.query<{ rules: string[]; zones: string[] }>(
-    `SELECT ARRAY(SELECT id FROM current_rules r WHERE ${ruleVisibleSql('$1')}) AS rules, ARRAY(SELECT id FROM zones) AS zones`,
+    `SELECT ARRAY(SELECT id FROM current_rules r WHERE ${ruleVisibleSql('$1')} ORDER BY id) AS rules,
+       ARRAY(SELECT id FROM zones) AS zones`,
     [zones],
   );
   const check = new DeliverabilityChecker(toNotificationRoutingState(await loadRoutingRows(database)), Date.now());
