@@ -12,9 +12,7 @@ import { openFileAccount } from './file-account.ts';
 import { createFileDeadline, failWholeRun, type FileDeadline } from './file-deadline.ts';
 import { followPromises, stopFollowingPromises } from './followed-promises.ts';
 import { requireVariable } from './require-variable.ts';
-
-/** Property tests get the same inputs in each run, so a failure is caused by a change. */
-const SEED = Number(process.env['TELLTALE_TEST_SEED'] ?? 1);
+import { reseed, SEED } from './seeded.ts';
 
 const IDLE_SAMPLE_MS = 400;
 /** With less idle capacity, another file would only slow down the others. */
@@ -60,6 +58,7 @@ export function runFiles({ files, isSpare }: TestProcess): void {
 /** Runs the file as a suite, so that its top-level hooks apply only to its own tests. */
 function runFile(file: string, deadline: FileDeadline, onEnd: () => void): void {
   followPromises();
+  reseed(file);
   setDeadlines(hasRealDeadlines(groupOf(file)) ? 'real' : 'stretched');
   describe(file, async () => {
     const failed = new Set<string>();

@@ -1,7 +1,8 @@
 /** Ids, numbers and bytes that are the same in each run. Concurrent processes can draw the same ones. */
 import { hash32, uniformAt } from '../../firmware-sim/random.ts';
 
-const SEED = Number(process.env['TELLTALE_TEST_SEED'] ?? 1);
+/** Property tests use it too, so that a failure is caused by a change. */
+export const SEED = Number(process.env['TELLTALE_TEST_SEED'] ?? 1);
 const UUID_BYTES = 16;
 const VERSION_BYTE = 6;
 const VARIANT_BYTE = 8;

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -41,6 +40,7 @@ import { Registry } from '../../../testbed/registry/registry.ts';
 import { openApi, type RunningApi } from '../../support/running-api.ts';
 import { startStoringAlerts } from '../../support/storing-alerts.ts';
 import { SHARD_COUNT } from '../../support/worker-stores.ts';
+import { seededUuid } from '../../support/seeded.ts';
 
 // The tests run in order: an empty installation becomes a cold store, and then a mixed fleet.
 let api: RunningApi;
@@ -488,11 +488,11 @@ test("Home's bars show alerts, outages and maintenance in their hours, and its c
 test('Home fits 15 devices, an alert and the night on a laptop, starts its sensors on a phone, and shows that it has lost the server', async () => {
   await api.signInAs({ handle: 'vera', role: 'viewer' });
   const night = ['room-4', 'room-5'].flatMap((subject) => {
-    const id = randomUUID();
+    const id = seededUuid();
     return (['raised', 'cleared'] as const).map((kind, step) => {
       const atUs = (Date.now() - (2 - step) * HOUR_MS) * 1000;
       const { transition } = transitionRequest(kind, 0, { subject, status: 'Actual', at_us: atUs });
-      return { cursor: randomUUID(), transition: { ...transition, alert_id: id, version: step + 1, decided_us: atUs } };
+      return { cursor: seededUuid(), transition: { ...transition, alert_id: id, version: step + 1, decided_us: atUs } };
     });
   });
   await new AlertStore(api.stores.database).store(night);

@@ -1,6 +1,5 @@
 /** The tests share one installation and one catalogue, and build on each other. */
 import assert from 'node:assert/strict';
-import { randomUUID } from 'node:crypto';
 import { after, before, test } from 'node:test';
 import { earthquakeOfAlert } from '../../../contracts/api/alert-earthquake.ts';
 import { publicStatusPageSchema } from '../../../contracts/api/public.ts';
@@ -40,6 +39,7 @@ import { openNotifying, type Notifying } from '../../support/notifying.ts';
 import { shakingOfMagnitude } from '../../../testbed/alerts/shaking.ts';
 import { shakingOfSites } from '../../support/shaking-of-sites.ts';
 import { rowPack } from '../../../testbed/readings/waveforms.ts';
+import { seededUuid } from '../../support/seeded.ts';
 
 const [HOUR_MS, DAY_MS] = [3_600_000, 86_400_000];
 const START_MS = Date.now();
@@ -342,7 +342,7 @@ test('a false alert whose earthquake release 0.5 dropped is corrected at once, a
   const starts = catalogue.requests.map(({ searchParams }) => Date.parse(`${searchParams.get('starttime')}Z`));
   assert.ok(Math.min(...starts) > START_MS, 'the month is read again only once');
 
-  const deleted = { ...wrong, alert: { ...wrong.alert, id: randomUUID() } };
+  const deleted = { ...wrong, alert: { ...wrong.alert, id: seededUuid() } };
   const cases = [
     { stored: wrong, served: [SMALL], expected: 'false-alert' },
     { stored: deleted, served: [quake], expected: 'unconfirmed' },
@@ -398,7 +398,7 @@ test('matches that were stored by time alone are corrected, at any age and witho
   const time = new Date(START_MS - HOUR_MS / 2).toISOString();
   const official = { ...right.official, id: 'japan', time, lat: 38, lon: 142, magnitude: 7.6 };
   const wrong = { ...right, at: time, official };
-  const deleted = { ...right.alert, id: randomUUID() };
+  const deleted = { ...right.alert, id: seededUuid() };
   const cases = [
     { stored: [right], expected: ['hit a 3.2'] },
     { stored: [wrong], expected: ['unconfirmed'] },
