@@ -71,6 +71,7 @@ test('while detection is behind, who sends much is told to come back and who sen
   assert.deepEqual(new Set([...before.small, ...before.large]), new Set([202]));
 
   await reportLag(800);
+  await untilBehind(1);
   const behind = await sendBoth(2500);
   assert.deepEqual(new Set(behind.small), new Set([202]));
   const refused = behind.large.filter((status) => status === 503).length;
