@@ -10,7 +10,7 @@ const POLL_INTERVAL_MS = 50;
  * runs.
  */
 export async function waitForProjection(redis: Redis, registryVersion: string, timeoutMs: number): Promise<boolean> {
-  const deadlineMs = Date.now() + stretchable(timeoutMs);
+  const deadlineMs = Date.now() + stretchable(timeoutMs, 'projection');
   while (BigInt((await redis.get(redisKeys.registryVersion)) ?? '0') < BigInt(registryVersion)) {
     if (Date.now() > deadlineMs) return false;
     await delay(POLL_INTERVAL_MS);

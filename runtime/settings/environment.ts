@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { SERVICES, type ServiceDescriptor, type ServiceName } from '../../contracts/services.ts';
 import { readSettingValues } from '../../platform/config/read-values.ts';
-import { DEADLINE_FACTOR_VARIABLE } from '../../platform/lifecycle/deadlines.ts';
+import { DEADLINE_FACTOR_VARIABLES } from '../../platform/lifecycle/deadlines.ts';
 
 export interface StackConnections {
   readonly databaseUrl: string;
@@ -30,12 +30,11 @@ export interface IngestBrokerConfig {
 }
 
 const SETTING = /^TELLTALE_|^(DATABASE|REDIS|MQTT)_URL(_FILE)?$/;
+const KEPT = Object.values(DEADLINE_FACTOR_VARIABLES);
 
 /** Strips Telltale's settings from the environment, because a service rejects settings that it does not know. */
 export function withoutTelltaleSettings(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
-  return Object.fromEntries(
-    Object.entries(env).filter(([name]) => name === DEADLINE_FACTOR_VARIABLE || !SETTING.test(name)),
-  );
+  return Object.fromEntries(Object.entries(env).filter(([name]) => KEPT.includes(name) || !SETTING.test(name)));
 }
 
 export function serviceEnvironment(

@@ -136,11 +136,3 @@ export const TEST_GROUPS: readonly TestGroup[] = [
 export function groupOf(file: string): TestGroup {
   return TEST_GROUPS.find(({ paths }) => paths.test(file.slice('tests/'.length))) ?? INTEGRATION;
 }
-
-/**
- * Deadlines are stretched wherever tests wait for servers. The release tests outside the gate keep the real ones,
- * because a starved platform shows faults of its own.
- */
-export function hasRealDeadlines({ suite, load, watches }: TestGroup): boolean {
-  return load === 'none' || (suite === 'release' && watches !== undefined);
-}

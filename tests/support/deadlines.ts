@@ -1,16 +1,30 @@
-import { DEADLINE_FACTOR_VARIABLE } from '../../platform/lifecycle/deadlines.ts';
+import { DEADLINE_FACTOR_VARIABLES } from '../../platform/lifecycle/deadlines.ts';
+import type { TestGroup } from '../../scripts/test/groups.ts';
 
+const { reply, projection } = DEADLINE_FACTOR_VARIABLES;
 /** Set the variable to 1 to run every test with the product's own deadlines. */
-const FACTOR = process.env[DEADLINE_FACTOR_VARIABLE] ?? '10';
+const FACTOR = process.env[reply] ?? '10';
+const REAL = { [reply]: '1', [projection]: '1' };
 
-/** The runner calls this before each file. It holds for connections and processes that are opened afterwards. */
-export function setDeadlines(kind: 'stretched' | 'real'): void {
-  process.env[DEADLINE_FACTOR_VARIABLE] = kind === 'real' ? '1' : FACTOR;
+/**
+ * Stretches the deadlines wherever tests wait for servers. The release tests that the gate does not always run keep the
+ * real ones, because a starved platform shows faults of its own.
+ */
+export function setDeadlinesFor({ suite, load, watches }: TestGroup): void {
+  useRealDeadlines();
+  if (load === 'none' || (suite === 'release' && watches !== undefined)) return;
+  process.env[reply] = FACTOR;
+  if (load === 'platform') process.env[projection] = FACTOR;
+}
+
+/** For the rest of the file. It holds for connections and processes that are opened afterwards. */
+export function useRealDeadlines(): void {
+  Object.assign(process.env, REAL);
 }
 
 /** For a test of what happens when a deadline passes. Call it before opening anything. */
 export function realDeadlines(): Disposable {
-  const before = process.env[DEADLINE_FACTOR_VARIABLE] ?? '1';
-  setDeadlines('real');
-  return { [Symbol.dispose]: () => void (process.env[DEADLINE_FACTOR_VARIABLE] = before) };
+  const before = { [reply]: process.env[reply] ?? '1', [projection]: process.env[projection] ?? '1' };
+  useRealDeadlines();
+  return { [Symbol.dispose]: () => void Object.assign(process.env, before) };
 }

@@ -4,10 +4,10 @@ import { after, afterEach, before, describe, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import fc from 'fast-check';
 import { compiledProgramPath } from '../../runtime/settings/compiled.ts';
-import { groupOf, hasRealDeadlines } from '../../scripts/test/groups.ts';
+import { groupOf } from '../../scripts/test/groups.ts';
 import { measureIdleCores } from '../../scripts/test/idle-cores.ts';
 import type { TestProcess } from '../../scripts/test/plan-processes.ts';
-import { setDeadlines } from './deadlines.ts';
+import { setDeadlinesFor } from './deadlines.ts';
 import { openFileAccount } from './file-account.ts';
 import { createFileDeadline, failWholeRun, type FileDeadline } from './file-deadline.ts';
 import { followPromises, stopFollowingPromises } from './followed-promises.ts';
@@ -59,7 +59,7 @@ export function runFiles({ files, isSpare }: TestProcess): void {
 function runFile(file: string, deadline: FileDeadline, onEnd: () => void): void {
   followPromises();
   reseed(file);
-  setDeadlines(hasRealDeadlines(groupOf(file)) ? 'real' : 'stretched');
+  setDeadlinesFor(groupOf(file));
   describe(file, async () => {
     const failed = new Set<string>();
     let closeAccount: ReturnType<typeof openFileAccount>;

@@ -3,10 +3,13 @@ import { after, before, test } from 'node:test';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { eventually } from '../../support/eventually.ts';
 import { openApi, type RunningApi } from '../../support/running-api.ts';
+import { realDeadlines } from '../../support/deadlines.ts';
 
 let api: RunningApi;
 let token: string;
 before(async () => {
+  // A test waits for a command's timeout, which is fixed when its connection opens.
+  using _deadlines = realDeadlines();
   api = await openApi();
   token = await api.signInAs({ handle: 'ana', role: 'admin' });
   await sql(`INSERT INTO devices (id, registry_version, position) VALUES ('station', 1, 'POINT(9 45)')`);
@@ -41,6 +44,7 @@ test('a public drill does not go out if the database fails to commit its start',
 });
 
 test('a public drill does not go out when Redis recovers after its start has timed out', async () => {
+  using _deadlines = realDeadlines();
   const { redis } = api.stores;
   await using blocker = await holdLock('audit_entries');
   const starting = startPublic();

@@ -12,6 +12,7 @@ import { DEVICE_DATA, projectQuorums } from '../../support/earthquakes.ts';
 import { eventually } from '../../support/eventually.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';
 import { shakingOfMagnitude } from '../../../testbed/alerts/shaking.ts';
+import { realDeadlines } from '../../support/deadlines.ts';
 
 let platform: Notifying;
 let origin: string;
@@ -20,6 +21,8 @@ let redis: typeof postgres;
 let past: string;
 
 before(async () => {
+  // A test waits for a command's timeout, which is fixed when its connection opens.
+  using _deadlines = realDeadlines();
   platform = await openNotifying();
   const { stores } = platform;
   await Promise.all([projectQuorums(stores.redis), storeQuorums(stores.database)]);
@@ -140,6 +143,7 @@ test('an API that starts without PostgreSQL shows the current earthquake and say
 });
 
 test('without Redis the page answers 503 instead of stale data, and recovers', async (t) => {
+  using _deadlines = realDeadlines();
   redis.server.cutOff = true;
   t.after(() => void (redis.server.cutOff = false));
   await eventually(async () => assert.equal((await fetch(`${origin}/v1/public`)).status, 503));

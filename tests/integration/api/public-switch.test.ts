@@ -22,6 +22,9 @@ import { eventually } from '../../support/eventually.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';
 import { startBroadcasterHere, type RunningBroadcaster } from '../../support/running-broadcaster.ts';
 import { shakingOfMagnitude } from '../../../testbed/alerts/shaking.ts';
+import { useRealDeadlines } from '../../support/deadlines.ts';
+
+useRealDeadlines();
 
 let platform: Notifying;
 let broadcaster: RunningBroadcaster;

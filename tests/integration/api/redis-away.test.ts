@@ -2,6 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { eventually } from '../../support/eventually.ts';
 import { openApi } from '../../support/running-api.ts';
+import { useRealDeadlines } from '../../support/deadlines.ts';
+
+useRealDeadlines();
 
 test('a Redis that is silent is no fault of the API: whoever asks is told to come back', async () => {
   await using api = await openApi();

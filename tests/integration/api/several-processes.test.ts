@@ -8,6 +8,7 @@ import { AuthAttemptLimiter } from '../../../services/api/access/auth-attempt-li
 import { ApiRateLimiter } from '../../../services/api/security/traffic/rate-limiter.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
+import { realDeadlines } from '../../support/deadlines.ts';
 
 /** As the API has them. */
 async function openStores(stores: WorkerStores) {
@@ -60,6 +61,7 @@ test('each wait is twice as long as the one before', async () => {
 });
 
 test('while Redis is away or silent nobody waits for it, and each process counts for itself', async () => {
+  using _deadlines = realDeadlines();
   await using stores = await openWorkerStores();
   using opened = await openStores(stores);
   const attempts = new AuthAttemptLimiter({ ...opened, perMinute: 3 });

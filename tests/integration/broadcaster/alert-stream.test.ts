@@ -16,6 +16,7 @@ import {
 } from '../../support/running-broadcaster.ts';
 import { startAlertStream, type TestAlertStream } from '../../support/alert-stream.ts';
 import { eventually } from '../../support/eventually.ts';
+import { realDeadlines } from '../../support/deadlines.ts';
 
 let platform: TestAlertStream;
 let server: TestRedis;
@@ -256,6 +257,7 @@ test('a Redis that has lost an alert and has newer ones already is another histo
 });
 
 test('a broadcaster that does not hear Redis does not judge a place that it does not know', async () => {
+  using _deadlines = realDeadlines();
   const { server: between, url } = await standBefore(server.url);
   await using _between = between;
   await using deaf = await startBroadcasterHere(url);

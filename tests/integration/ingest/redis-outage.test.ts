@@ -8,6 +8,9 @@ import { ManualClock } from '../../support/manual-clock.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';
 import { send, type RawResponse } from '../../../testbed/protocol/raw-http.ts';
 import { readSample } from '../../support/running-ingest.ts';
+import { useRealDeadlines } from '../../support/deadlines.ts';
+
+useRealDeadlines();
 
 const COMMAND_TIMEOUT_MS = 2000;
 

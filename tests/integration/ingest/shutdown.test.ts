@@ -12,6 +12,7 @@ import { encodeRequest, openConnection, send, type RawConnection } from '../../.
 import { readSample } from '../../support/running-ingest.ts';
 import { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 import { openWorkerStores, SHARD_COUNT, type WorkerStores } from '../../support/worker-stores.ts';
+import { realDeadlines } from '../../support/deadlines.ts';
 
 const CLIENTS = 100;
 /** Requests for the slow verifier, which is still busy with them when the process is told to stop. */
@@ -114,6 +115,7 @@ test('SIGTERM after clients have gone: what they sent is finished, and nothing i
 });
 
 test('SIGTERM with Redis away: devices are told to come back, and the process ends with 0', async () => {
+  using _deadlines = realDeadlines();
   await using ingest = await start('node');
   assertAccepted(await send(ingest.port, device.request()), 1);
   // The rejections leave counts and a security event, which ingest tries to write before it exits.

@@ -19,6 +19,7 @@ import { MailServer } from '../../../testbed/stack/mail-server.ts';
 import { partOf } from '../../support/mail-parts.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';
 import { startRedis } from '../../support/redis.ts';
+import { realDeadlines } from '../../support/deadlines.ts';
 
 const OUTAGE = { status: 503, headers: { 'retry-after': '3600' } };
 
@@ -304,6 +305,7 @@ test('a result that Redis has lost is reported again, so the end of the alert is
 });
 
 test('an alert that ends and returns while a restarted notifier waits for PostgreSQL is resolved, not lost', async () => {
+  using _deadlines = realDeadlines();
   await using siren = await openSiren();
   const { platform, receiver } = siren;
   const { redis, databaseUrl } = platform.stores;

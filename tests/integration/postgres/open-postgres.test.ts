@@ -7,6 +7,7 @@ import { standBefore } from '../../support/cut-off-server.ts';
 import { createTestDatabase } from '../../support/postgres.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
+import { realDeadlines } from '../../support/deadlines.ts';
 
 const log = createLogger('test', 'silent');
 
@@ -37,6 +38,7 @@ test('sessions are in UTC whatever time zone the database has and whatever optio
 });
 
 test('a statement is given up after its time, and the pool goes on', async () => {
+  using _deadlines = realDeadlines();
   await using database = await createTestDatabase();
   const pool = openPostgresPool({ url: database.url, name: 'test', maxConnections: 1, statementTimeoutMs: 100 }, log);
   await assert.rejects(pool.query('SELECT pg_sleep(60)'), /statement timeout/);
@@ -45,6 +47,7 @@ test('a statement is given up after its time, and the pool goes on', async () =>
 });
 
 test('a database that accepts connections and never answers fails an attempt to connect in bounded time', async () => {
+  using _deadlines = realDeadlines();
   await using database = await createTestDatabase();
   const { server, url } = await standBefore(database.url);
   await using _server = server;

@@ -7,6 +7,7 @@ import { standBefore } from '../../support/cut-off-server.ts';
 import { createPersisting } from '../../support/persisting.ts';
 import { openWorkerStores, SHARD_COUNT, type WorkerStores } from '../../support/worker-stores.ts';
 import { EVERY_SHARD } from '../../support/held.ts';
+import { realDeadlines } from '../../support/deadlines.ts';
 
 const EARLY_SKEW_MS = 30_000;
 const SHARDS = Array.from({ length: SHARD_COUNT }, (_, shard) => shard);
@@ -76,6 +77,7 @@ test('a log of one shard that was lost leaves the others as they are', async () 
 });
 
 test('with the database away logs begin carefully and at once, and are recorded when it is back', async () => {
+  using _deadlines = realDeadlines();
   await using stores = await openWorkerStores();
   const { server, url } = await standBefore(stores.databaseUrl);
   await using _server = server;

@@ -12,6 +12,7 @@ import { startPostgres } from '../../support/restartable-postgres.ts';
 import { countRows, expectedRows, readStoredRows } from '../../support/stored-rows.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 import { EVERY_SHARD } from '../../support/held.ts';
+import { realDeadlines } from '../../support/deadlines.ts';
 
 const NOW_US = Date.now() * 1000;
 const STATEMENT_TIMEOUT_MS = 500;
@@ -122,6 +123,7 @@ test('a lock that holds a batch up keeps its entries unacknowledged until the co
 });
 
 test('a network that parts in the middle of a batch holds nothing up for good', async () => {
+  using _deadlines = realDeadlines();
   await using database = await createTestDatabase();
   const { server, url } = await standBefore(database.url);
   await using _server = server;

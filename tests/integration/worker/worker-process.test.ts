@@ -20,6 +20,7 @@ import { startPostgres } from '../../support/restartable-postgres.ts';
 import { countRows } from '../../support/stored-rows.ts';
 import { startWorkerProcess } from '../../support/worker-process.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
+import { realDeadlines } from '../../support/deadlines.ts';
 
 const MAINTENANCE_MS = 6000;
 
@@ -52,6 +53,7 @@ async function isReady(worker: TestService): Promise<boolean> {
 describe('a worker', { concurrency: 2 }, () => {
   for (const database of ['refuses connections', 'never answers'] as const) {
     test(`a worker whose database ${database} starts, raises alerts, says what is missing and stops in order`, async () => {
+      using _deadlines = realDeadlines();
       await using stores = await openWorkerStores();
       const { server, url } = await standBefore(stores.databaseUrl);
       await using _server = server;
@@ -173,6 +175,7 @@ describe('a worker', { concurrency: 2 }, () => {
   });
 
   test('a worker whose connections to Redis go silent opens new ones', async () => {
+    using _deadlines = realDeadlines();
     await using stores = await openWorkerStores();
     const { server, url } = await standBefore(stores.server.url);
     await using _server = server;
@@ -196,6 +199,7 @@ describe('a worker', { concurrency: 2 }, () => {
   });
 
   test('a worker whose Redis does not answer any more stops in time', async () => {
+    using _deadlines = realDeadlines();
     await using stores = await openWorkerStores();
     const { server, url } = await standBefore(stores.server.url);
     await using _server = server;
