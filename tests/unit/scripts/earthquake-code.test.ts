@@ -8,7 +8,7 @@ const LIST = 'scripts/lint/earthquake-code.json';
 const listSchema = z.object({ folders: z.array(z.string()), importers: z.array(z.string()) });
 const { folders, importers } = listSchema.parse(JSON.parse(readFileSync(LIST, 'utf8')));
 
-const git = (...args: string[]): string => spawnSync('git', args, { encoding: 'utf8' }).stdout ?? '';
+const git = (...args: string[]): string => spawnSync('git', args, { encoding: 'utf8' }).stdout;
 
 test('the list of general files that import earthquake code never grows', () => {
   for (const commit of git('log', '--format=%H', '--', LIST).split('\n').filter(Boolean)) {
