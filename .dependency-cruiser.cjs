@@ -110,7 +110,8 @@ module.exports = {
     },
     {
       name: 'general-code-does-not-see-earthquakes',
-      comment: 'Move this to an earthquake/ folder, and reach it from a file that already imports earthquake code.',
+      comment:
+        'Move what is general out of the earthquake code, or this file into an earthquake/ folder. See docs/architecture.md.',
       severity: 'error',
       from: { path: PRODUCT, pathNot: [...EARTHQUAKE_CODE, ...EARTHQUAKE_IMPORTERS] },
       to: { path: EARTHQUAKE_CODE },

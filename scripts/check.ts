@@ -64,7 +64,7 @@ const STEPS: readonly Step[] = [
   tool('types', TSC, '-p', '.'),
   tool('format', 'oxfmt', '--check', '.'),
   tool('types of the console', TSC, '-p', 'console'),
-  tool('boundaries', 'depcruise', '--config', '.dependency-cruiser.cjs', ...CODE),
+  tool('boundaries', 'depcruise', '--config', '.dependency-cruiser.cjs', '--output-type', 'err-long', ...CODE),
   tool('unused code', 'knip'),
   { name: 'schema', passes: schemaIsCurrent },
   { name: 'C lint', passes: lintC },

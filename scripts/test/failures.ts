@@ -4,7 +4,8 @@ import type { TestEvent } from 'node:test/reporters';
 import { inspect } from 'node:util';
 import { z } from 'zod';
 
-const failureSchema = z.strictObject({ file: z.string(), isDataFault: z.boolean() });
+/** `dataFault` has the words that report lost or doubled data. */
+const failureSchema = z.strictObject({ file: z.string(), dataFault: z.string().optional() });
 export type Failure = z.output<typeof failureSchema>;
 
 /** In the name of a test, or in the first line of its error. */
@@ -33,9 +34,10 @@ export default async function* recordFailures(events: AsyncIterable<TestEvent>):
     if (type !== 'test:fail') continue;
     const { error } = data.details;
     const [firstLine] = error.message.split('\n');
-    const isDataFault =
-      DATA_FAULT_WORDS.test(`${data.name} ${firstLine}`) ||
-      DATA_FAULT_REPORT.test(inspect(error, { depth: null, showHidden: true }));
-    yield `${JSON.stringify({ file, isDataFault } satisfies Failure)}\n`;
+    const [dataFault] =
+      DATA_FAULT_REPORT.exec(inspect(error, { depth: null, showHidden: true })) ??
+      DATA_FAULT_WORDS.exec(`${data.name} ${firstLine}`) ??
+      [];
+    yield `${JSON.stringify({ file, dataFault } satisfies Failure)}\n`;
   }
 }

@@ -2,11 +2,11 @@ import { parseArgs } from 'node:util';
 import { CommandFailure } from '../../runtime/process/failure.ts';
 
 export const USAGE = `Usage: npm test [-- <word>... <option>...]
-test:full, test:release and .ci/run --gate take the same arguments. tests/README.md says which command runs what.
+test:full and test:release take the same arguments, and test:gate the same options. tests/README.md says which command runs what.
 
   <word>                         run the files with this word in their path, and list their tests
   --verbose                      list every test
-  --timings                      end with the slowest files
+  --timings                      list the slowest files. .cache/test-timings.jsonl keeps every file's time
   --shuffle[=<seed>]             run the files in random order
   --since=<commit>               for the gate: what counts as changed; by default, what origin/main lacks
   --test-name-pattern=<pattern>  run only the tests whose names match; Node's other options work too`;

@@ -19,7 +19,7 @@ export function showProgress(folder: string, files: number): Disposable {
     shownMs = performance.now();
     console.log(`${seen} of ${files} files in ${Math.round((shownMs - startedMs) / 1000)} s`);
   };
-  console.log(`Running ${files} test files...`);
+  console.log(`Running ${files} test ${files === 1 ? 'file' : 'files'}...`);
   const timer = setInterval(update, POLL_MS);
   return { [Symbol.dispose]: () => clearInterval(timer) };
 }

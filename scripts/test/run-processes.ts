@@ -3,7 +3,7 @@ import { availableParallelism, tmpdir } from 'node:os';
 import { runInForeground } from '../../runtime/process/run-attached.ts';
 import { openScratchFolder } from '../../testbed/stack/scratch-folder.ts';
 import { formatClosingTables } from './closing-tables.ts';
-import { failuresPath, processFailurePath, readFailures } from './failures.ts';
+import { failuresPath, processFailurePath, readFailures, type Failure } from './failures.ts';
 import { keepTestFileTimings, readTestFileTimings } from './file-timing.ts';
 import type { TestArguments } from './parse-arguments.ts';
 import { planTestProcesses } from './plan-processes.ts';
@@ -36,7 +36,7 @@ export interface TestRun {
 interface Attempt {
   /** The files that failed, or did not run to their end. */
   readonly failed: readonly string[];
-  readonly dataFaults: readonly string[];
+  readonly dataFaults: readonly Failure[];
   /** Whether something failed that belongs to no file. */
   readonly isBroken: boolean;
 }
@@ -61,12 +61,12 @@ export async function runWithReruns(files: readonly string[], run: TestRun): Pro
   }
   if (run.stop.aborted) return INTERRUPTED;
 
-  const others = failed.filter((file) => ![...flaky, ...dataFaults, failedTwice].includes(file));
+  const others = failed.filter((file) => !flaky.includes(file) && file !== failedTwice);
   if (flaky.length > 0) console.log(`Flaky, and passed only when rerun: ${flaky.join(', ')}`);
   if (failedTwice !== undefined) console.log(`Failed twice: ${failedTwice}`);
-  if (dataFaults.length > 0)
-    console.log(`Failed, and never rerun, as data may be lost or doubled: ${list(dataFaults)}`);
-  if (others.length > 0) console.log(`Failed, and not rerun: ${list(others)}`);
+  if (others.length > 0) console.log(`Failed: ${list(others)}`);
+  for (const { file, dataFault } of dataFaults)
+    console.log(`Nothing is rerun, because ${file} may have lost or doubled data: its failure says "${dataFault}".`);
   if (isBroken) console.log('A test process failed outside its tests: see the messages above.');
   return isBroken || flaky.length < failed.length ? 1 : 0;
 }
@@ -107,7 +107,7 @@ async function attempt(files: readonly string[], { options, settings, stop }: Te
   const failed = files.filter((file) => unfinished.includes(file) || failures.some((each) => each.file === file));
   return {
     failed,
-    dataFaults: failed.filter((file) => failures.some((each) => each.file === file && each.isDataFault)),
+    dataFaults: failed.flatMap((file) => failures.find((each) => each.file === file && each.dataFault) ?? []),
     isBroken: existsSync(processFailurePath(folder)) || (code !== 0 && failed.length === 0),
   };
 }

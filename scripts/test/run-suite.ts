@@ -74,8 +74,9 @@ function selectGate({ words, since }: TestArguments): readonly string[] {
   const changed = findChangedPaths(since);
   const files = selectGateFiles(changed?.paths);
   const added = new Set(files.map(groupOf).flatMap(({ name, watches }) => (watches === undefined ? [] : [name])));
-  const reason = changed === undefined ? 'Without a commit to compare with' : `For the changes since ${changed.since}`;
-  console.log(`${reason}, the gate adds ${added.size === 0 ? 'no tests' : `tests of: ${[...added].join(', ')}`}.`);
+  const reason =
+    changed === undefined ? 'as it has no commit to compare with' : `for the changes since ${changed.since}`;
+  console.log(`The gate runs its usual tests. Groups that it adds ${reason}: ${[...added].join(', ') || 'none'}.`);
   return files;
 }
 

@@ -5,7 +5,6 @@ import { selectRows } from '../../../platform/postgres/catalog.ts';
 import { LOCK_SCHEMA_SQL } from '../../../platform/postgres/migration-retry.ts';
 import { withMigrationSession } from '../../../platform/postgres/migration-session.ts';
 import {
-  PREVIOUS_TARGET,
   ROLLBACK_RELEASES,
   ROLLBACK_TARGETS,
   type RollbackTarget,
@@ -29,11 +28,12 @@ export interface RollbackOptions extends OutputOptions {
 
 export async function rollBack(options: RollbackOptions, openStores: StoreOpener = openRunningStores): Promise<void> {
   const { to, dryRun } = options;
-  if (to === undefined) throw new UsageFailure(`--dry-run needs --to ${PREVIOUS_TARGET.release}`);
+  const releases = ROLLBACK_RELEASES.join(' or ');
+  if (to === undefined) throw new UsageFailure(`--dry-run needs --to ${releases}`);
   const target = ROLLBACK_TARGETS.find(({ release }) => release === to);
   if (target === undefined)
     throw new UsageFailure(
-      `cannot roll back to "${to}": --to takes only ${ROLLBACK_RELEASES.join(' or ')}. For an older release, restore a backup that it made. To upgrade, start Telltale, or omit --to and set DATABASE_URL.`,
+      `cannot roll back to "${to}": --to takes only ${releases}, written exactly so. For a release before those, restore a backup that it made. To upgrade, start Telltale, or omit --to and set DATABASE_URL.`,
     );
   await using stores = await openStores(dryRun ? 'rollback-check' : 'rollback');
   const plan = await (dryRun ? checkStores(stores, target) : rollBackStores(stores, target));

@@ -4,6 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { DATA_FAULT } from '../../../scripts/test/failures.ts';
 import { openScratchFolder } from '../../../testbed/stack/scratch-folder.ts';
 
 const RUNNER = new URL('../../../scripts/test/', import.meta.url).href;
@@ -27,7 +28,7 @@ async function runPlanted(...names: string[]) {
   const kept = (await readFile(join(scratch.path, '.cache/test-timings.jsonl'), 'utf8')).trim().split('\n');
   const timings = kept.map((line) => JSON.parse(line) as { file: string; tookMs: number });
   assert.ok(timings.every(({ tookMs }) => tookMs > 0));
-  const summary = stdout.match(/^(Flaky,|Failed[, ]|A test process).*/gm);
+  const summary = stdout.match(/^(Flaky,|Failed twice|Failed: \S+\.ts(,|$)|Nothing is rerun|A test process).*/gm);
   return { code, summary, runs: timings.map(({ file }) => file).sort() };
 }
 
@@ -50,7 +51,11 @@ test('a file that fails again fails the run', async () => {
 test('a failure that reports lost or doubled data is never rerun', async () => {
   assert.deepEqual(await runPlanted('losing', 'doubling'), {
     code: 1,
-    summary: [`Failed, and never rerun, as data may be lost or doubled: ${pathOf('losing')}, ${pathOf('doubling')}`],
+    summary: [
+      `Failed: ${pathOf('losing')}, ${pathOf('doubling')}`,
+      `Nothing is rerun, because ${pathOf('losing')} may have lost or doubled data: its failure says "${DATA_FAULT}".`,
+      `Nothing is rerun, because ${pathOf('doubling')} may have lost or doubled data: its failure says "twice".`,
+    ],
     runs: ['doubling', 'losing'].map(pathOf),
   });
 });

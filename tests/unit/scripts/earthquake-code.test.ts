@@ -16,7 +16,10 @@ test('the list of general files that import earthquake code never grows', () => 
     const added = importers.filter((file) => !earlier.includes(file));
     // A file that has moved may take its exception along.
     const moved = earlier.filter((file) => !existsSync(file));
-    assert.ok(added.length <= moved.length, `${added.join(', ')} may not import earthquake code`);
+    assert.ok(
+      added.length <= moved.length,
+      `${LIST} can only shrink. Remove ${added.join(', ')} from it, and move what is general out of the earthquake code.`,
+    );
   }
 });
 
