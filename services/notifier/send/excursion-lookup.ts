@@ -171,9 +171,11 @@ export class ExcursionLookup {
     if (series === undefined) return {};
     const hasLatest = alert.state === 'active' && isAged(alert);
     const quoted = hasLatest ? await loadSeriesAs(this.#database, [series], 'corrected') : [];
+    // If all its readings are deleted, a normal one from before the alert would contradict it.
+    const fromUs = Math.min(measured.started_ms * 1000, raise.readings.at(-1)?.time_us ?? Infinity);
     const [preceding, [newest]] = await Promise.all([
       findPrecedingReading(this.#database, series, measured.started_ms),
-      readLatestReadings(this.#database, quoted),
+      readLatestReadings(this.#database, quoted, { fromUs: Math.floor(fromUs) }),
     ]);
     const start = {
       isStartObserved: preceding?.isBeforeGap === false,

@@ -368,12 +368,16 @@ test("a reminder's latest value is not a deleted reading, but the all-clear's pe
   };
   const messageOf = async (reason: 'reminder' | 'resolved') =>
     await composeForPeople((await alertOf('tested-1')).tracked, { ...live(), rule: tray, reason });
+  await sendAt(500, 4.25);
   await sendAt(400, 10);
   await sendAt(300, 11.5);
   await sendAt(150, 999);
   await eventually(async () => assert.match((await messageOf('reminder')).mail.subject, /999/));
   await deleteReading('tested-1', 'tray', 150);
   assert.match((await messageOf('reminder')).mail.subject, /11\.5/);
+  // A normal value from before the alert would contradict it.
+  for (const agoS of [300, 400]) await deleteReading('tested-1', 'tray', agoS);
+  assert.match((await messageOf('reminder')).mail.subject, /: tray 10 at /);
   await sendAt(10, 4);
   await eventually(async () => assert.match((await messageOf('resolved')).content.text, /999/));
 });
