@@ -22,6 +22,13 @@ const INTEGRATION: TestGroup = { name: 'integration', suite: 'full', load: 'serv
 export const TEST_GROUPS: readonly TestGroup[] = [
   { name: 'main path', suite: 'quick', load: 'platform', paths: /^main-path\// },
   { name: 'unit', suite: 'quick', load: 'none', paths: /^unit\// },
+  {
+    name: 'older releases',
+    suite: 'release',
+    load: 'platform',
+    paths: /^e2e\/upgrade-from-older\./,
+    watches: /^(sql|contracts\/(redis|operations)|platform\/(postgres|redis)|tests\/support\/compat)\/|\.lua$/,
+  },
   { name: 'upgrades', suite: 'release', load: 'platform', paths: /^e2e\/upgrade/ },
   { name: 'package', suite: 'release', load: 'platform', paths: /^e2e\/installed\./ },
   { name: 'rollbacks', suite: 'release', load: 'servers', paths: /^integration\/backup\/previous-release\./ },

@@ -4,6 +4,7 @@ import type { Alert } from '../../../contracts/api/alerts.ts';
 import type { ReportSchedule } from '../../../contracts/api/report-schedules.ts';
 import { keyFileOf } from '../channels/fcm.ts';
 import { ShellyModel } from '../channels/relays.ts';
+import { auditData } from '../data-audit.ts';
 import { eventually } from '../eventually.ts';
 import { headersOf, HookReceiver } from '../hook-receiver.ts';
 import type { ApiClient } from './api-client.ts';
@@ -190,6 +191,10 @@ export class Town implements AsyncDisposable {
     this.#receiver.replies.length = 0;
     this.#receiver.posts.length = 0;
     await this.#skipWaitByEdits();
+    await auditData(() => this.#assertEachArrivedOnce(planned));
+  }
+
+  async #assertEachArrivedOnce(planned: readonly Delivery[]): Promise<void> {
     const webhook = new Webhook(this.#webhookSecret);
     const bodies = this.#receiver.posts.map((post) => webhook.verify(post.body, headersOf(post)) as Body);
     const types = bodies.map(({ type }) => type);
@@ -224,8 +229,9 @@ export class Town implements AsyncDisposable {
   }
 
   async #assertNothingWaits(): Promise<void> {
-    for (const { state, reason } of await this.#listDeliveries()) {
-      assert.ok(state === 'delivered' || reason?.startsWith('superseded'), `${state}: ${reason}`);
+    for (const delivery of await this.#listDeliveries()) {
+      const { state, reason } = delivery;
+      assert.ok(state === 'delivered' || reason?.startsWith('superseded'), JSON.stringify(delivery));
     }
   }
 

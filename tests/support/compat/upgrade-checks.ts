@@ -9,6 +9,7 @@ import { assertNoStack } from '../assert-nothing-unusual.ts';
 import { ApiClient } from './api-client.ts';
 import { runTelltale, type CommandRun } from '../command-line.ts';
 import type { TestPlatform } from '../platform.ts';
+import { THIS_BUILD } from '../process.ts';
 import { assertNoReplyLost, type SimulatedFleet } from '../simulated-fleet.ts';
 import { openExpected } from '../stored-as-expected.ts';
 import { migrateWith, stopCleanly } from './rolling-upgrade.ts';
@@ -49,6 +50,18 @@ export async function describePacking({ stores }: TestPlatform): Promise<object>
     packsDays: await loadPackingEnabled({ database }),
     dropsMinutes: await loadMinuteDroppingEnabled({ database }),
   };
+}
+
+/** Stops everything while readings wait in the log, then migrates and starts this build. */
+export async function upgradeStopped(
+  platform: TestPlatform,
+  others: readonly ('api' | 'notifier')[] = [],
+): Promise<void> {
+  await platform.stop('worker');
+  await platform.accepts(20);
+  await Promise.all([...others, 'ingest' as const, 'broadcaster' as const].map((service) => platform.stop(service)));
+  await migrateWith(platform, THIS_BUILD);
+  await Promise.all([...DATA_PLANE_SERVICES, ...others].map((service) => platform.start(service, THIS_BUILD)));
 }
 
 /** Stops everything while readings wait in the log, undoes the migrations, and starts the platform's release. */

@@ -45,7 +45,7 @@ test('the GitHub workflow runs the commands of .ci/run', () => {
 
 test('the gate always has the upgrade and rollback tests, and every test that starts no platform in the product suites', () => {
   const gate = selectGateFiles([]);
-  const upgrades = release.filter((file) => /e2e\/upgrade|previous-release/.test(file));
+  const upgrades = release.filter((file) => /e2e\/upgrade(?!-from-older)|previous-release/.test(file));
   const missing = [...quick, ...full, ...upgrades].filter((file) => !gate.includes(file));
   assert.equal(upgrades.length, 4);
   assert.deepEqual(
