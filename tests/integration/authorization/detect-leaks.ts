@@ -13,6 +13,9 @@ export function findMarkers(text: string, request = ''): readonly string[] {
 /** These record refused requests too. */
 const LOGS = ['api_requests', 'api_visits', 'audit_entries', 'security_events'];
 
+/** These change in the background at any moment: when a credential was last used, and what a rollout waits for. */
+const BACKGROUND_COLUMNS = `'{used_at,waiting_for}'::text[]`;
+
 /** Rows of all tables that belong to `south`, are shared, or grant access beyond `north`. */
 export async function snapshotOutside(database: Pool, targets: Targets): Promise<readonly string[]> {
   const { rows: tables } = await database.query<{ name: string }>(
@@ -26,7 +29,7 @@ export async function snapshotOutside(database: Pool, targets: Targets): Promise
   const ids = (kind: 'own' | 'shared' | 'foreign') => Object.values(targets).flatMap((each) => each[kind] ?? []);
   const { rows } = await database.query<{ line: string }>(
     `SELECT name || ' ' || data::text AS line
-     FROM (${tables.map(({ name }) => `SELECT '${name}' AS name, to_jsonb(t) - 'used_at' AS data FROM ${name} t`).join(' UNION ALL ')}) rows
+     FROM (${tables.map(({ name }) => `SELECT '${name}' AS name, to_jsonb(t) - ${BACKGROUND_COLUMNS} AS data FROM ${name} t`).join(' UNION ALL ')}) rows
      WHERE (data::text ~ $1 OR data->>'id' = ANY($2) OR (data->'zones' = 'null' AND name IN ('invitations', 'channels')))
        AND (coalesce(data->>'id', data->>'alert_id') = ANY($3)) IS NOT TRUE ORDER BY 1`,
     [`canary-|(${[...ids('foreign'), ...accounts.map(({ id }) => id)].join('|')})"`, ids('shared'), ids('own')],
