@@ -4,7 +4,7 @@ import { resolveStoreUrls } from '../cli/stores/find-stores.ts';
 import { openRunningStores, type StoreOpener } from '../cli/system/backup/stores.ts';
 import { commandEnvironment } from '../cli/terminal.ts';
 import { isProcessAlive } from '../platform/lifecycle/is-alive.ts';
-import { INITIALISED_MARKER_FILE } from './database/embedded-database.ts';
+import { INITIALISED_MARKER_FILE } from './database/database-folder.ts';
 import { CommandFailure } from './process/failure.ts';
 import { requireFreePorts } from './servers/check-ports.ts';
 import { assertDataNotMoved } from './settings/moved-marker.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { brotliCompress, constants } from 'node:zlib';
 import { PGlite } from '@electric-sql/pglite';
-import { INITIALISED_MARKER_FILE, openWithPostgis } from '../../runtime/database/embedded-database.ts';
+import { openWithPostgis } from '../../runtime/database/embedded-database.ts';
 import { runMain } from '../../runtime/process/failure.ts';
 
 const OUTPUT = 'runtime/database/empty-database.tar.br';
@@ -38,8 +38,7 @@ await runMain(async () => {
       if (entry.isFile() && entry.name !== segment) await rm(join(log, entry.name));
     const format = ['--format=ustar', '--sort=name', '--owner=0', '--group=0', '--numeric-owner', '--directory', data];
     const run = promisify(execFile);
-    await run('tar', [...format, `--exclude=./${INITIALISED_MARKER_FILE}`, '--create', '--file', tar, '.']);
-    await run('tar', [...format, '--append', '--file', tar, `./${INITIALISED_MARKER_FILE}`]);
+    await run('tar', [...format, '--create', '--file', tar, '.']);
     const params = { [constants.BROTLI_PARAM_LGWIN]: WINDOW_BITS };
     const packed = await promisify(brotliCompress)(await readFile(tar), { params });
     await writeFile(OUTPUT, packed);

@@ -1,12 +1,11 @@
-import { existsSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { setFlagsFromString } from 'node:v8';
-import { brotliDecompress } from 'node:zlib';
 import { PGlite, type ExecProtocolOptionsStream, type PGliteOptions } from '@electric-sql/pglite';
-import { LARGE_CHUNK_BYTES } from '../settings/bundled-files.ts';
+import { amcheck } from '@electric-sql/pglite/contrib/amcheck';
+import { toLoggableError } from '../../platform/log/loggable-error.ts';
+import { CommandFailure } from '../process/failure.ts';
+import { CANNOT_OPEN, prepareDatabaseFolder } from './database-folder.ts';
 import { PostgisFiles } from './postgis-files.ts';
+import { SyncingFiles } from './syncing-files.ts';
 
 // By default V8 optimises WebAssembly functions that have barely run, which costs a third of the startup CPU time.
 setFlagsFromString('--wasm-tiering-budget=18000000');
@@ -38,24 +37,18 @@ export class EmbeddedDatabase extends PGlite {
   }
 }
 
-/** The last file written during initialisation; without it, the data folder is empty or incomplete. */
-export const INITIALISED_MARKER_FILE = 'PG_VERSION';
-/**
- * Prebuilt empty PostGIS database, which saves 12 s of CPU time on first start. Regenerate with `npm run
- * database:dump`.
- */
-const EMPTY_DATABASE = new URL('empty-database.tar.br', import.meta.url);
-
 export async function openWithPostgis(options: PGliteOptions & { dataDir: string }): Promise<EmbeddedDatabase> {
   const postgis = new PostgisFiles(`${options.dataDir}-postgis`);
-  const db = new EmbeddedDatabase({ ...options, extensions: { postgis: postgis.extension } });
+  const db = new EmbeddedDatabase({ ...options, extensions: { postgis: postgis.extension, amcheck } });
   await db.waitReady;
   await postgis.linkInto(db);
   return db;
 }
 
 const START_PARAMS = [
-  ...PGlite.defaultStartParams,
+  // -F turns fsync off, and Emscripten's fdatasync does nothing.
+  ...PGlite.defaultStartParams.filter((param) => param !== '-F'),
+  ...['-c', 'fsync=on', '-c', 'wal_sync_method=fsync'],
   // Limits how many old segments of the write-ahead log a checkpoint keeps for reuse.
   ...['-c', 'min_wal_size=32MB', '-c', 'max_wal_size=64MB'],
   // A tenth of the default sample, because ANALYZE blocks all clients.
@@ -64,17 +57,30 @@ const START_PARAMS = [
 /** PGlite touches all of it at the start. The system's file cache holds whatever does not fit. */
 const SHARED_BUFFERS = { usual: '32MB', small: '8MB' };
 
-/** Reads its content on demand. PGlite keeps its options, and would keep a real Blob's 49 MB with them. */
-class EmptyDatabaseArchive extends Blob {
-  override async arrayBuffer(): Promise<ArrayBuffer> {
-    const tar = await promisify(brotliDecompress)(await readFile(EMPTY_DATABASE), { chunkSize: LARGE_CHUNK_BYTES });
-    return new Uint8Array(tar).buffer;
-  }
+/** A commit that waits for the disk, and changes nothing. */
+const TEST_COMMIT = `SELECT pg_logical_emit_message(true, 'telltale', '')`;
+
+interface FolderOptions {
+  readonly isSmall?: boolean;
+  readonly onPanic?: (reason: string) => void;
 }
 
-export async function openPgliteFolder(dataDir: string, { isSmall = false } = {}): Promise<EmbeddedDatabase> {
-  const buffers = isSmall ? SHARED_BUFFERS.small : SHARED_BUFFERS.usual;
-  const options = { dataDir, startParams: [...START_PARAMS, '-c', `shared_buffers=${buffers}`] };
-  if (existsSync(join(dataDir, INITIALISED_MARKER_FILE))) return openWithPostgis(options);
-  return openWithPostgis({ ...options, loadDataDir: new EmptyDatabaseArchive([]) });
+export async function openPgliteFolder(dataDir: string, options: FolderOptions = {}): Promise<EmbeddedDatabase> {
+  await prepareDatabaseFolder(dataDir);
+  const buffers = options.isSmall === true ? SHARED_BUFFERS.small : SHARED_BUFFERS.usual;
+  const startParams = [...START_PARAMS, '-c', `shared_buffers=${buffers}`];
+  const files = new SyncingFiles(dataDir);
+  const db = await openWithPostgis({ dataDir, fs: files, startParams }).catch((error: unknown) => {
+    throw new CommandFailure(`${CANNOT_OPEN}: ${files.graveMessage ?? toLoggableError(error).message}`);
+  });
+  const syncsBefore = files.syncs;
+  await db.exec(TEST_COMMIT);
+  if (files.syncs === syncsBefore) {
+    await db.close();
+    throw new CommandFailure(
+      `A test commit to the embedded database did not reach fsync, so a power cut would lose data. Install Telltale again with the PGlite version that it names, and remove any synchronous_commit setting from ${dataDir}.`,
+    );
+  }
+  files.onPanic = options.onPanic;
+  return db;
 }

@@ -15,6 +15,12 @@ const MAINTENANCE_INTERVAL_MS = 10_000;
 /** The first vacuum of a large table can take minutes. */
 const MAINTENANCE_TIMEOUT_MS = 3_600_000;
 
+/** The next start recovers from the write-ahead log. */
+function exitAtOnce(reason: string): never {
+  console.error(`PostgreSQL has stopped: ${reason}`);
+  process.exit(1);
+}
+
 /** Serves the embedded database on a port: `node pglite-server.js <folder> <port> [--small]`, until SIGTERM. */
 await runMain(async () => {
   const [folder, port, flag] = process.argv.slice(2);
@@ -22,7 +28,7 @@ await runMain(async () => {
     throw new CommandFailure('usage: pglite-server <folder> <port> [--small]');
   const stop = Promise.race([once(process, 'SIGTERM'), once(process, 'SIGINT')]);
   freeLibrariesOnceCompiled();
-  const db = await openPgliteFolder(folder, { isSmall: flag === '--small' });
+  const db = await openPgliteFolder(folder, { isSmall: flag === '--small', onPanic: exitAtOnce });
   const server = new PGLiteSocketServer({ db, host: '127.0.0.1', port: Number(port), maxConnections: MAX_CONNECTIONS });
   await server.start();
   const log = createLogger('pglite', 'info');

@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
-import { mkdir, readdir, rename, rm, stat, writeFile } from 'node:fs/promises';
-import { dirname, join, posix, relative } from 'node:path';
+import { readdir, rm, stat } from 'node:fs/promises';
+import { join, posix, relative } from 'node:path';
 import type { Extension, PGlite } from '@electric-sql/pglite';
 import { postgis } from '@electric-sql/pglite-postgis';
-import { readTarGzEntries } from '../settings/bundled-files.ts';
+import { unpackAtomically } from '../settings/bundled-files.ts';
 
 /** PostgreSQL's installation prefix in PGlite's virtual file system. */
 const INSTALLATION = '/pglite';
@@ -17,17 +17,12 @@ interface VirtualFileSystem {
   symlink(target: string, path: string): void;
 }
 
-/** Returns the folder of this version's files. It appears only once they are on disk, so a power cut cannot damage it. */
+/** Returns the folder of this version's files. */
 async function unpack(archive: URL, parent: string): Promise<string> {
   const folder = join(parent, String((await stat(archive)).size));
   if (existsSync(folder)) return folder;
   await rm(parent, { recursive: true, force: true });
-  const draft = join(parent, 'draft');
-  for (const { name, content } of await readTarGzEntries(archive)) {
-    await mkdir(dirname(join(draft, name)), { recursive: true, mode: 0o700 });
-    await writeFile(join(draft, name), content, { flush: true });
-  }
-  await rename(draft, folder);
+  await unpackAtomically(archive, folder);
   return folder;
 }
 

@@ -1,6 +1,8 @@
-import { mkdir, readdir } from 'node:fs/promises';
+import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { canConnect } from './can-connect.ts';
+import { CANNOT_OPEN } from './database-folder.ts';
+import { CommandFailure } from '../process/failure.ts';
 import type { OrphanProcessGuard } from '../process/guard.ts';
 import { startProcess, type RunningProcess } from '../process/running-process.ts';
 import { DATABASE_MEMORY_OPTIONS, SMALL_DATABASE_MEMORY_OPTIONS } from '../process/small-memory.ts';
@@ -8,10 +10,18 @@ import { waitUntilReady } from '../process/wait-until-ready.ts';
 import { compiledProgramPath } from '../settings/compiled.ts';
 import { withoutTelltaleSettings } from '../settings/environment.ts';
 
-/** Startup needs about 3 s of CPU time; the deadline allows for a heavily loaded machine. */
-const READY_DEADLINE_MS = 120_000;
-/** Crash recovery replays a 16 MB segment in about 0.25 s, and a database that was never checkpointed has thousands. */
-const RECOVERY_MS_PER_SEGMENT = 2000;
+export class UnopenableDatabase extends CommandFailure {
+  /** A sentence with PostgreSQL's reason. */
+  readonly reason: string;
+
+  constructor(reason: string, folder: string) {
+    super(
+      `${reason}
+If its files are damaged, run "telltale restore <archive>" with your newest backup; nightly ones are in ${join(dirname(folder), 'backups')} by default. The restore keeps the damaged files. To start again without any data, move ${dirname(folder)} away.`,
+    );
+    this.reason = reason;
+  }
+}
 
 export interface PgliteOptions {
   readonly port: number;
@@ -26,7 +36,6 @@ export async function startPglite(
   guard?: OrphanProcessGuard,
 ): Promise<{ process: RunningProcess; url: string }> {
   await mkdir(dirname(options.folder), { recursive: true, mode: 0o700 });
-  const segments = await readdir(join(options.folder, 'pg_wal')).catch(() => []);
   const { isSmall = false } = options;
   const memory = isSmall ? SMALL_DATABASE_MEMORY_OPTIONS : DATABASE_MEMORY_OPTIONS;
   const running = await startProcess(
@@ -46,6 +55,10 @@ export async function startPglite(
     guard,
   );
   const url = `postgres://postgres@127.0.0.1:${options.port}/postgres`;
-  await waitUntilReady(running, () => canConnect(url), READY_DEADLINE_MS + segments.length * RECOVERY_MS_PER_SEGMENT);
+  // No deadline: recovery on a slow machine takes as long as it takes, and giving up would only repeat it.
+  await waitUntilReady(running, () => canConnect(url), Infinity).catch((error: unknown) => {
+    const reason = running.lastLines().find((line) => line.startsWith(CANNOT_OPEN));
+    throw reason === undefined ? error : new UnopenableDatabase(reason, options.folder);
+  });
   return { process: running, url };
 }
