@@ -1,7 +1,8 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { prepareReplayFleet, prepareScenarioFleet } from '../prepare-fleet.ts';
 import { formatFleetManifest } from '../fleet/manifest.ts';
+import { writePrivateFile } from '../fleet/write-private-file.ts';
 import type { ManifestOptions } from './option-values.ts';
 
 /** Creates any missing devices and writes the manifest used to register the fleet. */
@@ -27,7 +28,7 @@ export async function writeManifest({
     }
     mkdirSync(dirname(out), { recursive: true });
     // Owner-only permissions: the manifest contains API keys.
-    writeFileSync(out, manifest, { mode: 0o600 });
+    writePrivateFile(out, manifest);
   } finally {
     fleet[Symbol.dispose]();
   }

@@ -1,19 +1,10 @@
-import {
-  existsSync,
-  mkdirSync,
-  readFileSync,
-  renameSync,
-  writeFileSync,
-  closeSync,
-  openSync,
-  rmSync,
-  writeSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, closeSync, openSync, rmSync, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { z } from 'zod';
 import { UsageError } from '../usage-error.ts';
 import { createFleetDevice, type DevicePlacement } from './create-device.ts';
 import { formatFleet, parseFleet, type FleetDevice } from './fleet-device.ts';
+import { writePrivateFile } from './write-private-file.ts';
 
 /** The devices in one fleet file, persisted between runs and locked by one process at a time. */
 export class FleetStore {
@@ -53,9 +44,7 @@ export class FleetStore {
   }
 
   #save(): void {
-    const temporary = `${this.#path}.${process.pid}.tmp`;
-    writeFileSync(temporary, formatFleet([...this.#devices.values()]), { mode: 0o600 });
-    renameSync(temporary, this.#path);
+    writePrivateFile(this.#path, formatFleet([...this.#devices.values()]));
   }
 
   [Symbol.dispose](): void {

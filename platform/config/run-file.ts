@@ -1,6 +1,7 @@
-import { readFile, rm, writeFile } from 'node:fs/promises';
+import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
+import { writeFileAtomically } from '../files/durable-files.ts';
 
 const runFileSchema = z.object({
   pid: z.int(),
@@ -27,7 +28,7 @@ const pathIn = (folder: string) => join(folder, 'run.json');
 
 export async function writeLocalRuntimeInfo(folder: string, run: LocalRuntimeInfo): Promise<AsyncDisposable> {
   const path = pathIn(folder);
-  await writeFile(path, `${JSON.stringify(run, null, 2)}\n`, { mode: 0o600 });
+  await writeFileAtomically(path, `${JSON.stringify(run, null, 2)}\n`);
   return { [Symbol.asyncDispose]: () => rm(path, { force: true }) };
 }
 

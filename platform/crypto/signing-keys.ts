@@ -1,8 +1,9 @@
-import { existsSync } from 'node:fs';
-import { mkdir, rename, writeFile } from 'node:fs/promises';
+import { statSync } from 'node:fs';
+import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { calculateJwkThumbprint, exportJWK, generateKeyPair, importJWK, type CryptoKey, type JWK } from 'jose';
 import { z } from 'zod';
+import { writeFileAtomically } from '../files/durable-files.ts';
 import { readJsonFile } from '../files/read-json-file.ts';
 import { CommandFailure } from '../lifecycle/command-failure.ts';
 
@@ -41,11 +42,11 @@ async function createKey(): Promise<JWK> {
   return { ...jwk, kid: await calculateJwkThumbprint(jwk), alg: 'ES256', use: 'sig' };
 }
 
+/** A power cut may have left a file of an earlier release empty. */
 function readIfPresent(path: string): unknown {
-  return existsSync(path) ? readJsonFile(path) : undefined;
+  return (statSync(path, { throwIfNoEntry: false })?.size ?? 0) > 0 ? readJsonFile(path) : undefined;
 }
 
 async function replace(path: string, value: unknown, mode: number): Promise<void> {
-  await writeFile(`${path}.new`, `${JSON.stringify(value, null, 2)}\n`, { mode });
-  await rename(`${path}.new`, path);
+  await writeFileAtomically(path, `${JSON.stringify(value, null, 2)}\n`, { mode });
 }

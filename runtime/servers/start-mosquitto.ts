@@ -1,8 +1,9 @@
 import { existsSync } from 'node:fs';
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readFile } from 'node:fs/promises';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { delimiter, join } from 'node:path';
+import { writeFileAtomically } from '../../platform/files/durable-files.ts';
 import type { OrphanProcessGuard } from '../process/guard.ts';
 import { startProcess, type RunningProcess } from '../process/running-process.ts';
 import { waitUntilReady } from '../process/wait-until-ready.ts';
@@ -10,7 +11,6 @@ import { ACL_FILE, PASSWORD_FILE } from '../../services/broker-logins/write-logi
 import { projectFilePath } from '../settings/compiled.ts';
 import { withoutTelltaleSettings } from '../settings/environment.ts';
 
-const READY_DEADLINE_MS = 10_000;
 /** Debian installs Mosquitto outside an ordinary user's PATH. */
 const DAEMON_FOLDERS = ['/usr/sbin', '/usr/local/sbin', '/opt/homebrew/sbin'];
 const DEPLOYED_CONFIG = projectFilePath('deploy/mosquitto/mosquitto.conf');
@@ -88,7 +88,7 @@ export async function startMosquitto(options: MosquittoOptions, guard?: OrphanPr
   const { port, folder, logPath } = options;
   await mkdir(folder, { recursive: true, mode: 0o700 });
   const configPath = join(folder, 'mosquitto.conf');
-  await writeFile(configPath, await configFor(options), { mode: 0o600 });
+  await writeFileAtomically(configPath, await configFor(options));
   const running = await startProcess(
     {
       name: 'mosquitto',
@@ -99,6 +99,6 @@ export async function startMosquitto(options: MosquittoOptions, guard?: OrphanPr
     },
     guard,
   );
-  await waitUntilReady(running, () => acceptsConnections(port), READY_DEADLINE_MS);
+  await waitUntilReady(running, () => acceptsConnections(port), Infinity);
   return { process: running, url: `mqtt://127.0.0.1:${port}` };
 }

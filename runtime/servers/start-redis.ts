@@ -1,12 +1,11 @@
-import { mkdir, writeFile } from 'node:fs/promises';
+import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
+import { writeFileAtomically } from '../../platform/files/durable-files.ts';
 import type { OrphanProcessGuard } from '../process/guard.ts';
 import { startProcess, type RunningProcess } from '../process/running-process.ts';
 import { waitUntilReady } from '../process/wait-until-ready.ts';
 import { withoutTelltaleSettings } from '../settings/environment.ts';
-
-const READY_DEADLINE_MS = 30_000;
 
 /** Values of Redis's `appendfsync` setting. */
 export const FSYNC_POLICIES = ['always', 'everysec', 'no'] as const;
@@ -55,7 +54,7 @@ export async function startRedis(options: RedisServerOptions, guard?: OrphanProc
   await mkdir(options.folder, { recursive: true, mode: 0o700 });
   const configPath = join(options.folder, 'redis.conf');
   // The password goes in a file, because command-line arguments are visible to all users.
-  await writeFile(
+  await writeFileAtomically(
     configPath,
     [
       'bind 127.0.0.1',
@@ -69,7 +68,6 @@ export async function startRedis(options: RedisServerOptions, guard?: OrphanProc
       ...(options.cluster === undefined ? [] : clusterSettings(options.cluster, options.password)),
       '',
     ].join('\n'),
-    { mode: 0o600 },
   );
   const running = await startProcess(
     {
@@ -82,7 +80,8 @@ export async function startRedis(options: RedisServerOptions, guard?: OrphanProc
     guard,
   );
   const url = `redis://:${options.password}@127.0.0.1:${options.port}`;
-  await waitUntilReady(running, () => respondsToPing(url), READY_DEADLINE_MS);
+  // No deadline: loading a long log on a slow machine takes minutes.
+  await waitUntilReady(running, () => respondsToPing(url), Infinity);
   return { process: running, url };
 }
 

@@ -35,7 +35,7 @@ export async function addDevice(deviceId: string, options: AddDeviceOptions): Pr
     ...parsePosition(options),
   };
   const device = unwrapOutcome(parseInput(newDeviceSchema, { device: deviceId, ...attributes }), DEVICE_OPTION_NAMES);
-  const publicKey = Buffer.from(readOrGeneratePublicKey(options)).toString('base64url');
+  const publicKey = Buffer.from(await readOrGeneratePublicKey(options)).toString('base64url');
   const withKey = { ...device, keys: [{ key_id: keyId, public_key: publicKey }] };
   try {
     await applyRegistryChange(

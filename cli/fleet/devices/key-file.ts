@@ -1,6 +1,7 @@
 import { generateKeyPairSync } from 'node:crypto';
-import { writeFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { parsePublicKeyFile } from '../../../platform/crypto/parse-key-file.ts';
+import { writeFileAtomically } from '../../../platform/files/durable-files.ts';
 import { readFileBytes } from '../../../platform/files/read-text-file.ts';
 import { CommandFailure, UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 
@@ -15,11 +16,11 @@ export interface KeyFileOptions {
  * Returns the public key from `--public-key`, or generates a pair for `--new-key`. The result is a SEC 1 point or DER
  * SubjectPublicKeyInfo.
  */
-export function readOrGeneratePublicKey({ publicKey, newKey }: KeyFileOptions): Uint8Array {
+export async function readOrGeneratePublicKey({ publicKey, newKey }: KeyFileOptions): Promise<Uint8Array> {
   if ((publicKey === undefined) === (newKey === undefined)) {
     throw new UsageFailure('specify exactly one of --public-key <file> and --new-key <file>');
   }
-  return newKey === undefined ? readKeyFile(publicKey ?? '') : createKeyFile(newKey, '--new-key');
+  return newKey === undefined ? readKeyFile(publicKey ?? '') : await createKeyFile(newKey, '--new-key');
 }
 
 function readKeyFile(file: string): Uint8Array {
@@ -29,14 +30,12 @@ function readKeyFile(file: string): Uint8Array {
 }
 
 /** Writes a new private key with mode 0600. Never overwrites a file, which may hold a key that is in use. */
-export function createKeyFile(file: string, purpose: string): Uint8Array {
+export async function createKeyFile(file: string, purpose: string): Promise<Uint8Array> {
+  if (existsSync(file)) throw new CommandFailure(`${file} already exists: choose another file for ${purpose}`);
   const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'prime256v1' });
   try {
-    writeFileSync(file, privateKey.export({ type: 'pkcs8', format: 'pem' }), { mode: 0o600, flag: 'wx' });
+    await writeFileAtomically(file, privateKey.export({ type: 'pkcs8', format: 'pem' }));
   } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'EEXIST') {
-      throw new CommandFailure(`${file} already exists: choose another file for ${purpose}`);
-    }
     throw new CommandFailure(`${file} cannot be written: ${error instanceof Error ? error.message : String(error)}`);
   }
   return publicKey.export({ type: 'spki', format: 'der' });

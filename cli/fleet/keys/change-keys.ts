@@ -52,7 +52,7 @@ async function withNewKey<T>(
 ): Promise<void> {
   const key = {
     key_id: options.keyId,
-    public_key: Buffer.from(readOrGeneratePublicKey(options)).toString('base64url'),
+    public_key: Buffer.from(await readOrGeneratePublicKey(options)).toString('base64url'),
   };
   try {
     await applyRegistryChange((stores) => write(stores, key));

@@ -19,8 +19,8 @@ export interface SignOptions extends OutputOptions {
 
 export const manifestPathOf = (image: string): string => `${image}.manifest.json`;
 
-export function runKeygen(file: string, options: OutputOptions): void {
-  createKeyFile(file, 'the new key');
+export async function runKeygen(file: string, options: OutputOptions): Promise<void> {
+  await createKeyFile(file, 'the new key');
   const publicKey = publicKeyTextOf(readPrivateKey(file));
   printNotice(`wrote ${file}: back it up, and keep it off the server. Give your devices this public key:`);
   printResult(options, { file, public_key: publicKey }, [publicKey]);

@@ -1,8 +1,9 @@
 import { existsSync } from 'node:fs';
-import { chmod, mkdir, readFile, rename, writeFile } from 'node:fs/promises';
+import { chmod, mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Command } from 'commander';
 import { hashForMosquitto } from '../../../platform/crypto/mosquitto-password.ts';
+import { writeFileAtomically } from '../../../platform/files/durable-files.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { PASSWORD_FILE, writeBrokerLoginFiles } from '../../../services/broker-logins/write-logins.ts';
 import { requireReadableMounts } from './mounted-files.ts';
@@ -44,8 +45,7 @@ async function enforceRedisMode(secrets: string, { mode, profiles }: RedisModeSe
   }
   await requireProfile(secrets, mode, profiles);
   if (recorded !== undefined) return;
-  await writeFile(`${record}.new`, `${mode}\n`, { mode: 0o644 });
-  await rename(`${record}.new`, record);
+  await writeFileAtomically(record, `${mode}\n`, { mode: 0o644 });
 }
 
 async function requireProfile(secrets: string, mode: string, profiles: string): Promise<void> {

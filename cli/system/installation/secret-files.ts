@@ -1,10 +1,11 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { chmod, chown, cp, mkdir, readdir, readFile, rename, writeFile } from 'node:fs/promises';
+import { chmod, chown, cp, mkdir, readdir, readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { mapServices, SERVICE_NAMES, SERVICES } from '../../../contracts/services.ts';
 import { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { loadOrCreateSigningKeys } from '../../../platform/crypto/signing-keys.ts';
+import { writeFileAtomically } from '../../../platform/files/durable-files.ts';
 
 /** The uid of each container in docker-compose.yml. Each can read only its own secrets. */
 export const CONTAINER_UIDS = {
@@ -42,9 +43,7 @@ export async function createMissingSecretFiles(folder: string): Promise<readonly
     if (existing !== undefined) return existing;
     await mkdir(dirname(path), { recursive: true, mode: 0o755 });
     const text = create();
-    await writeFile(`${path}.new`, text, { mode: 0o400 });
-    await chownIfRoot(CONTAINER_UIDS[container], `${path}.new`);
-    await rename(`${path}.new`, path);
+    await writeSecret(container, path, text);
     created.push(`${container}/${name}`);
     return text;
   };
@@ -107,12 +106,7 @@ async function adoptRestoredSecrets(folder: string): Promise<void> {
 async function copySigningKeys(from: string, to: string): Promise<readonly string[]> {
   const missing = TOKEN_FILES.filter((name) => !existsSync(join(to, name)));
   await mkdir(to, { recursive: true, mode: 0o755 });
-  for (const name of missing) {
-    const path = join(to, name);
-    await writeFile(`${path}.new`, await readFile(join(from, name)), { mode: 0o400 });
-    await chownIfRoot(CONTAINER_UIDS.api, `${path}.new`);
-    await rename(`${path}.new`, path);
-  }
+  for (const name of missing) await writeSecret('api', join(to, name), await readFile(join(from, name)));
   return missing.map((name) => `api/${TOKENS}/${name}`);
 }
 
@@ -125,6 +119,11 @@ async function createSigningKeys(folder: string): Promise<readonly string[]> {
   }
   await chownIfRoot(CONTAINER_UIDS.worker, join(folder, SIGNING_KEY));
   return missing;
+}
+
+async function writeSecret(container: ContainerName, path: string, content: string | Uint8Array): Promise<void> {
+  const user = CONTAINER_UIDS[container];
+  await writeFileAtomically(path, content, { mode: 0o400, owner: { uid: user, gid: user } });
 }
 
 /** Changes a file's owner. Does nothing unless running as root, since everything then runs as one user. */

@@ -1,6 +1,7 @@
 import { mkdir, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { errorCodeOf, writeFileAtomically } from '../data-directory.ts';
+import { writeFileAtomically } from '../../../platform/files/durable-files.ts';
+import { errorCodeOf } from '../data-directory.ts';
 import { countReadings, type QueueEntry } from './entry.ts';
 import { decodeSegment, encodeEntry, formatSegmentName, parseSegmentName, type SegmentName } from './segment-format.ts';
 import { SegmentWriter } from './segment-writer.ts';

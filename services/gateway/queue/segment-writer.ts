@@ -1,7 +1,7 @@
 import { closeSync, fdatasync, ftruncateSync, openSync, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { promisify } from 'node:util';
-import { syncPath } from '../data-directory.ts';
+import { syncPath } from '../../../platform/files/durable-files.ts';
 
 const syncData = promisify(fdatasync);
 

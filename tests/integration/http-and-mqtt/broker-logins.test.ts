@@ -302,7 +302,7 @@ test('a link that lies where a file is written leads nowhere', async () => {
   try {
     const victim = join(folder, 'victim');
     await writeFile(victim, 'of somebody else');
-    for (const name of [PASSWORD_FILE, ACL_FILE]) await symlink(victim, join(folder, `${name}.next`));
+    for (const name of [PASSWORD_FILE, ACL_FILE]) await symlink(victim, join(folder, `${name}.tmp`));
     assert.equal(await writeBrokerLoginFiles(folder, { ingestHash: hashForMosquitto('x'), devices: [] }), true);
     assert.equal(await readFile(victim, 'utf8'), 'of somebody else');
     for (const name of [PASSWORD_FILE, ACL_FILE]) assert.equal((await lstat(join(folder, name))).isFile(), true);
