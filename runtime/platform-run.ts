@@ -17,6 +17,11 @@ import { writeLocalRuntimeInfo } from '../platform/config/run-file.ts';
 import { readSettingValues } from '../platform/config/read-values.ts';
 import { hashSettingsFile } from '../platform/config/settings-file.ts';
 import { fetchText } from '../platform/http/request-service.ts';
+import { MINUTE_MS } from '../core/time/units.ts';
+import { RunLoop } from '../platform/lifecycle/run-loop.ts';
+import { createLogger } from '../platform/log/logger.ts';
+import { NightlyBackups } from './backup/nightly-backups.ts';
+import { keepReserve } from './process/full-disk.ts';
 import type { LocalStack } from './stack.ts';
 import { toConnectableUrl } from './settings/urls.ts';
 
@@ -43,8 +48,10 @@ export class LocalStackRun {
     const stores = await this.#stack.start();
     const ingestUrl = toConnectableUrl('http', settings.services.ingest);
     const alertsUrl = `${toConnectableUrl('ws', settings.services.broadcaster)}/ws/alerts`;
-    const demo = await prepareDemo(this.#stack, stores, this.#options.demo);
-    const alertCursor = await readLatestAlertCursor(stores.redisUrl);
+    const demo = await this.#stack.patiently('the worker to load the devices and rules', () =>
+      prepareDemo(this.#stack, stores, this.#options.demo),
+    );
+    const alertCursor = await this.#stack.patiently('Redis', () => readLatestAlertCursor(stores.redisUrl));
     const access = await resolveAlertStreamAccess(process.env, stores);
     const alerts = await this.#listen(alertsUrl, access);
     const consoleUrl = toConnectableUrl('http', settings.services.api);
@@ -64,14 +71,18 @@ export class LocalStackRun {
       }),
     );
     const openGateway = this.#options.gateway ? startLocalGateway : findStoppedGateway;
-    const gateway = await openGateway(this.#stack, { databaseUrl: stores.databaseUrl, consoleUrl, ingestUrl });
+    const gateway = await this.#stack.patiently('the database', () =>
+      openGateway(this.#stack, { databaseUrl: stores.databaseUrl, consoleUrl, ingestUrl }),
+    );
     const { counted } = this.#options;
     const fleet =
       'fleetFolder' in demo ? await startDemoFleet(this.#stack, { ...demo, ingestUrl, stores, counted }) : undefined;
     const origin = publicUrl === undefined ? consoleUrl : new URL(publicUrl).origin;
-    const welcome = await createFirstAdminSignInUrl(stores, origin);
-    const publicPage = { url: `${origin}/public`, mode: await applyPublicPageMode(stores) };
+    const welcome = await this.#stack.patiently('the database', () => createFirstAdminSignInUrl(stores, origin));
+    const mode = await this.#stack.patiently('the database', () => applyPublicPageMode(stores));
+    const publicPage = { url: `${origin}/public`, mode };
     await fetchText(consoleUrl);
+    this.#startUpkeep(stores);
     const readyAtMs = performance.now();
     const consoleReadyS = Math.round(readyAtMs / 100) / 10;
     return {
@@ -90,6 +101,17 @@ export class LocalStackRun {
       gateway,
       readyAtMs,
     };
+  }
+
+  #startUpkeep(stores: StackConnections): void {
+    const backups = new NightlyBackups(this.#stack, stores);
+    const pass = async (signal: AbortSignal): Promise<void> => {
+      await keepReserve(this.#stack.settings.TELLTALE_DEV_DIR);
+      await backups.pass(signal);
+    };
+    const loop = new RunLoop({ name: 'upkeep', log: createLogger('start', 'silent'), pauseMs: MINUTE_MS, pass });
+    loop.start();
+    this.#stack.onClose({ [Symbol.asyncDispose]: () => loop.close() });
   }
 
   async #listen(url: string, { anonymous, tokens }: AlertStreamAccess): Promise<AlertListener | undefined> {

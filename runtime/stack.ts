@@ -1,6 +1,10 @@
+import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { ProjectionFailure } from '../cli/stores/with-stores.ts';
+import { hasSealedSecrets } from '../control/security/secrets/reseal.ts';
+import { explainTimeout } from '../platform/lifecycle/explain-timeout.ts';
 import { signalBrokerReload } from '../services/broker-logins/signal-broker.ts';
 import type { CommandFailure } from './process/failure.ts';
 import { loadOrCreateSigningKeys } from '../platform/crypto/signing-keys.ts';
@@ -21,6 +25,7 @@ import { loadOrCreateKeyRing, loadOrCreateSecret } from './settings/secrets.ts';
 import type { StackSettings } from './settings/settings.ts';
 import { createWarningLogForwarder } from './terminal/show-important-lines.ts';
 import { startPglite } from './database/start-pglite.ts';
+import { withStartPool } from './database/with-start-pool.ts';
 import { requireRedis } from './servers/require-redis.ts';
 import { startRedis } from './servers/start-redis.ts';
 import { shouldStartBroker } from './servers/starts-broker.ts';
@@ -78,9 +83,13 @@ export class LocalStack {
     const { redisUrl, databaseUrl } = await this.startStores();
     if (this.settings.REDIS_URL !== undefined) await requireRedis(redisUrl, this.#print);
     const isMigrationDeferred = await this.#migrateOrDefer({ redisUrl, databaseUrl });
+    const tokensFolder = join(folder, 'tokens');
+    // Without the database, the signing keys tell: a first start creates them after the key ring.
+    const isRingNeeded = async (): Promise<boolean> =>
+      isMigrationDeferred ? existsSync(tokensFolder) : await withStartPool(databaseUrl, hasSealedSecrets);
     const people = {
-      keyRing: await loadOrCreateKeyRing(folder, process.env),
-      tokensFolder: join(folder, 'tokens'),
+      keyRing: await loadOrCreateKeyRing(folder, process.env, isRingNeeded),
+      tokensFolder,
       hasOwnDatabase: this.settings.DATABASE_URL !== undefined,
     };
     // Create the signing keys first: the broadcaster reads the public keys at startup.
@@ -127,6 +136,20 @@ export class LocalStack {
   /** Starts a process whose exit does not stop the stack. The caller stops it. */
   async startUnsupervised(spec: ProcessSpec): Promise<RunningProcess> {
     return await startProcess({ ...spec, logPath: this.logPath(spec.name) }, this.#openGuard());
+  }
+
+  /** Repeats a step of the start while it times out. Giving up on a slow machine would stop the alerts too. */
+  async patiently<T>(what: string, step: () => Promise<T>): Promise<T> {
+    for (;;) {
+      try {
+        return await step();
+      } catch (error) {
+        const isSlow = error instanceof ProjectionFailure || explainTimeout(error) !== undefined;
+        if (this.#closing || !isSlow) throw error;
+        this.#print(`Still waiting for ${what}.`);
+        await delay(DATABASE_RETRY_MS);
+      }
+    }
   }
 
   onClose(resource: AsyncDisposable): void {
@@ -202,7 +225,7 @@ export class LocalStack {
 
   async #startRedis(): Promise<string> {
     const folder = this.settings.TELLTALE_DEV_DIR;
-    const redis = await startRedis(
+    const starting = startRedis(
       {
         port: this.settings.TELLTALE_DEV_REDIS_PORT,
         password: await loadOrCreateSecret(folder, 'redis-password'),
@@ -211,6 +234,7 @@ export class LocalStack {
       },
       this.#openGuard(),
     );
+    const redis = await sayWhileWaiting(starting, () => `Redis to load; see ${this.logPath('redis')}`, this.#print);
     this.#supervise(redis.process);
     return redis.url;
   }
@@ -247,7 +271,8 @@ export class LocalStack {
     const { TELLTALE_DEV_MQTT_PORT: port, TELLTALE_DEV_DIR: devDir } = this.settings;
     const logPath = this.logPath('mosquitto');
     const host = this.settings.TELLTALE_DEV_LAN_HOST === undefined ? undefined : ALL_INTERFACES;
-    const broker = await startBroker({ host, port, devDir, databaseUrl, logPath, useSavedLogins }, this.#openGuard());
+    const options = { host, port, devDir, databaseUrl, logPath, useSavedLogins };
+    const broker = await this.patiently('the database', () => startBroker(options, this.#openGuard()));
     this.#supervise(broker.process);
     const { process: running, logins: target } = broker;
     const reload = () => !running.hasExited && signalBrokerReload(running.pid);

@@ -5,8 +5,8 @@ import { withLanDefaults } from '../runtime/settings/lan-access.ts';
 import { assertDataNotMoved } from '../runtime/settings/moved-marker.ts';
 import { LocalStackRun, type StartedRun } from '../runtime/platform-run.ts';
 import { formatReadyMessage } from '../runtime/terminal/ready-message.ts';
-import { parseStackSettings } from '../runtime/settings/settings.ts';
-import { explainFullDisk } from '../runtime/process/full-disk.ts';
+import { parseStackSettings, type StackSettings } from '../runtime/settings/settings.ts';
+import { explainFullDisk, releaseReserve } from '../runtime/process/full-disk.ts';
 import { readFreeBytes } from '../platform/files/free-space.ts';
 import { LocalStack } from '../runtime/stack.ts';
 import { parseStartOptions, type StartOptions } from '../runtime/settings/start-options.ts';
@@ -71,16 +71,9 @@ function explainHttpFallback(): string | undefined {
   return uws === undefined ? `using ${description}` : undefined;
 }
 
-await runMain(async () => {
-  const options = parseStartOptions(process.argv);
-  Object.assign(process.env, withLanDefaults(mergeSettingsFile(process.env)));
-  const settings = parseStackSettings(process.env);
-  assertDataNotMoved(settings);
-  const stop = createShutdownSignal();
+async function runStack(options: StartOptions, settings: StackSettings, stop: AbortSignal): Promise<number> {
+  const folder = settings.TELLTALE_DEV_DIR;
   const stack = new LocalStack(settings, options.json ? console.error : console.log, { isSmall: options.small });
-  for (const note of [explainIgnoredDotenv(), explainHttpFallback()]) {
-    if (note !== undefined) console.error(`Note: ${note}.`);
-  }
   try {
     const { exitCode, summary } = await runPlatform(options, stack, stop);
     const unclean = await stack.close();
@@ -88,8 +81,25 @@ await runMain(async () => {
     if (summary !== undefined) process.stdout.write(`${JSON.stringify(summary)}\n`);
     return unclean.length === 0 ? exitCode : 1;
   } catch (error) {
-    throw explainFullDisk(error, settings.TELLTALE_DEV_DIR, await readFreeBytes(settings.TELLTALE_DEV_DIR));
+    const freeBytes = await readFreeBytes(folder);
+    if (stop.aborted || !(await releaseReserve(folder, freeBytes))) throw explainFullDisk(error, folder, freeBytes);
   } finally {
     await stack.close();
   }
+  console.error(
+    `The disk of ${folder} is full. Telltale has released its reserve and starts again: free some space soon.`,
+  );
+  return await runStack(options, settings, stop);
+}
+
+await runMain(async () => {
+  const options = parseStartOptions(process.argv);
+  Object.assign(process.env, withLanDefaults(mergeSettingsFile(process.env)));
+  const settings = parseStackSettings(process.env);
+  assertDataNotMoved(settings);
+  const stop = createShutdownSignal();
+  for (const note of [explainIgnoredDotenv(), explainHttpFallback()]) {
+    if (note !== undefined) console.error(`Note: ${note}.`);
+  }
+  return await runStack(options, settings, stop);
 });

@@ -16,6 +16,14 @@ const backupSchema = z.object({
   lastMs: z.number().optional(),
   failure: z.string().optional(),
 });
+/** The backups that `telltale start` makes by itself. */
+const nightlySchema = z.object({
+  folder: z.string(),
+  lastMs: z.number().optional(),
+  failure: z.string().optional(),
+  isOnSameDisk: z.boolean(),
+  holdsDatabase: z.boolean(),
+});
 
 /** Followed by a push service's name, for the last result of pushing to its subscribers. */
 export const PUSH_SERVICE_FIELD_PREFIX = 'pushService:';
@@ -28,6 +36,8 @@ export const parseInstallationRecord = ({
   residentPush = '',
   backup = '',
   backupOff,
+  nightly = '',
+  trustedMs = '',
   packingFailure,
   ...others
 }: Readonly<Record<string, string>>) => ({
@@ -42,6 +52,9 @@ export const parseInstallationRecord = ({
         [field.slice(PUSH_SERVICE_FIELD_PREFIX.length), parseJsonWithSchema(residentPushSchema, json)] as const,
     ),
   backup: parseJsonWithSchema(backupSchema, backup),
+  nightly: parseJsonWithSchema(nightlySchema, nightly),
+  /** See platform/redis/trusted-time.ts. */
+  trustedMs: parseJsonWithSchema(z.number(), trustedMs),
   isBackupOff: backupOff !== undefined,
   packingFailure,
 });

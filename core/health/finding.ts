@@ -102,6 +102,10 @@ export interface SystemFindingParams {
   'report-unsent': { readonly failure: string };
   'backup-stale': { readonly lastMs: number | undefined };
   'backup-unscheduled': NoFacts;
+  'backup-nightly': { readonly folder: string; readonly hours: number; readonly isOnSameDisk: boolean };
+  /** Without `failure`, no attempt has ended since it was due. */
+  'backup-nightly-missed': { readonly failure: string | undefined; readonly lastMs: number | undefined };
+  'retention-paused': { readonly trustedMs: number };
   'packing-failed': { readonly failure: string };
   'catalogue-cut-off': { readonly source: string };
   'catalogue-entries-unusable': {

@@ -1,6 +1,8 @@
 /** Faults that stop no alert yet, but will, or that keep admins from learning of one. */
+import { hasClockJumped } from '../time/clock-jump.ts';
 import { forecastDiskSpace, type GrowthRate } from './disk-space.ts';
 import type { Finding } from './finding.ts';
+import type { NightlyBackupState } from './nightly-backups.ts';
 
 /** After a Redis outage or a clock step, a running API takes up to 20 s to report again. */
 const API_GRACE_S = 30;
@@ -27,6 +29,10 @@ export interface InstallationState {
     | undefined;
   /** Whether an operator backs up by other means. Undefined while Redis is down. */
   readonly isBackupOff?: boolean | undefined;
+  /** Absent unless `telltale start` makes backups. */
+  readonly nightly?: NightlyBackupState | undefined;
+  /** The latest time by which retention has run. */
+  readonly trustedMs?: number | undefined;
   /** Why the last attempt to pack closed days failed. */
   readonly packingFailure?: string | undefined;
 }
@@ -36,7 +42,7 @@ interface InstallationContext {
   readonly hasAccounts: boolean;
   /** False while the missing channel is itself a setup step, and for a viewer who is not a global admin. */
   readonly needsNotices: boolean;
-  /** False for the embedded database, without real devices, and for a viewer who is not a global admin. */
+  /** False for the embedded database, with nightly backups, without real devices, and for a viewer who is not a global admin. */
   readonly needsBackups?: boolean;
 }
 
@@ -70,4 +76,9 @@ export function checkInstallation(
   if (packingFailure !== undefined)
     findings.push({ code: 'packing-failed', level: 'warning', facts: { failure: packingFailure } });
   return findings;
+}
+
+export function checkRetention({ trustedMs }: InstallationState, nowMs: number): Finding[] {
+  if (!hasClockJumped(trustedMs, nowMs)) return [];
+  return [{ code: 'retention-paused', level: 'warning', facts: { trustedMs } }];
 }

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { mkdir } from 'node:fs/promises';
+import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseManifest } from '../../cli/fleet/manifests/register-fleet.ts';
 import { readRulesToApply } from '../../cli/rules-file.ts';
@@ -37,6 +37,8 @@ export async function prepareDemo(stack: LocalStack, stores: StackConnections, c
     if (skippedBecause !== undefined) return { skippedBecause };
 
     await mkdir(fleetFolder, { recursive: true, mode: 0o700 });
+    // The data folder's lock covers this fleet, and after a reboot the pid in its own may belong to any program.
+    await rm(join(fleetFolder, 'sim.json.lock'), { force: true });
     const args = ['manifest', ...DEMO_FLEET_ARGS, '--fleet', fleetFolder, '--out', manifestPath];
     await stack.run('manifest', ['firmware-sim/main.js', ...args], stores);
     const installed = await installDemo({ database }, ACTOR, readManifest(manifestPath));

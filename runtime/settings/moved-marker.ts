@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
-import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { settingsFilePath } from '../../platform/config/settings-file.ts';
+import { writeFileAtomically } from '../../platform/files/durable-files.ts';
 import { CommandFailure } from '../process/failure.ts';
 import type { StackSettings } from './settings.ts';
 
@@ -10,7 +10,7 @@ const markerIn = (folder: string): string => join(folder, 'moved');
 /** Marks the embedded data as superseded by external servers. */
 export async function writeMovedMarker(folder: string): Promise<void> {
   const text = `"telltale move" copied this installation at ${new Date().toISOString()}. See docs/install.md#move-from-npm-start.\n`;
-  await writeFile(markerIn(folder), text, { flush: true });
+  await writeFileAtomically(markerIn(folder), text);
 }
 
 /** Starting on stale embedded data would split the history and reactivate cleared alerts. */

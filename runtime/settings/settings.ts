@@ -14,6 +14,10 @@ export const stackSettingsShape = {
   REDIS_URL: redisUrlSetting.optional(),
   MQTT_URL: z.url().optional(),
   TELLTALE_DEV_DIR: z.string().min(1).default('.telltale').describe('folder for data, keys and secrets'),
+  TELLTALE_DEV_BACKUP_DIR: z.string().min(1).optional().meta({
+    description: 'folder for the [nightly backups](backup.md#nightly-backups), or `off`',
+    defaultText: '`backups` in the data folder',
+  }),
   TELLTALE_DEV_LAN_HOST: lanHostSchema.optional().meta({
     description:
       "this machine's name or IPv4 address, to [serve sensors and browsers on the LAN](get-started.md#lan-access)",

@@ -8,6 +8,7 @@ import { open, rename, rm, type FileHandle } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import { decode, encode } from 'cborg';
+import { syncPath } from '../../../platform/files/durable-files.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { recordSchema, type BackupRecord } from './records.ts';
 
@@ -51,7 +52,7 @@ function unseal(sealed: Buffer, frame: number, key: Buffer | undefined): Buffer 
   }
 }
 
-/** Writes an owner-only archive, which appears under `path` once it is complete and on disk. Returns its size. */
+/** Writes an owner-only archive, which appears under `path` once it is on disk and has been read back. Returns its size. */
 export async function writeArchive(
   path: string,
   records: AsyncIterable<BackupRecord>,
@@ -74,9 +75,9 @@ export async function writeArchive(
       await file.writeFile(Buffer.concat([length, sealed]));
     }
     await file.sync();
+    for await (const _ of readArchive(partial, passphrase));
     await rename(partial, path);
-    await using folder = await open(dirname(path));
-    await folder.sync();
+    await syncPath(dirname(path));
     return (await file.stat()).size;
   } finally {
     await rm(partial, { force: true });

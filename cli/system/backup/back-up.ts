@@ -12,7 +12,7 @@ import { printConfirmation, printNotice, printResult, printWarnings, type Output
 import { requireRedisUrl } from '../../stores/find-stores.ts';
 import { withRedis } from '../../stores/with-stores.ts';
 import { formatBytes } from '../retention/format-size.ts';
-import { archivePathAt, listArchives } from './archive-folder.ts';
+import { archivePathAt, listArchives, type ArchiveKind } from './archive-folder.ts';
 import { readArchive, writeArchive } from './archive.ts';
 import { dumpDatabase } from './database.ts';
 import { dumpRedis } from './dump-redis.ts';
@@ -51,7 +51,9 @@ export async function backUp(
     await withRedis(stores.redisUrl, async (redis) => {
       if (everyMs) await recordSchedule(redis, everyMs);
       try {
-        await writeBackup(folder, options, keep, redis, stores.databaseUrl).catch(rethrowWithFix);
+        await writeBackup({ folder, kind: 'requested', keep }, options, redis, stores.databaseUrl).catch(
+          rethrowWithFix,
+        );
       } catch (error) {
         await recordResult(redis, everyMs, explainFailure(error)).catch(() => undefined);
         throw error;
@@ -80,10 +82,17 @@ export async function backUp(
   }
 }
 
-async function writeBackup(
-  folder: string,
-  options: BackupOptions,
-  keep: number,
+interface BackupPlan {
+  readonly folder: string;
+  readonly kind: ArchiveKind;
+  readonly keep: number;
+  /** Throws to abandon the backup. */
+  readonly beforeRecord?: () => Promise<void>;
+}
+
+export async function writeBackup(
+  { folder, kind, keep, beforeRecord }: BackupPlan,
+  options: OutputOptions & Pick<BackupOptions, 'secrets'>,
   redis: Redis,
   databaseUrl: string,
 ): Promise<void> {
@@ -91,25 +100,29 @@ async function writeBackup(
   const shards = await redis.get(redisKeys.shardCount);
   if (shards !== null && !/^\d+$/.test(shards)) throw new CommandFailure(`Redis holds ${shards}: finish it first`);
   const createdMs = Date.now();
-  const path = archivePathAt(folder, createdMs);
+  const path = archivePathAt(folder, kind, createdMs);
   const files = await readSecrets(options.secrets, findDataFolder());
   const from = options.secrets ?? findDataFolder();
   const outer = [findDataFolder(), from].find((each) => each && resolve(path).startsWith(resolve(each) + sep));
   if (outer)
     printWarnings([`${folder} is inside ${outer}, and would be lost with it: choose a folder on another disk`]);
   await createFolder(folder);
-  const { archives, warnings } = await listArchives(folder);
+  const { archives, warnings } = await listArchives(folder, kind);
   printWarnings(warnings);
   for (const each of archives) if (each.isPartial && each.modifiedMs < createdMs - ABANDONED_MS) await rm(each.path);
   async function* records(): AsyncGenerator<BackupRecord> {
     yield { type: 'start', version: VERSION, createdMs, shards: shards === null ? null : Number(shards) };
     yield* files;
     // Redis first: a reading that leaves the log in between is then in the database's snapshot.
-    yield* dumpRedis(redis);
-    yield* dumpDatabase(databaseUrl);
+    for (const dump of [dumpRedis(redis), dumpDatabase(databaseUrl)]) {
+      for await (const record of dump) {
+        await beforeRecord?.();
+        yield record;
+      }
+    }
   }
   const bytes = await writeArchive(path, records(), passphrase);
-  const others = (await listArchives(folder)).archives.filter((each) => !each.isPartial && each.path !== path);
+  const others = (await listArchives(folder, kind)).archives.filter((each) => !each.isPartial && each.path !== path);
   const deleted: string[] = [];
   for (const { path: old } of others.slice(keep - 1))
     if (await isSameInstallation(files, readArchive(old, passphrase)).catch(() => false)) deleted.push(old);

@@ -49,8 +49,14 @@ export async function restore(
     await secrets.commit();
     return printResult(options, result, [`Restored the secrets of ${about}.`]);
   }
-  await using stores = await openStores('restore');
-  const ended = await withRedis(stores.redisUrl, (redis) => restoreStores(archive, stores, redis, options));
+  let { yes } = options;
+  await using stores = await openStores('restore', async (reason) => {
+    printNotice(reason);
+    const question = `Move it aside, and replace this installation's data and keys with the backup of ${createdAt}?`;
+    if (!yes) await confirmOrThrow(question, 'nothing was changed');
+    yes = true;
+  });
+  const ended = await withRedis(stores.redisUrl, (redis) => restoreStores(archive, stores, redis, { ...options, yes }));
   printResult(options, { ...result, ended_alerts: ended }, [
     `Restored ${about}.`,
     ...(ended === 0

@@ -2,6 +2,7 @@
 import { parseInstallationRecord } from '../../../contracts/redis/installation-record.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { readRedisClockMs } from '../../../control/system/health/read-pipeline-state.ts';
+import type { NightlyBackupState } from '../../../core/health/nightly-backups.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 
 /** A first backup that hangs or is killed records no result, but must still become overdue. */
@@ -14,7 +15,16 @@ export async function recordSchedule(redis: Redis, everyMs: number): Promise<voi
 /** A later schedule takes precedence. */
 export async function recordUnmonitored(redis: Redis): Promise<void> {
   await redis.hset(redisKeys.installation, 'backupOff', 'true');
-  await redis.hdel(redisKeys.installation, 'backup');
+  await redis.hdel(redisKeys.installation, 'backup', 'nightly');
+}
+
+/** @param state undefined if they are off */
+export async function recordNightlyBackups(redis: Redis, state?: NightlyBackupState): Promise<void> {
+  const json = state === undefined ? null : JSON.stringify(state);
+  if (json === (await redis.hget(redisKeys.installation, 'nightly'))) return;
+  await (json === null
+    ? redis.hdel(redisKeys.installation, 'nightly')
+    : redis.hset(redisKeys.installation, 'nightly', json));
 }
 
 /** Only scheduled backups count for the health check: a manual one must not hide a broken schedule. */

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { readSettingValues } from '../../../platform/config/read-values.ts';
+import { syncPath } from '../../../platform/files/durable-files.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { printWarnings } from '../../output/print.ts';
 import { readCommandLineSettings } from '../../stores/find-service-urls.ts';
@@ -130,6 +131,7 @@ export async function stageSecrets(files: readonly SecretFile[], folder: string)
       const path = join(folder, file.path);
       if (existsSync(path)) await rename(path, `${path}.replaced-${Date.now()}`);
       await rename(stagedPath(file), path);
+      await syncPath(dirname(path));
     }
   };
   return { commit, [Symbol.asyncDispose]: discard };

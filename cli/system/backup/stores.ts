@@ -13,7 +13,11 @@ export interface BackupStores extends AsyncDisposable {
   readonly isEmbedded: boolean;
 }
 
-export type StoreOpener = (purpose: 'backup' | 'restore' | 'rollback' | 'rollback-check') => Promise<BackupStores>;
+/** @param confirmReplacing is told why the embedded database cannot be opened; unless it throws, a new one replaces it */
+export type StoreOpener = (
+  purpose: 'backup' | 'restore' | 'rollback' | 'rollback-check',
+  confirmReplacing?: (reason: string) => Promise<void>,
+) => Promise<BackupStores>;
 
 /** Uses the configured servers, or those of the platform that runs here. scripts/backup.ts adds the stopped one. */
 export async function openRunningStores(): Promise<BackupStores> {

@@ -11,6 +11,7 @@ export type DoctorCheckName =
   | 'backlog'
   | 'dead-letters'
   | 'database'
+  | 'damage'
   | 'storage'
   | 'backups'
   | 'machines'

@@ -13,6 +13,7 @@ import { resolveStoreUrls, type StoreUrls } from '../../stores/find-stores.ts';
 import { withRedis } from '../../stores/with-stores.ts';
 import { commandEnvironment, currentCommandIo } from '../../terminal.ts';
 import { loadEffectiveRetention } from '../retention/find-retention.ts';
+import { checkDamage } from './damage-check.ts';
 import { checkDatabase } from './database-checks.ts';
 import { isProblem, okFinding, problemFinding, type DoctorFinding, warningFinding } from './doctor-finding.ts';
 import { checkHealth, retryCheck } from './health-check.ts';
@@ -135,7 +136,9 @@ export async function runDoctor(options: OutputOptions): Promise<void> {
   const folder = dataFolderOf(commandEnvironment());
   const isStopped = stores.databaseUrl === undefined && stores.redisUrl === undefined;
   const disk = isStopped ? checkStoppedPlatformDisk(folder, await readFreeBytes(folder)) : [];
-  const checks = [...disk, ...checkSettings(commandEnvironment(), stores), ...stored, ...broker, ...ingest];
+  // Last, because it keeps the embedded database busy.
+  const damage = await checkDamage(stores);
+  const checks = [...disk, ...checkSettings(commandEnvironment(), stores), ...stored, ...damage, ...broker, ...ingest];
   const isHealthy = !checks.some(isProblem);
   printResult(options, { ok: isHealthy, checks }, checks.map(formatFinding));
   if (!isHealthy) currentCommandIo().exitCode = EXIT_FAILURE;

@@ -2,6 +2,7 @@ import type { Command } from 'commander';
 import { addCommand, addCommandGroup } from '../../command.ts';
 import type { OutputOptions } from '../../output/print.ts';
 import type { dropOldPartitions } from './drop-partitions.ts';
+import type { resumeRetention } from './resume-retention.ts';
 
 export function addRetentionCommands(program: Command): void {
   const retention = addCommandGroup(program, 'retention', 'how long the database keeps data');
@@ -21,5 +22,14 @@ export function addRetentionCommands(program: Command): void {
     .option('--yes', 'do not ask for confirmation', false)
     .action(async (options: Parameters<typeof dropOldPartitions>[0]) =>
       (await import('./drop-partitions.ts')).dropOldPartitions(options),
+    );
+  addCommand(retention, {
+    usage: 'resume',
+    description: 'confirm the date after a stop or a clock jump of two days or more, so that old data is deleted again',
+    examples: ['retention resume'],
+  })
+    .option('--yes', 'do not ask for confirmation', false)
+    .action(async (options: Parameters<typeof resumeRetention>[0]) =>
+      (await import('./resume-retention.ts')).resumeRetention(options),
     );
 }

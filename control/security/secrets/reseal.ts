@@ -46,6 +46,12 @@ export async function resealSecrets(
   });
 }
 
+export async function hasSealedSecrets(database: Pool): Promise<boolean> {
+  for (const { table, column } of (await database.query<SealedColumn>(SEALED_COLUMNS)).rows)
+    if ((await database.query(`SELECT FROM ${table} WHERE ${column} IS NOT NULL LIMIT 1`)).rowCount === 1) return true;
+  return false;
+}
+
 async function resealColumn(database: Pool, keyRing: KeyRing, { table, column }: SealedColumn): Promise<number> {
   let count = 0;
   for (let after = ''; ;) {

@@ -11,7 +11,8 @@ import {
 import { calibratedProbes } from '../../../core/health/calibrations.ts';
 import { ruleNamesOf, type RuleNames } from '../../../core/health/describe-finding.ts';
 import { withDevicesOnline } from '../../../core/health/gateways.ts';
-import { checkInstallation } from '../../../core/health/installation.ts';
+import { checkInstallation, checkRetention } from '../../../core/health/installation.ts';
+import { checkNightlyBackups } from '../../../core/health/nightly-backups.ts';
 import { checkLeftOutEntries } from '../../../core/health/left-out-entries.ts';
 import { findZonesWithOfflineDevices } from '../../../core/health/offline-zones.ts';
 import { hasRole, type Actor } from '../../actor.ts';
@@ -55,6 +56,7 @@ export async function buildHealthReport(
   const gateways = assessGateways(snapshot, zones, rules);
   const isGlobalAdmin = zones === null && hasRole(viewer, 'admin');
   const unsent = snapshot.unsentReports?.find((each) => hasRole(viewer, 'admin') && coversZones(zones, each.zones));
+  const { nightly } = snapshot.installation;
   const withSymptoms = sortFindingsBySeverity([
     ...snapshot.platform,
     ...checkInstallation(snapshot.installation, {
@@ -63,8 +65,11 @@ export async function buildHealthReport(
       needsBackups:
         isGlobalAdmin &&
         snapshot.isEmbedded === false &&
+        nightly === undefined &&
         model.registry.devices.some(({ status }) => status === 'Actual'),
     }),
+    ...(isGlobalAdmin ? checkNightlyBackups(nightly, snapshot.nowMs) : []),
+    ...(isGlobalAdmin ? checkRetention(snapshot.installation, snapshot.nowMs) : []),
     ...(unsent ? [{ code: 'report-unsent', level: 'warning', facts: { failure: unsent.failure } } as const] : []),
     ...(isGlobalAdmin ? (snapshot.machineLoss ?? []) : []),
     ...(isGlobalAdmin ? checkLeftOutEntries(snapshot.leftOutEntries, snapshot.nowMs) : []),

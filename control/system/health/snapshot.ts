@@ -7,6 +7,7 @@ import { withGatewayOutages, type GatewayHealth } from '../../../core/health/gat
 import type { InstallationState } from '../../../core/health/installation.ts';
 import type { LeftOutEntries } from '../../../core/health/left-out-entries.ts';
 import { checkMachineLoss } from '../../../core/health/machine-loss.ts';
+import { isCausedByBackup } from '../../../core/health/nightly-backups.ts';
 import {
   checkSystemHealth,
   capabilityStoppedBy,
@@ -117,7 +118,7 @@ export class HealthSnapshotReader {
     const platform = checkSystemHealth(
       { pipeline, probe, isDatabaseUp, stuckDeliveries: stored?.stuckDeliveries ?? 0, load },
       nowMs,
-    );
+    ).filter((finding) => !isCausedByBackup(finding, live?.installation.nightly));
     const { routing, delivery } = rows ? this.#routingOf(rows, nowMs) : {};
     return {
       pipeline,

@@ -258,6 +258,23 @@ export const englishFindingTexts: FindingTranslations = {
     'this installation has real devices, but no scheduled backup has reported to it',
     'set up a schedule and run it once (docs/backup.md); if you back up by other means, run "telltale backup --every off"',
   ],
+  'backup-nightly': ({ folder, hours, isOnSameDisk }) => [
+    `the last backup is ${hours < 1 ? 'less than an hour' : count(hours, 'hour')} old`,
+    `it is in ${folder}${isOnSameDisk ? ', on the same disk as the data, and would be lost with that disk' : ''}`,
+    isOnSameDisk
+      ? 'set TELLTALE_DEV_BACKUP_DIR to a folder on another disk, or copy the archives to another machine'
+      : 'no action is needed',
+  ],
+  'backup-nightly-missed': ({ failure, lastMs }) => [
+    failure === undefined ? 'the nightly backup is overdue' : 'the nightly backup failed',
+    `${failure === undefined ? '' : `${failure}; `}${lastMs === undefined ? 'there is no earlier one' : `the last good one is from ${formatUtcMinute(lastMs)}`}`,
+    'read logs/backup.log in the data folder, and fix the cause or change TELLTALE_DEV_BACKUP_DIR; it is tried again every hour, and at each start',
+  ],
+  'retention-paused': ({ trustedMs }) => [
+    'old data is not being deleted until you confirm the date',
+    `retention last ran at ${formatUtcMinute(trustedMs)}, so either Telltale was stopped for days or the clock has jumped`,
+    'if the server\'s date is wrong, correct it; if it is right, run "telltale retention resume"',
+  ],
   'packing-failed': ({ failure }) => [
     'old readings are not being packed',
     `${failure}; no reading is lost, but the database grows faster`,

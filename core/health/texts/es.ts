@@ -262,6 +262,23 @@ export const spanishFindingTexts: FindingTranslations = {
     'esta instalación tiene dispositivos reales, pero no consta ninguna copia programada',
     'programe una copia y ejecútela una vez (docs/backup.md); si hace copias por otros medios, ejecute "telltale backup --every off"',
   ],
+  'backup-nightly': ({ folder, hours, isOnSameDisk }) => [
+    `la última copia de seguridad es de hace ${hours < 1 ? 'menos de una hora' : count(hours, 'hora', 'horas')}`,
+    `está en ${folder}${isOnSameDisk ? ', en el mismo disco que los datos, y se perdería con ese disco' : ''}`,
+    isOnSameDisk
+      ? 'indique en TELLTALE_DEV_BACKUP_DIR una carpeta de otro disco, o lleve las copias a otra máquina'
+      : 'no hace falta hacer nada',
+  ],
+  'backup-nightly-missed': ({ failure, lastMs }) => [
+    failure === undefined ? 'la copia nocturna está atrasada' : 'la copia nocturna falló',
+    `${failure === undefined ? '' : `${failure}; `}${lastMs === undefined ? 'no hay ninguna anterior' : `la última correcta es del ${formatUtcMinute(lastMs)}`}`,
+    'lea logs/backup.log en la carpeta de datos y corrija la causa o cambie TELLTALE_DEV_BACKUP_DIR; se reintenta cada hora y en cada arranque',
+  ],
+  'retention-paused': ({ trustedMs }) => [
+    'no se borran datos antiguos hasta que confirme la fecha',
+    `la retención se aplicó por última vez el ${formatUtcMinute(trustedMs)}: Telltale estuvo parado varios días o el reloj ha dado un salto`,
+    'si la fecha del servidor es incorrecta, corríjala; si es correcta, ejecute "telltale retention resume"',
+  ],
   'packing-failed': ({ failure }) => [
     'las lecturas antiguas no se están compactando',
     `${failure}; no se pierde ninguna lectura, pero la base de datos crece más rápido`,

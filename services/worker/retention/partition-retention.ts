@@ -38,12 +38,12 @@ export class PartitionRetention {
     this.#log = observers.log;
   }
 
-  async check(nowMs: number): Promise<void> {
+  async check(nowMs: number, isPaused = false): Promise<void> {
     const ahead = Array.from({ length: DAYS_AHEAD + 1 }, (_, days) => (nowMs + days * DAY_MS) * 1000);
     for (const table of PARTITIONED_TABLES.toSorted(byDropOrder)) {
       if (table !== 'packed_readings') await this.#partitions.ensureFor(table, ahead);
       const retentionDays = this.#retentionDays[table];
-      if (retentionDays !== undefined) await this.#drop(table, nowMs - retentionDays * DAY_MS);
+      if (retentionDays !== undefined && !isPaused) await this.#drop(table, nowMs - retentionDays * DAY_MS);
     }
   }
 

@@ -2,6 +2,7 @@ import { retentionDaysOf } from '../../../control/system/retention/policies.ts';
 import { STORAGE_SAMPLE_INTERVAL_S } from '../../../control/system/retention/storage-growth.ts';
 import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 import { publishRetentionSettings, RETENTION_REPORT_INTERVAL_MS } from '../../../platform/redis/retention-report.ts';
+import { advanceTrustedTime } from '../../../platform/redis/trusted-time.ts';
 import { whileLeaseHeld } from '../lease/leased-pass.ts';
 import { DemoDataCleaner } from '../removal/demo-cleaner.ts';
 import { DeviceRemover } from '../removal/device-remover.ts';
@@ -26,14 +27,29 @@ export function createRetentionLoops(context: WorkerContext): readonly WorkerLoo
   const rows = new RowRetention(database, retentionDays, context);
   const remover = new DeviceRemover({ database, redis }, shards);
   const demo = new DemoDataCleaner({ database, redis }, remover, demoCapMinutes);
+  const withCheckedClock =
+    (pass: (nowMs: number, isPaused: boolean, signal: AbortSignal) => Promise<void>) => async (signal: AbortSignal) => {
+      const nowMs = Date.now();
+      await pass(nowMs, !(await advanceTrustedTime(redis, nowMs)), signal);
+    };
   return [
-    { name: 'retention', pauseMs: RETENTION_INTERVAL_MS, pass: () => partitions.check(Date.now()) },
+    {
+      name: 'retention',
+      pauseMs: RETENTION_INTERVAL_MS,
+      pass: withCheckedClock((nowMs, isPaused) => partitions.check(nowMs, isPaused)),
+    },
     {
       name: 'report retention',
       pauseMs: RETENTION_REPORT_INTERVAL_MS,
       pass: () => publishRetentionSettings(redis, retentionDays),
     },
-    { name: 'aged rows', pauseMs: RETENTION_INTERVAL_MS, pass: (signal) => rows.check(Date.now(), signal) },
+    {
+      name: 'aged rows',
+      pauseMs: RETENTION_INTERVAL_MS,
+      pass: withCheckedClock(async (nowMs, isPaused, signal) =>
+        isPaused ? undefined : await rows.check(nowMs, signal),
+      ),
+    },
     createPackingLoop(context),
     {
       name: 'remove devices',

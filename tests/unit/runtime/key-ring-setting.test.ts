@@ -9,6 +9,8 @@ import { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { serviceSettings } from '../../../runtime/settings/environment.ts';
 import { loadOrCreateKeyRing } from '../../../runtime/settings/secrets.ts';
 
+const isInUse = () => Promise.resolve(true);
+
 test('npm start gives a configured multi-line key ring to every service that needs it', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'telltale-ring-'));
   t.after(() => rmSync(folder, { recursive: true }));
@@ -16,7 +18,11 @@ test('npm start gives a configured multi-line key ring to every service that nee
   const file = join(folder, 'own-ring');
   writeFileSync(file, ring);
   for (const env of [{ TELLTALE_API_KEY_RING: ring }, { TELLTALE_API_KEY_RING_FILE: file }]) {
-    const people = { keyRing: await loadOrCreateKeyRing(folder, env), tokensFolder: folder, hasOwnDatabase: true };
+    const people = {
+      keyRing: await loadOrCreateKeyRing(folder, env, isInUse),
+      tokensFolder: folder,
+      hasOwnDatabase: true,
+    };
     for (const service of ['api', 'jobs', 'notifier'] as const) {
       const settings = serviceSettings(service, env, { databaseUrl: '', redisUrl: '', people });
       const config = loadConfig({ shape: keyRingSettings, foreignPrefixes: ['TELLTALE_'] }, settings);
@@ -25,5 +31,5 @@ test('npm start gives a configured multi-line key ring to every service that nee
     }
   }
   const missing = { TELLTALE_API_KEY_RING_FILE: join(folder, 'missing') };
-  await assert.rejects(loadOrCreateKeyRing(folder, missing), /TELLTALE_API_KEY_RING_FILE/);
+  await assert.rejects(loadOrCreateKeyRing(folder, missing, isInUse), /TELLTALE_API_KEY_RING_FILE/);
 });

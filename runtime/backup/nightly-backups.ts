@@ -1,0 +1,97 @@
+import { addAbortListener } from 'node:events';
+import { stat } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import { withRedis } from '../../cli/stores/with-stores.ts';
+import { listArchives } from '../../cli/system/backup/archive-folder.ts';
+import { recordNightlyBackups } from '../../cli/system/backup/schedule-record.ts';
+import { HOUR_MS, MINUTE_MS } from '../../core/time/units.ts';
+import { describeExit } from '../process/exit-status.ts';
+import { lowerPriority } from '../process/lower-priority.ts';
+import { compiledProgramPath } from '../settings/compiled.ts';
+import type { StackConnections } from '../settings/environment.ts';
+import type { StackSettings } from '../settings/settings.ts';
+import type { LocalStack } from '../stack.ts';
+import { GAVE_WAY_EXIT_CODE, GIVE_WAY_FLAG } from './nightly-contract.ts';
+
+/** By this machine's clock and time zone. */
+const NIGHT_HOUR = 3;
+const RETRY_AFTER_FAILURE_MS = HOUR_MS;
+const RETRY_AFTER_ALERT_MS = 15 * MINUTE_MS;
+/** Alerts that keep coming must not prevent every backup. */
+const MAX_TIMES_GIVEN_WAY = 3;
+/** A backup that hangs, such as on a network drive, holds the embedded database. */
+const TIME_LIMIT_MS = 2 * HOUR_MS;
+
+/** Undefined if nightly backups are off. */
+function nightlyBackupFolder({ TELLTALE_DEV_BACKUP_DIR: folder, TELLTALE_DEV_DIR }: StackSettings): string | undefined {
+  return folder === 'off' ? undefined : resolve(folder ?? join(TELLTALE_DEV_DIR, 'backups'));
+}
+
+export function lastNightMs(nowMs: number): number {
+  const night = new Date(nowMs);
+  if (night.getHours() < NIGHT_HOUR) night.setDate(night.getDate() - 1);
+  return night.setHours(NIGHT_HOUR, 0, 0, 0);
+}
+
+/** Makes a backup each night, or as soon as it can after a night that was missed, and tells health about them. */
+export class NightlyBackups {
+  readonly #stack: LocalStack;
+  readonly #stores: StackConnections;
+  #failure: string | undefined;
+  #timesGivenWay = 0;
+  /** Monotonic time. */
+  #retryAtMs = 0;
+
+  constructor(stack: LocalStack, stores: StackConnections) {
+    this.#stack = stack;
+    this.#stores = stores;
+  }
+
+  async pass(signal: AbortSignal): Promise<void> {
+    const folder = nightlyBackupFolder(this.#stack.settings);
+    if (folder === undefined) return await withRedis(this.#stores.redisUrl, recordNightlyBackups);
+    const sinceMs = await this.#report(folder, false);
+    if (sinceMs >= lastNightMs(Date.now()) || performance.now() < this.#retryAtMs) return;
+    await this.#report(folder, this.#stores.databaseFolder !== undefined);
+    await this.#backUp(folder, signal).finally(() => this.#report(folder, false));
+  }
+
+  /** Returns the time of the newest archive, or else of the installation. */
+  async #report(folder: string, holdsDatabase: boolean): Promise<number> {
+    const data = await stat(this.#stack.settings.TELLTALE_DEV_DIR);
+    const found = await listArchives(folder, 'nightly').catch(() => undefined);
+    const newest = found?.archives.find(({ isPartial }) => !isPartial);
+    const isOnSameDisk = newest?.device === data.dev;
+    const record = { folder, lastMs: newest?.createdMs, failure: this.#failure, isOnSameDisk, holdsDatabase };
+    await withRedis(this.#stores.redisUrl, (redis) => recordNightlyBackups(redis, record));
+    // A wrong clock may have dated the folder in the future.
+    return newest?.createdMs ?? Math.min(data.birthtimeMs, Date.now() - performance.now());
+  }
+
+  async #backUp(folder: string, signal: AbortSignal): Promise<void> {
+    const givesWay = this.#stores.databaseFolder !== undefined && this.#timesGivenWay < MAX_TIMES_GIVEN_WAY;
+    const running = await this.#stack.startUnsupervised({
+      name: 'backup',
+      command: process.execPath,
+      args: [compiledProgramPath('runtime/backup/nightly-main.js'), folder, ...(givesWay ? [GIVE_WAY_FLAG] : [])],
+      env: process.env,
+    });
+    await lowerPriority(running.pid);
+    const kill = (): void => running.kill('SIGKILL');
+    const timer = setTimeout(kill, TIME_LIMIT_MS);
+    using _onStop = addAbortListener(signal, kill);
+    const status = await running.exited.finally(() => clearTimeout(timer));
+    if (signal.aborted) return;
+    if (status.code === GAVE_WAY_EXIT_CODE) {
+      this.#timesGivenWay += 1;
+      this.#retryAtMs = performance.now() + RETRY_AFTER_ALERT_MS;
+    } else if (status.code === 0) {
+      this.#timesGivenWay = 0;
+      this.#failure = undefined;
+    } else {
+      const ending = running.isStopping ? 'it took too long' : `it ended with ${describeExit(status)}`;
+      this.#failure = (status.code === 1 ? running.lastLines(1)[0] : undefined) ?? ending;
+      this.#retryAtMs = performance.now() + RETRY_AFTER_FAILURE_MS;
+    }
+  }
+}
