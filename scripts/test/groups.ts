@@ -36,7 +36,7 @@ export const TEST_GROUPS: readonly TestGroup[] = [
     name: 'installation',
     suite: 'release',
     load: 'platform',
-    paths: /^e2e\/(backup(-embedded)?|demo-to-production|leave-demo|move|screenshots|start-small)\./,
+    paths: /^e2e\/(backup(-embedded)?|demo-to-production|leave-demo|move|recovery|screenshots|start-small)\./,
     watches: /^(runtime|cli\/system\/(backup|demo)|control\/system\/demo|generate\/screenshots)\//,
   },
   {

@@ -129,3 +129,11 @@ test('what was stored is there after the next start', async () => {
   const { rows } = await withClient((client) => client.query('SELECT ST_AsText(place) AS place FROM places'));
   assert.deepEqual(rows, [{ place }]);
 });
+
+test('a database whose commits do not wait for the disk is not opened', async () => {
+  await withClient((client) => client.query('ALTER SYSTEM SET synchronous_commit = off'));
+  await stop();
+  await assert.rejects(openPgliteFolder(folder), /did not reach fsync, so a power cut would lose data/);
+  await writeFile(join(folder, 'postgresql.auto.conf'), '');
+  await serve();
+});

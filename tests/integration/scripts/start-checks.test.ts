@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { mkdtemp, rm, stat, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { startProcess } from '../../../runtime/process/running-process.ts';
 import { requireFreePorts } from '../../../runtime/servers/check-ports.ts';
 import { lockFolder } from '../../../runtime/settings/lock-folder.ts';
 import { loadOrCreateSecret } from '../../../runtime/settings/secrets.ts';
@@ -46,21 +47,42 @@ test('the ports of the private stores are not looked at when real servers are us
   other.close();
 });
 
-test('a folder that a living process uses is refused, and free again afterwards', () =>
-  withFolder(async (folder) => {
-    await writeFile(join(folder, 'start.lock'), String(process.ppid));
-    await assert.rejects(lockFolder(folder), /Another Telltale \(process \d+\) uses/);
-    await writeFile(join(folder, 'start.lock'), '');
-    const lock = await lockFolder(folder);
-    await lock[Symbol.asyncDispose]();
-    await (await lockFolder(folder))[Symbol.asyncDispose]();
+test('a locked folder is refused, also if its path is too long for a socket, and is free again afterwards', () =>
+  withFolder(async (parent) => {
+    for (const folder of [parent, join(parent, 'a-long-name-'.repeat(12))]) {
+      await mkdir(folder, { recursive: true });
+      const lock = await lockFolder(folder);
+      await assert.rejects(lockFolder(folder), /Another Telltale \(process \d+\) uses/);
+      assert.equal(Number(await readFile(join(folder, 'start.lock'), 'utf8')), process.pid, 'as 0.7.0 reads it');
+      await lock[Symbol.asyncDispose]();
+      await (await lockFolder(folder))[Symbol.asyncDispose]();
+      assert.deepEqual(await readdir(folder), []);
+    }
   }));
 
-test('a lock that a dead process left is no obstacle', () =>
+test('a pid holds the folder only if it is an earlier Telltale that wrote it', () =>
   withFolder(async (folder) => {
-    // Process ids end at 2^22 on Linux.
-    await writeFile(join(folder, 'start.lock'), '4194999');
-    await (await lockFolder(folder))[Symbol.asyncDispose]();
+    const runAs = (...args: string[]) =>
+      startProcess({
+        name: 'holder',
+        command: process.execPath,
+        args: ['--eval', 'setTimeout(() => {}, 60000)', ...args],
+        env: {},
+      });
+    const earlier = await runAs('telltale', 'start');
+    const stranger = await runAs('something', 'else');
+    try {
+      await writeFile(join(folder, 'start.lock'), String(earlier.pid));
+      await assert.rejects(lockFolder(folder), new RegExp(`process ${earlier.pid}`));
+      // Process ids end at 2^22 on Linux.
+      for (const stale of [String(stranger.pid), `${earlier.pid}\n`, '4194999', '']) {
+        await writeFile(join(folder, 'start.lock'), stale);
+        await writeFile(join(folder, 'start.socket'), '');
+        await (await lockFolder(folder))[Symbol.asyncDispose]();
+      }
+    } finally {
+      await Promise.all([earlier.stop(1000), stranger.stop(1000)]);
+    }
   }));
 
 test('a secret is made once, kept, and read by its owner only', () =>
