@@ -4,8 +4,14 @@ import { selectRows, type Queryable } from './catalog.ts';
 /** The embedded database serves nobody else during a transaction, so each checks about this many pages. */
 const PAGES_PER_TRANSACTION = 2000;
 
-interface Check {
+export interface Damage {
+  /** Quoted for SQL. */
   readonly name: string;
+  readonly isIndex: boolean;
+  readonly message: string;
+}
+
+interface Check extends Omit<Damage, 'message'> {
   readonly pages: number;
   /** Fails, or returns a row with a message, if the relation is damaged. */
   readonly sql: string;
@@ -13,7 +19,8 @@ interface Check {
 
 /** Tables are read in full. A B-tree must be in order, and have an entry for each row. */
 const CHECKS = `
-  SELECT c.oid::regclass::text AS name, (coalesce(pg_relation_size(coalesce(i.indrelid, c.oid)), 0) / 8192)::int + 10 AS pages,
+  SELECT c.oid::regclass::text AS name, c.relkind = 'i' AS "isIndex",
+    (coalesce(pg_relation_size(coalesce(i.indrelid, c.oid)), 0) / 8192)::int + 10 AS pages,
     format(CASE c.relkind WHEN 'i' THEN 'SELECT NULL AS msg FROM bt_index_check(%1$s, true)'
                           ELSE 'SELECT msg FROM verify_heapam(%1$s, on_error_stop => true, check_toast => true)' END
            || ' WHERE EXISTS (SELECT FROM pg_class WHERE oid = %1$s)', c.oid) AS sql
@@ -22,13 +29,13 @@ const CHECKS = `
   ORDER BY c.relkind = 'i', 1`;
 
 /**
- * Checks every table and B-tree index with amcheck, and returns a line for each damaged one. The extension is created
+ * Checks every table and B-tree index with amcheck, and returns the damaged ones. The extension is created
  * in transactions that are rolled back, so the schema stays as it is.
  * @param session one connection, as a superuser
  */
-export async function findDamage(session: Queryable): Promise<readonly string[]> {
+export async function findDamage(session: Queryable): Promise<readonly Damage[]> {
   const checks = [...(await selectRows<Check>(session, CHECKS))];
-  const damage: string[] = [];
+  const damage: Damage[] = [];
   while (checks.length > 0) {
     try {
       await session.query('BEGIN; SET LOCAL statement_timeout = 0; CREATE EXTENSION IF NOT EXISTS amcheck');
@@ -41,7 +48,7 @@ export async function findDamage(session: Queryable): Promise<readonly string[]>
 }
 
 /** Takes checks from the list until one finds damage, or the transaction has read its share. */
-async function checkSome(session: Queryable, checks: Check[]): Promise<readonly string[]> {
+async function checkSome(session: Queryable, checks: Check[]): Promise<readonly Damage[]> {
   for (let pages = 0; pages < PAGES_PER_TRANSACTION;) {
     const check = checks.shift();
     if (check === undefined) break;
@@ -50,7 +57,7 @@ async function checkSome(session: Queryable, checks: Check[]): Promise<readonly 
       (rows) => rows[0]?.msg,
       (error: unknown) => toLoggableError(error).message,
     );
-    if (typeof message === 'string') return [`${check.name}: ${message}`];
+    if (typeof message === 'string') return [{ name: check.name, isIndex: check.isIndex, message }];
   }
   return [];
 }

@@ -126,16 +126,12 @@ test('doctor finds an index that a cut has emptied, and its repair keeps every r
 
   await using damaged = await start();
   assertFinds(await diagnose(settings), 'damage', 'problem', {
-    found: new RegExp(`is damaged: ${index.name}: `),
-    fix: /"telltale backup <folder>" and "telltale restore <that archive>"/,
+    found: new RegExp(`is damaged: index ${index.name} `),
+    fix: /run "telltale doctor --reindex"/,
   });
-  await damaged.stop();
-  const archive = await archiveOf(telltale(['backup', join(scratch.path, 'rescue'), '--json']));
-  await succeeds(telltale(['restore', archive, '--yes']));
-  await using repaired = await start();
-  assert.equal((await diagnose(settings)).checks.find(({ check }) => check === 'damage')?.level, 'ok');
+  assert.match((await telltale(['doctor', '--reindex'])).stdout, /ok +the tables and indexes .* are intact/);
   await assertWhole();
-  await repaired.stop();
+  await damaged.stop();
 });
 
 test('an empty key ring is not replaced, and a backup brings it back', async () => {

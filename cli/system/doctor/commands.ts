@@ -8,5 +8,9 @@ export function addDoctorCommands(program: Command): void {
     description:
       'check settings, files, Redis, database, clocks, workers and broker, and whether each rule can fire and would notify anyone; suggest fixes',
     examples: ['doctor', 'doctor --json'],
-  }).action(async (options: OutputOptions) => (await import('./run-doctor.ts')).runDoctor(options));
+  })
+    .option('--reindex', 'rebuild the damaged indexes of the embedded database', false)
+    .action(async (options: OutputOptions & { readonly reindex: boolean }) =>
+      (await import('./run-doctor.ts')).runDoctor(options),
+    );
 }

@@ -120,8 +120,10 @@ const PROJECTION_TIMEOUT_MS = 3000;
 const REQUEST_TIMEOUT_MS = 4000;
 
 /** Runs all checks and prints the findings. Exits with 1 if any is a problem. */
-export async function runDoctor(options: OutputOptions): Promise<void> {
+export async function runDoctor(options: OutputOptions & { readonly reindex: boolean }): Promise<void> {
   const stores = await resolveStoreUrls();
+  // By itself, because it keeps the embedded database busy.
+  const damage = await checkDamage(stores, options.reindex);
   const [broker, ingest, found, servers] = await Promise.all([
     checkBroker(stores),
     checkIngest(stores),
@@ -136,8 +138,6 @@ export async function runDoctor(options: OutputOptions): Promise<void> {
   const folder = dataFolderOf(commandEnvironment());
   const isStopped = stores.databaseUrl === undefined && stores.redisUrl === undefined;
   const disk = isStopped ? checkStoppedPlatformDisk(folder, await readFreeBytes(folder)) : [];
-  // Last, because it keeps the embedded database busy.
-  const damage = await checkDamage(stores);
   const checks = [...disk, ...checkSettings(commandEnvironment(), stores), ...stored, ...damage, ...broker, ...ingest];
   const isHealthy = !checks.some(isProblem);
   printResult(options, { ok: isHealthy, checks }, checks.map(formatFinding));
