@@ -79,6 +79,6 @@ export function checkInstallation(
 }
 
 export function checkRetention({ trustedMs }: InstallationState, nowMs: number): Finding[] {
-  if (!hasClockJumped(trustedMs, nowMs)) return [];
+  if (trustedMs === undefined || !hasClockJumped(trustedMs, nowMs)) return [];
   return [{ code: 'retention-paused', level: 'warning', facts: { trustedMs } }];
 }

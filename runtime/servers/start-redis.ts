@@ -1,4 +1,4 @@
-import { mkdir } from 'node:fs/promises';
+import { mkdir, open, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { writeFileAtomically } from '../../platform/files/durable-files.ts';
@@ -49,9 +49,24 @@ async function respondsToPing(url: string): Promise<boolean> {
   }
 }
 
+/**
+ * After a power cut, some file systems end the log with zeros in place of a write that was never synced, and so never
+ * acknowledged. Redis drops half a command, but refuses zeros. A whole command ends with a line feed.
+ */
+async function trimUnwrittenTails(folder: string): Promise<void> {
+  const names = await readdir(folder).catch(() => []);
+  for (const name of names.filter((each) => each.endsWith('.incr.aof'))) {
+    await using log = await open(join(folder, name), 'r+');
+    const { size } = await log.stat();
+    if (size === 0 || (await log.read(Buffer.alloc(1), 0, 1, size - 1)).buffer[0] !== 0) continue;
+    await log.truncate((await log.readFile()).findLastIndex((byte) => byte !== 0) + 1);
+  }
+}
+
 /** Starts redis-server with the settings that Telltale requires: fsync before every reply, and no eviction. */
 export async function startRedis(options: RedisServerOptions, guard?: OrphanProcessGuard): Promise<RunningRedis> {
   await mkdir(options.folder, { recursive: true, mode: 0o700 });
+  await trimUnwrittenTails(join(options.folder, 'appendonlydir'));
   const configPath = join(options.folder, 'redis.conf');
   // The password goes in a file, because command-line arguments are visible to all users.
   await writeFileAtomically(

@@ -1,7 +1,7 @@
 /** What a power cut can leave in the data folder, and the way back. The tests share one installation, and build on each other. */
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
-import { copyFile, mkdir, readdir, readFile, rm, truncate, writeFile } from 'node:fs/promises';
+import { appendFile, copyFile, mkdir, readdir, readFile, rm, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { createProgram } from '../../cli/program.ts';
@@ -10,6 +10,7 @@ import { archivePathAt, listArchives } from '../../cli/system/backup/archive-fol
 import { connectToDatabase } from '../../cli/system/backup/database.ts';
 import type { HealthResponse } from '../../contracts/api/health.ts';
 import { DAY_MS } from '../../core/time/units.ts';
+import { DEADLINE_FACTOR_VARIABLES } from '../../platform/lifecycle/deadlines.ts';
 import { openBackupStores } from '../../runtime/backup-stores.ts';
 import { auditReadings } from '../../testbed/load/audit-readings.ts';
 import { archiveOf, createScratchFolder, fails, succeeds } from '../support/backups.ts';
@@ -162,7 +163,17 @@ test("a database without its log gives PostgreSQL's reason, and is restored desp
   assert.equal((await readdir(data)).filter((name) => name.startsWith('pglite.damaged-')).length, 1);
   for (const name of ['pglite/postmaster.pid', 'tokens/jwks.json', 'redis-password'])
     await writeFile(join(data, name), '');
+  const redisLogs = join(data, 'redis', 'appendonlydir');
+  const redisLog = (await readdir(redisLogs)).find((name) => name.endsWith('.incr.aof')) ?? '';
+  await appendFile(join(redisLogs, redisLog), Buffer.alloc(4096));
   await using running = await start();
   await assertWhole();
+  await running.stop();
+});
+
+test('a first start outlasts a worker that is slower than its deadline', async () => {
+  const hasty = { [DEADLINE_FACTOR_VARIABLES.projection]: '0', TELLTALE_DEV_DIR: join(scratch.path, 'slow') };
+  await using running = await npmStart(['--small'], { ...settings, ...hasty });
+  assert.match(running.output(), /demo +12 simulated sensors/);
   await running.stop();
 });
