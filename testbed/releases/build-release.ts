@@ -25,7 +25,7 @@ const PROGRAMS = [
   'firmware-sim',
   'scripts',
 ];
-const TREE = [...PROGRAMS, 'sql', 'package.json', 'package-lock.json', '.npmrc', 'tsconfig.json'];
+const TREE = [...PROGRAMS, 'sql', 'deploy', 'package.json', 'package-lock.json', '.npmrc', 'tsconfig.json'];
 const NOT_NEEDED = ['scripts/bench', 'scripts/backtest', 'scripts/dlq', 'scripts/image', 'scripts/init'];
 const BESIDE_CODE = /\.(lua|json|mjs|tsv|br)$/;
 
@@ -46,9 +46,10 @@ export async function findCommit(release: string): Promise<string | undefined> {
 export async function buildRelease(release: string): Promise<string> {
   const commit = await findCommit(release);
   if (commit === undefined) throw new Error(`${release} is not in the Git history: run "git fetch --unshallow"`);
-  // A build links to the installed packages, so it is valid for one lock file.
+  // A build links to the installed packages, so it is valid for one lock file, and one list of parts.
   const lockHash = createHash('sha256')
     .update(await readFile('package-lock.json'))
+    .update(TREE.join())
     .digest('hex');
   const folder = resolve(CACHE, `${commit}-${lockHash.slice(0, 8)}`);
   if (!existsSync(folder))

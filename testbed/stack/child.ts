@@ -139,6 +139,14 @@ export class Child implements FaultTarget {
   }
 }
 
+/** SIGKILL for a process and its children. The parent is frozen first, so that it cannot shut any of them down cleanly. */
+export async function killWithChildren(parent: RunningProcess): Promise<void> {
+  parent.signal('SIGSTOP');
+  signalAll(findDescendants(parent.pid), 'SIGKILL');
+  parent.kill('SIGKILL');
+  await parent.exited;
+}
+
 /** Signals the processes that still exist. */
 export function signalAll(pids: readonly number[], signal: NodeJS.Signals): void {
   for (const pid of pids) {

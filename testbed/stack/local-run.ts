@@ -43,7 +43,11 @@ export interface LocalRunOptions extends Pick<Supervision, 'guard'> {
 }
 
 /** Runs `npm start` on free ports, with its data in `folder`. */
-export async function startLocalRun(
+export async function startLocalRun(folder: string, options: LocalRunOptions): Promise<LocalRun> {
+  return await (await createLocalRun(folder, options)).start();
+}
+
+export async function createLocalRun(
   folder: string,
   { command, args = [], settings, guard }: LocalRunOptions,
 ): Promise<LocalRun> {
@@ -55,5 +59,5 @@ export async function startLocalRun(
   const spawn = () => startProcess({ ...spec, ...(command && { args: [...command, ...args] }) }, guard);
   const child = new Child({ name: 'npm start', spawn, untilReady, stopDeadlineMs: DEADLINE_MS }, {});
   const run = Object.assign(child, { ports, link: '' });
-  return await run.start();
+  return run;
 }

@@ -2,14 +2,12 @@ import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { scrapeMetricsText, sumMetric } from '../../../runtime/terminal/read-metrics.ts';
-import type { RunningProcess } from '../../../runtime/process/running-process.ts';
 import { withClasses } from '../../../testbed/report/figures.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { round } from '../../../testbed/report/statistics.ts';
 import { unless } from '../../../testbed/report/thresholds.ts';
-import { signalAll } from '../../../testbed/stack/child.ts';
+import { killWithChildren } from '../../../testbed/stack/child.ts';
 import { startLocalRun, type LocalRun } from '../../../testbed/stack/local-run.ts';
-import { findDescendants } from '../../../testbed/stack/process-tree.ts';
 import type { BenchContext } from '../../bench/bench.ts';
 
 const SAMPLES_PER_MINUTE = 6;
@@ -17,6 +15,7 @@ const SAMPLES_PER_MINUTE = 6;
 const MAX_PEAK_RATIO = 1.1;
 const MAX_FOLDER_MB = 2000;
 const MAX_RESTART_RATIO = 2;
+const RELEASE_PORTS_MS = 2000;
 
 /** Runs the demo on the embedded database, tracks its folder's size, and times a restart after a crash and after Ctrl-C. */
 export async function runDiskStress(minutes: number, capMinutes: number, context: BenchContext): Promise<Report> {
@@ -36,6 +35,7 @@ export async function runDiskStress(minutes: number, capMinutes: number, context
   }
   const stored = sumMetric(await scrapeMetricsText(Number(ports['TELLTALE_WORKER_ADMIN_PORT'])), 'persist_rows_total');
   await killWithChildren(running);
+  await delay(RELEASE_PORTS_MS);
   const [afterKillS, cleanS] = [await timeStart(run), await timeStart(run)];
   const third = Math.ceil(minutes / 3);
   // The peak of the last third of the run over that of the middle third.
@@ -74,15 +74,4 @@ async function megabytesIn(folder: string): Promise<number> {
   // Files can be deleted during the scan.
   const files = await Promise.all(names.map((name) => stat(join(folder, name)).catch(() => ({ size: 0 }))));
   return Math.round(files.reduce((sum, { size }) => sum + size, 0) / 1e6);
-}
-
-const RELEASE_PORTS_MS = 2000;
-
-/** SIGKILL for a process and its children. The parent is frozen first, so that it cannot shut any of them down cleanly. */
-async function killWithChildren(parent: RunningProcess): Promise<void> {
-  parent.signal('SIGSTOP');
-  signalAll(findDescendants(parent.pid), 'SIGKILL');
-  parent.kill('SIGKILL');
-  await parent.exited;
-  await delay(RELEASE_PORTS_MS);
 }
