@@ -38,6 +38,11 @@ const FLAGS = {
     `instead of faults, measure data loss in a power cut with this appendfsync policy: ${FSYNC_POLICIES.join(', ')}`,
     oneOf(FSYNC_POLICIES).optional(),
   ),
+  cuts: flag(
+    '<count>',
+    'instead of faults, cut the power of the whole data folder of `telltale start` this many times (needs root)',
+    wholeNumber(1, 1000).optional(),
+  ),
   failover: flag(
     '<replicas>',
     'instead of faults, measure data loss in a cluster failover when ingest waits for this many replicas: 0 or 1',
@@ -58,6 +63,10 @@ export function parseChaosOptions(argv: readonly string[]) {
   }
   if (options.machineLoss && (embedded || [powerCut, failover, options.only].some((value) => value !== undefined))) {
     throw new CommandFailure('--machine-loss cannot be combined with --embedded, --power-cut, --failover or --only');
+  }
+  const hasOtherMode = cluster || embedded || options.machineLoss || options.quick || options.linger > 0;
+  if (options.cuts !== undefined && (hasOtherMode || (powerCut ?? failover ?? options.only) !== undefined)) {
+    throw new CommandFailure('--cuts can be combined only with --seed, --strict and --json');
   }
   if (options.linger > 0 && (powerCut !== undefined || failover !== undefined)) {
     throw new CommandFailure('--linger cannot be combined with --power-cut or --failover');

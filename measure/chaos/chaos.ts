@@ -5,6 +5,7 @@ import { runMeasurement, type MeasurementContext } from '../../testbed/report/ru
 import { parseChaosOptions } from './chaos-options.ts';
 import { CLOCK_FAULTS } from './clocks/clock-faults.ts';
 import { MachineClocks } from './clocks/machine-clocks.ts';
+import { runCuts } from './cuts/run-cuts.ts';
 import { measureFailover } from './failover/measure-failover.ts';
 import { runMachineLoss } from './machines/machine-loss.ts';
 import { simulatePowerCut } from './power-cut/cut-power.ts';
@@ -28,6 +29,7 @@ async function runChaos(options: ReturnType<typeof parseChaosOptions>, context: 
   const { powerCut, failover, quick: isQuick } = options;
   let drawn = 0;
   const random = () => uniformAt(options.seed, (drawn += 1));
+  if (options.cuts !== undefined) return await runCuts(options.cuts, options.seed, context);
   if (powerCut !== undefined) return await simulatePowerCut({ fsync: powerCut, isQuick }, random, context);
   if (failover !== undefined) return await measureFailover(failover, random, context);
   const durations = isQuick ? QUICK_FAULT_DURATIONS : FAULT_DURATIONS;

@@ -3,7 +3,10 @@ import { hasExternalRedis, systemPackages } from './system-packages.mjs';
 const { redis, pgbouncer, postgis, mosquitto, mosquittoClients, compiler, mbedtls, chromium, prometheus, nginx } =
   systemPackages;
 const RV32_TOOLS = [systemPackages.riscvCompiler, systemPackages.picolibc, systemPackages.qemuRiscv];
+/** Only root can mount the disk image of a power cut. */
+const CUT_TOOLS = process.getuid?.() === 0 ? [systemPackages.xfsprogs] : [];
 const TEST_TOOLS = [
+  ...CUT_TOOLS,
   ...[postgis, mosquitto, mosquittoClients, compiler, mbedtls, chromium, prometheus, nginx],
   systemPackages.rtl433,
   // The headless shell shows no notifications.
@@ -55,7 +58,7 @@ export const COMMANDS = {
     script: 'measure/chaos/chaos.js',
     packages: process.argv.includes('--machine-loss')
       ? [redis, postgis, iproute, systemPackages.etcd, systemPackages.patroni]
-      : [redis, postgis, mosquitto, compiler],
+      : [redis, postgis, mosquitto, compiler, ...CUT_TOOLS],
   },
   soak: { built: true, script: 'measure/soak/soak.js', packages: [redis, postgis, mosquitto] },
   fuzz: { built: true, script: 'measure/fuzz/fuzz.js', packages: [] },

@@ -83,6 +83,7 @@ export const systemPackages = {
   netcat: { title: 'netcat', debian: 'netcat-openbsd', isPresent: () => hasProgram('nc') },
   socat: { title: 'socat', debian: 'socat', isPresent: () => hasProgram('socat') },
   systemd: { title: 'systemd', debian: 'systemd', isPresent: () => hasProgram('systemctl') },
+  xfsprogs: { title: 'xfs_io', debian: 'xfsprogs', isPresent: () => hasProgram('xfs_io') },
   pgbouncer: { title: 'PgBouncer', debian: 'pgbouncer', isPresent: () => hasProgram('pgbouncer') },
   etcd: { title: 'etcd', debian: 'etcd-server', isPresent: () => hasProgram('etcd') },
   patroni: { title: 'Patroni', debian: 'patroni', isPresent: () => hasProgram('patroni') },
