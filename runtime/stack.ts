@@ -50,6 +50,7 @@ export class LocalStack {
   /** Why the database is unreachable, while the services run without it. */
   #databaseOutage: string | undefined;
   #closing = false;
+  #isKilling = false;
   #fail: (failure: CommandFailure) => void = () => undefined;
   /** Resolves when a supervised process exits unexpectedly. */
   readonly failed: Promise<CommandFailure>;
@@ -161,6 +162,12 @@ export class LocalStack {
     this.#closing = true;
     for (const close of this.#closers.splice(0).reverse()) await close();
     return this.#uncleanStops;
+  }
+
+  /** Like `close`, without waiting for services whose store has died. No acknowledged data depends on a clean stop. */
+  async kill(): Promise<void> {
+    this.#isKilling = true;
+    await this.close();
   }
 
   /** Returns true if the database is down or locked and the services start first: alerts and notifications do not need it. */
@@ -318,7 +325,7 @@ export class LocalStack {
     });
     this.onClose({
       [Symbol.asyncDispose]: async () => {
-        const status = await running.stop(stretchable(stopDeadlineMs));
+        const status = await running.stop(this.#isKilling ? 0 : stretchable(stopDeadlineMs));
         if (status.code !== 0) this.#uncleanStops.push(`${running.name} exited with ${describeExit(status)}`);
       },
     });

@@ -83,6 +83,7 @@ async function runStack(options: StartOptions, settings: StackSettings, stop: Ab
   } catch (error) {
     const freeBytes = await readFreeBytes(folder);
     if (stop.aborted || !(await releaseReserve(folder, freeBytes))) throw explainFullDisk(error, folder, freeBytes);
+    await stack.kill();
   } finally {
     await stack.close();
   }

@@ -175,5 +175,4 @@ test('a first start outlasts a worker that is slower than its deadline', async (
   const hasty = { [DEADLINE_FACTOR_VARIABLES.projection]: '0', TELLTALE_DEV_DIR: join(scratch.path, 'slow') };
   await using running = await npmStart(['--small'], { ...settings, ...hasty });
   assert.match(running.output(), /demo +12 simulated sensors/);
-  await running.stop();
 });
