@@ -51,6 +51,7 @@ export class LocalStack {
   #databaseOutage: string | undefined;
   #closing = false;
   #isKilling = false;
+  #hasFailed = false;
   #fail: (failure: CommandFailure) => void = () => undefined;
   /** Resolves when a supervised process exits unexpectedly. */
   readonly failed: Promise<CommandFailure>;
@@ -60,6 +61,7 @@ export class LocalStack {
     this.#isSmall = isSmall;
     this.#print = print;
     this.failed = new Promise((resolve) => (this.#fail = resolve));
+    void this.failed.then(() => (this.#hasFailed = true));
   }
 
   logPath(name: string): string {
@@ -224,8 +226,9 @@ export class LocalStack {
     }
   }
 
-  /** Every loop of every service fails without the database, which would bury the one message that explains it. */
+  /** Every loop of every service fails without a store, which would bury the one message that explains it. */
   #repeatsOutage(warning: string): boolean {
+    if (this.#hasFailed) return true;
     const outage = this.#databaseOutage;
     return outage !== undefined && (warning.includes(outage) || warning.startsWith('failed, trying again'));
   }

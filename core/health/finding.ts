@@ -105,7 +105,7 @@ export interface SystemFindingParams {
   'backup-nightly': { readonly folder: string; readonly hours: number; readonly isOnSameDisk: boolean };
   /** Without `failure`, no attempt has ended since it was due. */
   'backup-nightly-missed': { readonly failure: string | undefined; readonly lastMs: number | undefined };
-  'retention-paused': { readonly trustedMs: number };
+  'retention-paused': { readonly trustedMs: number; readonly nowMs: number };
   'packing-failed': { readonly failure: string };
   'catalogue-cut-off': { readonly source: string };
   'catalogue-entries-unusable': {

@@ -80,5 +80,5 @@ export function checkInstallation(
 
 export function checkRetention({ trustedMs }: InstallationState, nowMs: number): Finding[] {
   if (trustedMs === undefined || !hasClockJumped(trustedMs, nowMs)) return [];
-  return [{ code: 'retention-paused', level: 'warning', facts: { trustedMs } }];
+  return [{ code: 'retention-paused', level: 'warning', facts: { trustedMs, nowMs } }];
 }

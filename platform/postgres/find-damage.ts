@@ -12,21 +12,30 @@ export interface Damage {
 }
 
 interface Check extends Omit<Damage, 'message'> {
+  readonly oid: string;
   readonly pages: number;
   /** Fails, or returns a row with a message, if the relation is damaged. */
   readonly sql: string;
 }
 
-/** Tables are read in full. A B-tree must be in order, and have an entry for each row. */
+const CHECK_TABLE = `SELECT msg FROM verify_heapam(%1$s, on_error_stop => true, check_toast => true)`;
+/** A B-tree must be in order, and have an entry for each row. */
+const CHECK_INDEX = `SELECT NULL AS msg FROM bt_index_check(%1$s, true)`;
+/** Each entry must also lead to a page of its table. amcheck does not notice a table that has been cut short. */
+const FOLLOW_INDEX = ` UNION ALL (SELECT NULL FROM %2$s ORDER BY %3$I OFFSET ${Number.MAX_SAFE_INTEGER})`;
+const BEGIN = `BEGIN; CREATE EXTENSION IF NOT EXISTS amcheck; SET LOCAL statement_timeout = 0;
+  SET LOCAL enable_sort = off; SET LOCAL enable_indexonlyscan = off`;
+
 const CHECKS = `
-  SELECT c.oid::regclass::text AS name, c.relkind = 'i' AS "isIndex",
+  SELECT c.oid::int8, c.oid::regclass::text AS name, c.relkind = 'i' AS "isIndex",
     (coalesce(pg_relation_size(coalesce(i.indrelid, c.oid)), 0) / 8192)::int + 10 AS pages,
-    format(CASE c.relkind WHEN 'i' THEN 'SELECT NULL AS msg FROM bt_index_check(%1$s, true)'
-                          ELSE 'SELECT msg FROM verify_heapam(%1$s, on_error_stop => true, check_toast => true)' END
-           || ' WHERE EXISTS (SELECT FROM pg_class WHERE oid = %1$s)', c.oid) AS sql
+    format(CASE WHEN c.relkind <> 'i' THEN '${CHECK_TABLE}'
+                WHEN i.indpred IS NULL AND first.attname IS NOT NULL THEN '${CHECK_INDEX}${FOLLOW_INDEX}'
+                ELSE '${CHECK_INDEX}' END, c.oid, i.indrelid::regclass, first.attname) AS sql
   FROM pg_class c LEFT JOIN pg_index i ON i.indexrelid = c.oid LEFT JOIN pg_am a ON a.oid = c.relam
+    LEFT JOIN pg_attribute first ON first.attrelid = i.indrelid AND first.attnum = i.indkey[0]
   WHERE c.relpersistence = 'p' AND (c.relkind IN ('r', 't') OR c.relkind = 'i' AND a.amname = 'btree' AND i.indisvalid)
-  ORDER BY c.relkind = 'i', 1`;
+  ORDER BY "isIndex", name`;
 
 /**
  * Checks every table and B-tree index with amcheck, and returns the damaged ones. The extension is created
@@ -38,7 +47,7 @@ export async function findDamage(session: Queryable): Promise<readonly Damage[]>
   const damage: Damage[] = [];
   while (checks.length > 0) {
     try {
-      await session.query('BEGIN; SET LOCAL statement_timeout = 0; CREATE EXTENSION IF NOT EXISTS amcheck');
+      await session.query(BEGIN);
       damage.push(...(await checkSome(session, checks)));
     } finally {
       await session.query('ROLLBACK');
@@ -53,6 +62,8 @@ async function checkSome(session: Queryable, checks: Check[]): Promise<readonly 
     const check = checks.shift();
     if (check === undefined) break;
     pages += check.pages;
+    // Retention may have dropped it meanwhile.
+    if ((await selectRows(session, `SELECT FROM pg_class WHERE oid = ${check.oid}`)).length === 0) continue;
     const message = await selectRows<{ msg: string | null }>(session, check.sql).then(
       (rows) => rows[0]?.msg,
       (error: unknown) => toLoggableError(error).message,

@@ -56,14 +56,20 @@ export class NightlyBackups {
     await this.#backUp(folder, signal).finally(() => this.#report(folder, false));
   }
 
-  /** Returns the time of the newest archive, or else of the installation. */
+  /** Returns the time of the newest archive, or else of the installation; Infinity while there is no folder to write to. */
   async #report(folder: string, holdsDatabase: boolean): Promise<number> {
     const data = await stat(this.#stack.settings.TELLTALE_DEV_DIR);
     const found = await listArchives(folder, 'nightly').catch(() => undefined);
     const newest = found?.archives.find(({ isPartial }) => !isPartial);
     const isOnSameDisk = newest?.device === data.dev;
-    const record = { folder, lastMs: newest?.createdMs, failure: this.#failure, isOnSameDisk, holdsDatabase };
+    // Creating a chosen folder would put the backups on the wrong disk while theirs is unplugged.
+    const isMissing = found === undefined && this.#stack.settings.TELLTALE_DEV_BACKUP_DIR !== undefined;
+    const failure = isMissing
+      ? `the folder ${folder} is missing or unreadable: mount its disk, or create it`
+      : this.#failure;
+    const record = { folder, lastMs: newest?.createdMs, failure, isOnSameDisk, holdsDatabase };
     await withRedis(this.#stores.redisUrl, (redis) => recordNightlyBackups(redis, record));
+    if (isMissing) return Infinity;
     // A wrong clock may have dated the folder in the future.
     return newest?.createdMs ?? Math.min(data.birthtimeMs, Date.now() - performance.now());
   }

@@ -17,7 +17,7 @@ export class UnopenableDatabase extends CommandFailure {
   constructor(reason: string, folder: string) {
     super(
       `${reason}
-If its files are damaged, run "telltale restore <archive>" with your newest backup; nightly ones are in ${join(dirname(folder), 'backups')} by default. The restore keeps the damaged files. To start again without any data, move ${dirname(folder)} away.`,
+If its files are damaged, run "telltale restore <archive>" with your newest backup; nightly ones are in TELLTALE_DEV_BACKUP_DIR if you have set it, or else in ${join(dirname(folder), 'backups')}. The restore keeps the damaged files. To start again without any data, move the folders pglite and redis out of ${dirname(folder)}.`,
     );
     this.reason = reason;
   }

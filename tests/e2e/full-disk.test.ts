@@ -23,14 +23,14 @@ test('on a disk that fills at once, Telltale goes on alerting, reports it, and l
   const ports = await findPlatformPorts();
   const data = join(disk.path, 'data');
   // Other tests turn the check of the disk off.
-  const settings = { ...ports, TELLTALE_DEV_DIR: data, TELLTALE_NOTIFIER_DISK_DIR: undefined };
+  const settings = { ...ports, TELLTALE_DEV_DIR: data, TELLTALE_NOTIFIER_DISK_DIR: '' };
   await using running = await npmStart(['--no-sim', '--small'], settings);
   const admin = await new ApiClient(`http://127.0.0.1:${ports['TELLTALE_API_PORT']}`).signInByLink(running.link);
   const network = new SeismicNetwork(Number(ports['TELLTALE_INGEST_PORT']));
   await network.register(admin, 'hall', 10);
   await admin.call('PUT', '/limits', { metric: 'heat', unit: 'm/s2', above: 8, duration_s: 0 });
   await network.send('before', [1]);
-  await eventually(() => assert.ok(existsSync(join(data, 'reserve'))));
+  await eventually(() => assert.ok(existsSync(join(data, 'reserve')), 'there is no reserve'));
 
   // Root can also use the file system's own reserve, so this takes more than is said to be free, and ends with an error.
   const bytes = 2 * ((await readFreeBytes(disk.path)) ?? 0);

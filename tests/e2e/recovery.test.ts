@@ -105,7 +105,7 @@ test('a nightly backup restores, whole, into an empty folder, where health tells
   await eventually(async () =>
     assert.match(
       await backupFindings(),
-      /^warning: the nightly backup failed: .*empty file; the last good one is from 2020/,
+      /^warning: the nightly backup is failing: .*empty file; the last good one is from 2020/,
     ),
   );
   await running.stop();
@@ -130,7 +130,7 @@ test('doctor finds an index that a cut has emptied, and its repair keeps every r
     found: new RegExp(`is damaged: index ${index.name} `),
     fix: /run "telltale doctor --reindex"/,
   });
-  assert.match((await telltale(['doctor', '--reindex'])).stdout, /ok +the tables and indexes .* are intact/);
+  assert.match((await telltale(['doctor', '--reindex'])).stdout, /ok +no damage was found/);
   await assertWhole();
   await damaged.stop();
 });

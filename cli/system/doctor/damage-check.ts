@@ -27,7 +27,7 @@ export async function checkDamage({ running }: StoreUrls, reindex: boolean): Pro
 
 async function describeDamage(session: Queryable, reindex: boolean): Promise<DoctorFinding> {
   const damage = await findDamage(session);
-  if (damage.length === 0) return okFinding('damage', 'the tables and indexes of the embedded database are intact');
+  if (damage.length === 0) return okFinding('damage', 'no damage was found in the embedded database');
   const isRepairable = damage.every(({ isIndex }) => isIndex);
   if (reindex && isRepairable) {
     for (const { name } of damage) await session.query(`REINDEX INDEX ${name}`);

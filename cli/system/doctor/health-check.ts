@@ -132,7 +132,8 @@ function describeHealthy(
   ];
 }
 
-function describeBackups({ backup, isBackupOff }: InstallationState): string | undefined {
+function describeBackups({ backup, nightly, isBackupOff }: InstallationState): string | undefined {
+  if (backup === undefined && nightly !== undefined) return `a backup is made each night, in ${nightly.folder}`;
   if (backup === undefined) return isBackupOff ? 'backups are not monitored, as set by "--every off"' : undefined;
   if (backup.lastMs === undefined) return 'backups are scheduled; none has finished yet';
   return `the last scheduled backup finished at ${new Date(backup.lastMs).toISOString()}`;

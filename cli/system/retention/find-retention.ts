@@ -1,7 +1,9 @@
 import { retentionDaysOf, type RetentionDays } from '../../../control/system/retention/policies.ts';
+import { hasClockJumped } from '../../../core/time/clock-jump.ts';
 import { retentionSettings } from '../../../platform/config/fragments.ts';
 import { loadConfig } from '../../../platform/config/load-config.ts';
 import { readPublishedRetentionSettings } from '../../../platform/redis/retention-report.ts';
+import { readTrustedTimeMs } from '../../../platform/redis/trusted-time.ts';
 import { withRedis } from '../../stores/with-stores.ts';
 import { commandEnvironment } from '../../terminal.ts';
 
@@ -19,4 +21,9 @@ export async function loadEffectiveRetention(redisUrl: string | undefined): Prom
   if (reported !== undefined) return { days: reported, source: 'worker' };
   const config = loadConfig({ shape: retentionSettings, foreignPrefixes: ['TELLTALE_'] }, commandEnvironment());
   return { days: retentionDaysOf(config), source: 'settings' };
+}
+
+export async function isRetentionPaused(redisUrl: string | undefined): Promise<boolean> {
+  if (redisUrl === undefined) return false;
+  return hasClockJumped(await withRedis(redisUrl, readTrustedTimeMs), Date.now());
 }

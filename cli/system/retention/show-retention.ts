@@ -3,7 +3,7 @@ import { DAY_MS } from '../../../core/time/units.ts';
 import { formatTable } from '../../output/table.ts';
 import { printNotice, printResult, type OutputOptions } from '../../output/print.ts';
 import { withCommandStores } from '../../stores/with-stores.ts';
-import { loadEffectiveRetention } from './find-retention.ts';
+import { isRetentionPaused, loadEffectiveRetention } from './find-retention.ts';
 import { formatBytes, isoDay } from './format-size.ts';
 
 interface TableOutput {
@@ -25,11 +25,16 @@ interface PartitionOutput {
 }
 
 export async function showRetention(options: OutputOptions): Promise<void> {
-  const [stored, { days, source }] = await withCommandStores((stores) =>
-    Promise.all([listTableStorageUsage(stores), loadEffectiveRetention(stores.redisUrl)]),
+  const [stored, { days, source }, isPaused] = await withCommandStores((stores) =>
+    Promise.all([
+      listTableStorageUsage(stores),
+      loadEffectiveRetention(stores.redisUrl),
+      isRetentionPaused(stores.redisUrl).catch(() => false),
+    ]),
   );
   const tables = stored.map((table) => describe(table, days[table.table] ?? null));
   printResult(options, { tables }, format(tables));
+  if (isPaused) printNotice('note: nothing is dropped until you confirm the date with "telltale retention resume"');
   if (source === 'settings' && options.json !== true) {
     printNotice("note: no running worker reported its retention periods, so these are from this command's settings");
   }

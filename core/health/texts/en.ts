@@ -234,7 +234,7 @@ export const englishFindingTexts: FindingTranslations = {
   'disk-low': ({ freeBytes, daysLeft }) => [
     daysLeft === undefined ? 'the disk is almost full' : 'the disk is filling up',
     `the database's disk has ${formatMegabytes(freeBytes)} free${daysLeft === undefined ? '' : `, which lasts less than ${count(Math.floor(daysLeft) + 1, 'day')} at this rate`}; Telltale stops when it is full`,
-    'add disk space, or set or shorten a retention period; "telltale retention" shows the size of each table',
+    'free or add disk space; if the database is what fills it, set or shorten a retention period; "telltale retention" shows the size of each table',
   ],
   'backup-failed': ({ failure, lastMs }) => [
     'the last backup failed',
@@ -262,18 +262,20 @@ export const englishFindingTexts: FindingTranslations = {
     `the last backup is ${hours < 1 ? 'less than an hour' : count(hours, 'hour')} old`,
     `it is in ${folder}${isOnSameDisk ? ', on the same disk as the data, and would be lost with that disk' : ''}`,
     isOnSameDisk
-      ? 'set TELLTALE_DEV_BACKUP_DIR to a folder on another disk, or copy the archives to another machine'
+      ? 'set TELLTALE_DEV_BACKUP_DIR to a folder on another disk and check that it is mounted, or copy the archives to another machine'
       : 'no action is needed',
   ],
   'backup-nightly-missed': ({ failure, lastMs }) => [
-    failure === undefined ? 'the nightly backup is overdue' : 'the nightly backup failed',
-    `${failure === undefined ? '' : `${failure}; `}${lastMs === undefined ? 'there is no earlier one' : `the last good one is from ${formatUtcMinute(lastMs)}`}`,
-    'read logs/backup.log in the data folder, and fix the cause or change TELLTALE_DEV_BACKUP_DIR; it is tried again every hour, and at each start',
+    failure === undefined ? 'the nightly backup is overdue' : 'the nightly backup is failing',
+    [failure, lastMs === undefined ? undefined : `the last good one is from ${formatUtcMinute(lastMs)}`]
+      .filter(Boolean)
+      .join('; '),
+    'fix the cause, or change TELLTALE_DEV_BACKUP_DIR; it is tried again within an hour, and logs/backup.log in the data folder has the details',
   ],
-  'retention-paused': ({ trustedMs }) => [
+  'retention-paused': ({ trustedMs, nowMs }) => [
     'old data is not being deleted until you confirm the date',
-    `retention last ran at ${formatUtcMinute(trustedMs)}, so either Telltale was stopped for days or the clock has jumped`,
-    'if the server\'s date is wrong, correct it; if it is right, run "telltale retention resume"',
+    `retention last ran at ${formatUtcMinute(trustedMs)} and the server's date is now ${formatUtcMinute(nowMs)}, so either Telltale was stopped for days or the clock has jumped`,
+    'if that date is wrong, correct it; if it is right, run "telltale retention resume"',
   ],
   'packing-failed': ({ failure }) => [
     'old readings are not being packed',

@@ -238,7 +238,7 @@ export const spanishFindingTexts: FindingTranslations = {
   'disk-low': ({ freeBytes, daysLeft }) => [
     daysLeft === undefined ? 'el disco está casi lleno' : 'el disco se está llenando',
     `al disco de la base de datos le quedan ${formatMegabytes(freeBytes)}${daysLeft === undefined ? '' : `, menos de ${count(Math.floor(daysLeft) + 1, 'día')} a este ritmo`}; Telltale se detiene cuando se llena`,
-    'añada espacio, o fije o acorte un periodo de retención; "telltale retention" muestra el tamaño de cada tabla',
+    'libere o añada espacio; si es la base de datos lo que lo llena, fije o acorte un periodo de retención; "telltale retention" muestra el tamaño de cada tabla',
   ],
   'backup-failed': ({ failure, lastMs }) => [
     'la última copia de seguridad falló',
@@ -266,18 +266,20 @@ export const spanishFindingTexts: FindingTranslations = {
     `la última copia de seguridad es de hace ${hours < 1 ? 'menos de una hora' : count(hours, 'hora', 'horas')}`,
     `está en ${folder}${isOnSameDisk ? ', en el mismo disco que los datos, y se perdería con ese disco' : ''}`,
     isOnSameDisk
-      ? 'indique en TELLTALE_DEV_BACKUP_DIR una carpeta de otro disco, o lleve las copias a otra máquina'
+      ? 'indique en TELLTALE_DEV_BACKUP_DIR una carpeta de otro disco y compruebe que está montado, o lleve las copias a otra máquina'
       : 'no hace falta hacer nada',
   ],
   'backup-nightly-missed': ({ failure, lastMs }) => [
-    failure === undefined ? 'la copia nocturna está atrasada' : 'la copia nocturna falló',
-    `${failure === undefined ? '' : `${failure}; `}${lastMs === undefined ? 'no hay ninguna anterior' : `la última correcta es del ${formatUtcMinute(lastMs)}`}`,
-    'lea logs/backup.log en la carpeta de datos y corrija la causa o cambie TELLTALE_DEV_BACKUP_DIR; se reintenta cada hora y en cada arranque',
+    failure === undefined ? 'la copia nocturna está atrasada' : 'la copia nocturna está fallando',
+    [failure, lastMs === undefined ? undefined : `la última correcta es del ${formatUtcMinute(lastMs)}`]
+      .filter(Boolean)
+      .join('; '),
+    'corrija la causa o cambie TELLTALE_DEV_BACKUP_DIR; se reintenta antes de una hora, y los detalles están en logs/backup.log, en la carpeta de datos',
   ],
-  'retention-paused': ({ trustedMs }) => [
+  'retention-paused': ({ trustedMs, nowMs }) => [
     'no se borran datos antiguos hasta que confirme la fecha',
-    `la retención se aplicó por última vez el ${formatUtcMinute(trustedMs)}: Telltale estuvo parado varios días o el reloj ha dado un salto`,
-    'si la fecha del servidor es incorrecta, corríjala; si es correcta, ejecute "telltale retention resume"',
+    `la retención se aplicó por última vez el ${formatUtcMinute(trustedMs)} y la fecha del servidor es ahora ${formatUtcMinute(nowMs)}: Telltale estuvo parado varios días o el reloj ha dado un salto`,
+    'si esa fecha es incorrecta, corríjala; si es correcta, ejecute "telltale retention resume"',
   ],
   'packing-failed': ({ failure }) => [
     'las lecturas antiguas no se están compactando',

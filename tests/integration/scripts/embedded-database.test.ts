@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { PGLiteSocketServer } from '@electric-sql/pglite-socket';
 import pg from 'pg';
+import { findDamage } from '../../../platform/postgres/find-damage.ts';
 import { openPgliteFolder, type EmbeddedDatabase } from '../../../runtime/database/embedded-database.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 
@@ -136,4 +137,19 @@ test('a database whose commits do not wait for the disk is not opened', async ()
   await assert.rejects(openPgliteFolder(folder), /did not reach fsync, so a power cut would lose data/);
   await writeFile(join(folder, 'postgresql.auto.conf'), '');
   await serve();
+});
+
+test('a table that a cut has emptied is found through its index, and a sound database has no damage', async () => {
+  const path = await withClient(async (client) => {
+    await client.query('CREATE TABLE cut (id int PRIMARY KEY); INSERT INTO cut SELECT generate_series(1, 100)');
+    assert.deepEqual(await findDamage(client), []);
+    return (await client.query<{ path: string }>(`SELECT pg_relation_filepath('cut') AS path`)).rows[0]?.path ?? '';
+  });
+  await stop();
+  await writeFile(join(folder, path), '');
+  await serve();
+  assert.deepEqual(
+    (await withClient(findDamage)).map(({ name }) => name),
+    ['cut_pkey'],
+  );
 });

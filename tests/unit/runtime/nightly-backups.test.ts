@@ -28,8 +28,5 @@ test('health gives the age of the last nightly backup, and warns once a night is
   assert.equal(after(25), 'info: the last backup is 25 hours old: it is in /mnt/usb');
   assert.equal(after(36), 'warning: the nightly backup is overdue: the last good one is from 1970-01-01 00:00 UTC');
   assert.equal(after(1, { lastMs: undefined }), '');
-  assert.equal(
-    after(1, { lastMs: undefined, failure: 'no room' }),
-    'warning: the nightly backup failed: no room; there is no earlier one',
-  );
+  assert.equal(after(1, { lastMs: undefined, failure: 'no room' }), 'warning: the nightly backup is failing: no room');
 });
