@@ -22,13 +22,15 @@ export class SnapshotPublisher {
     this.#redis = redis;
   }
 
-  /** Call after each poll of the database. Does not wait for Redis, and never fails. */
-  report(snapshot: string): void {
+  /** Call after each poll of the database. Does not wait for Redis, and never fails. Returns whether the snapshot is new. */
+  report(snapshot: string): boolean {
     const atMs = performance.now();
-    if (snapshot === this.#published.snapshot && atMs - this.#published.atMs < REPEAT_AFTER_MS) return;
+    const isNew = snapshot !== this.#published.snapshot;
+    if (!isNew && atMs - this.#published.atMs < REPEAT_AFTER_MS) return false;
     this.#published = { snapshot, atMs };
     const channel = databaseScopedChannel(this.#redis, redisChannels.databaseSnapshot);
     this.#redis.publish(channel, snapshot).catch(() => undefined);
+    return isNew;
   }
 }
 

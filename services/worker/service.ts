@@ -231,7 +231,7 @@ function createRegistryLoops(context: WorkerContext, projector: RegistryProjecto
     {
       name: 'read chunk setting',
       pauseMs: CHUNK_FLAG_REFRESH_INTERVAL_MS,
-      idle: idle(30_000),
+      idle: { ...idle(2000), doze: { pauseMs: 30_000, until: projector.commits } },
       pass: () => chunkSwitch.readSetting(),
     },
     {

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { Pool } from 'pg';
 import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { serialiseRegistryChange } from '../../../contracts/redis/registry-change.ts';
+import { Activity } from '../../../platform/lifecycle/ticks.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import { SnapshotPublisher } from '../../../platform/redis/database-changes.ts';
 import { databaseScopedChannel } from '../../../platform/redis/scoped-channel.ts';
@@ -24,6 +25,8 @@ import {
  * records is rebuilt.
  */
 export class RegistryProjector {
+  /** Noted by each check that finds that any program has committed anything. */
+  readonly commits = new Activity();
   readonly #redis: Redis;
   readonly #database: Pool;
   readonly #metrics: WorkerMetrics;
@@ -75,7 +78,7 @@ export class RegistryProjector {
     ]);
     this.#version = Number(version);
     this.#audit = audit;
-    this.#snapshots.report(snapshot);
+    if (this.#snapshots.report(snapshot)) this.commits.note();
     if (projected === version && named === version && trust === this.#trust) return true;
     const channel = databaseScopedChannel(this.#redis, redisChannels.registryChanged);
     const write = new ProjectionWriter(this.#script, channel, randomUUID(), projected ?? '');

@@ -1,15 +1,20 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { test } from 'node:test';
-import { redisChannels } from '../../../contracts/redis/redis-keys.ts';
+import { Redis } from 'ioredis';
+import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { DatabaseChangeListener, SnapshotPublisher } from '../../../platform/redis/database-changes.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { createProjector } from '../../support/projecting.ts';
+import { startWorkerProcess } from '../../support/worker-process.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 
 /** Is not audited, and does not raise the registry's version. */
 const WRITE = 'UPDATE chunk_storage SET enabled = NOT enabled';
+/** Without a change, the worker reads the chunk setting every 30 s. */
+const BEFORE_NEXT_POLL_MS = 20_000;
 
 async function openListener({ server, redis }: WorkerStores): Promise<DatabaseChangeListener> {
   const listener = new DatabaseChangeListener(
@@ -39,6 +44,24 @@ test('any write to the database is noted as a change, and nothing dozes while no
 
   clock.advance(3000);
   assert.equal(listener.changes.lastMs, Infinity);
+});
+
+test('an idle worker passes on a chunk setting that was changed without an audit entry', async () => {
+  await using stores = await openWorkerStores();
+  await using _worker = await startWorkerProcess(stores.server.url, stores.databaseUrl);
+  const untilFlagIs = (flag: number) =>
+    eventually(async () => assert.equal(await stores.redis.exists(redisKeys.chunksEnabled), flag), BEFORE_NEXT_POLL_MS);
+  await untilFlagIs(1);
+  // The worker polls quickly for two seconds after its start, which ends before it has repeated a snapshot twice.
+  const subscriber = new Redis(stores.server.url);
+  try {
+    await subscriber.subscribe(redisChannels.databaseSnapshot);
+    for (let count = 0; count < 3; count += 1) await once(subscriber, 'message');
+  } finally {
+    subscriber.disconnect();
+  }
+  await stores.database.query(WRITE);
+  await untilFlagIs(0);
 });
 
 test('a snapshot that was lost is repeated', async () => {
