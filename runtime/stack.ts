@@ -34,6 +34,7 @@ import { planSeparateProcesses, planSharedProcess, type ServiceProcessPlan } fro
 import { sayWhileWaiting } from './process/while-waiting.ts';
 import { toConnectableUrl, withoutCredentials } from './settings/urls.ts';
 import { stretchable } from '../platform/lifecycle/deadlines.ts';
+import { dozeBetweenCommits } from '../platform/lifecycle/solo.ts';
 
 const STOP_DEADLINE_MS = 10_000;
 const DATABASE_RETRY_MS = 1000;
@@ -99,8 +100,10 @@ export class LocalStack {
     await loadOrCreateSigningKeys(people.tokensFolder, false);
     const broker = await this.#findBroker(redisUrl, databaseUrl, isMigrationDeferred);
     const databaseFolder = people.hasOwnDatabase ? undefined : join(folder, 'pglite');
-    const stores = { redisUrl, databaseUrl, databaseFolder, people, broker };
+    const ownsRedis = this.settings.REDIS_URL === undefined;
+    const stores = { redisUrl, ownsRedis, databaseUrl, databaseFolder, people, broker };
     await this.#startServices(stores, isMigrationDeferred);
+    if (ownsRedis) dozeBetweenCommits(databaseFolder);
     return stores;
   }
 

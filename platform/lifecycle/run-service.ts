@@ -1,4 +1,5 @@
 import type { ServiceName } from '../../contracts/services.ts';
+import { dozeBetweenCommits } from './solo.ts';
 import { logSettings } from '../config/fragments.ts';
 import { ConfigError, loadConfig } from '../config/load-config.ts';
 import type { EnvironmentVariables } from '../config/read-values.ts';
@@ -115,6 +116,7 @@ export async function runServices(
   process.on('unhandledRejection', (error) => fail(processLog, error));
   if (first !== undefined) await run(first);
   await Promise.all(services.filter((service) => service !== first).map(run));
+  dozeBetweenCommits();
 }
 
 /** Returns whether the service stopped in time. */

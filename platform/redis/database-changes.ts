@@ -4,6 +4,7 @@
  */
 import { redisChannels } from '../../contracts/redis/redis-keys.ts';
 import { Activity } from '../lifecycle/ticks.ts';
+import { isDozing } from '../lifecycle/solo.ts';
 import type { Logger } from '../log/logger.ts';
 import { keepSubscribed } from './keep-subscribed.ts';
 import { openSubscriber, type Redis, type RedisConnection, type RedisOptions } from './open-redis.ts';
@@ -65,7 +66,8 @@ export class DatabaseChangeListener implements Disposable {
 
   #receive(snapshot: string): void {
     clearTimeout(this.#silence);
-    this.#silence = setTimeout(() => this.#loseContact(), SILENT_AFTER_MS);
+    // While this process dozes, so does the worker.
+    this.#silence = setTimeout(() => (isDozing() ? this.#silence?.refresh() : this.#loseContact()), SILENT_AFTER_MS);
     if (snapshot === this.#snapshot) return;
     this.#snapshot = snapshot;
     this.changes.note();

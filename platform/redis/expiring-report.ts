@@ -1,5 +1,6 @@
 import type { ServiceContext } from '../lifecycle/run-service.ts';
 import type { Redis } from './open-redis.ts';
+import { writeTransient } from './script.ts';
 
 const REPORT_INTERVAL_MS = 20_000;
 /** The report of a killed process disappears after this time. */
@@ -17,7 +18,11 @@ export async function keepReported(
   let isStopped = false;
   const report = async (): Promise<void> => {
     const nowMs = await readClock(redis);
-    if (!isStopped) await Promise.all([redis.zadd(key, nowMs + TTL_MS, member), redis.zremrangebyscore(key, 0, nowMs)]);
+    if (isStopped) return;
+    await Promise.all([
+      writeTransient(redis, 'zadd', key, nowMs + TTL_MS, member),
+      redis.zremrangebyscore(key, 0, nowMs),
+    ]);
   };
   const timer = setInterval(() => void report().catch(onError), REPORT_INTERVAL_MS);
   resources.deferBestEffort(`report in ${key}`, async () => {

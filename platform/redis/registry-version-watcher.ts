@@ -4,6 +4,7 @@ import { databaseScopedChannel } from './scoped-channel.ts';
 import { keepSubscribed } from './keep-subscribed.ts';
 import type { Redis, RedisConnection } from './open-redis.ts';
 import { repeat } from '../lifecycle/ticks.ts';
+import { UNTIL_COMMIT } from '../lifecycle/solo.ts';
 
 /** Poll interval for changes whose Pub/Sub announcement was lost. */
 const POLL_INTERVAL_MS = 1000;
@@ -47,7 +48,7 @@ export class RegistryVersionWatcher {
     });
     await keepSubscribed(subscriber, registryChanged, log);
     await this.check();
-    this.#stop = repeat({ pauseMs: POLL_INTERVAL_MS }, () => void this.check());
+    this.#stop = repeat({ pauseMs: POLL_INTERVAL_MS, idle: UNTIL_COMMIT }, () => void this.check());
   }
 
   close(): void {

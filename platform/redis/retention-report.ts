@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import type { Redis } from './open-redis.ts';
+import { writeTransient } from './script.ts';
 
 export const RETENTION_REPORT_INTERVAL_MS = 20_000;
 const TTL_MS = 3 * RETENTION_REPORT_INTERVAL_MS;
@@ -11,7 +12,7 @@ type Report = Readonly<Record<string, number | undefined>>;
 
 /** Publishes a worker's retention periods for the command line, which does not have its environment. */
 export async function publishRetentionSettings(redis: Redis, days: Report): Promise<void> {
-  await redis.set(redisKeys.retention, JSON.stringify(days), 'PX', TTL_MS);
+  await writeTransient(redis, 'set', redisKeys.retention, JSON.stringify(days), 'PX', TTL_MS);
 }
 
 /** The latest report, or undefined if no worker has reported within the TTL. */

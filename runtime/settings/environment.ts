@@ -3,10 +3,13 @@ import { z } from 'zod';
 import { SERVICES, type ServiceDescriptor, type ServiceName } from '../../contracts/services.ts';
 import { readSettingValues } from '../../platform/config/read-values.ts';
 import { DEADLINE_FACTOR_VARIABLES } from '../../platform/lifecycle/deadlines.ts';
+import { soloEnvironment } from '../../platform/lifecycle/solo.ts';
 
 export interface StackConnections {
   readonly databaseUrl: string;
   readonly redisUrl: string;
+  /** Whether Redis starts and stops with the services. */
+  readonly ownsRedis?: boolean;
   /** Undefined if MQTT is disabled. */
   readonly broker?: IngestBrokerConfig | undefined;
   /** Data folder of the embedded database. */
@@ -42,7 +45,8 @@ export function serviceEnvironment(
   env: NodeJS.ProcessEnv,
   stores: StackConnections,
 ): NodeJS.ProcessEnv {
-  return { ...withoutTelltaleSettings(env), ...serviceSettings(service, env, stores) };
+  const solo = soloEnvironment(stores.ownsRedis === true, stores.databaseFolder);
+  return { ...withoutTelltaleSettings(env), ...solo, ...serviceSettings(service, env, stores) };
 }
 
 /** Settings that have one service's prefix but are read by several. */

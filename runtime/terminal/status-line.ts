@@ -1,3 +1,5 @@
+import { UNTIL_COMMIT } from '../../platform/lifecycle/solo.ts';
+import { repeat } from '../../platform/lifecycle/ticks.ts';
 import type { AlertListener } from './alert-listener.ts';
 import { scrapeMetricsText, sumMetric } from './read-metrics.ts';
 import type { StackSettings } from '../settings/settings.ts';
@@ -10,7 +12,7 @@ export class StatusLine {
   readonly #settings: StackSettings;
   readonly #alerts: AlertListener | undefined;
   readonly #output: NodeJS.WriteStream;
-  #timer: NodeJS.Timeout | undefined;
+  #stop: (() => void) | undefined;
   #accepted = { count: 0, atMs: 0 };
 
   constructor(settings: StackSettings, alerts: AlertListener | undefined, output: NodeJS.WriteStream) {
@@ -22,14 +24,14 @@ export class StatusLine {
   /** Assumes that the services have just started, with their counters at zero. */
   start(): void {
     this.#accepted = { count: 0, atMs: performance.now() };
-    const interval = this.#output.isTTY ? TERMINAL_INTERVAL_MS : LOG_INTERVAL_MS;
-    this.#timer = setInterval(() => void this.#show().catch(() => undefined), interval);
+    const pauseMs = this.#output.isTTY ? TERMINAL_INTERVAL_MS : LOG_INTERVAL_MS;
+    this.#stop = repeat({ pauseMs, idle: UNTIL_COMMIT }, () => void this.#show().catch(() => undefined));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    if (this.#timer === undefined) return;
-    clearInterval(this.#timer);
-    this.#timer = undefined;
+    if (this.#stop === undefined) return;
+    this.#stop();
+    this.#stop = undefined;
     if (this.#output.isTTY) this.#output.write('\n');
     return Promise.resolve();
   }
@@ -41,7 +43,7 @@ export class StatusLine {
       read(ingest.adminPort, 'ingest_readings_total'),
       read(worker.adminPort, 'persist_rows_total'),
     ]);
-    if (this.#timer === undefined) return;
+    if (this.#stop === undefined) return;
     const line = [
       `accepted ${this.#rateOf(accepted).toFixed(0)}/s`,
       `stored ${stored.toLocaleString('en')}`,

@@ -1,6 +1,7 @@
 import type { Pool } from 'pg';
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { awaitWithTimeout } from '../../platform/lifecycle/await-with-timeout.ts';
+import { isDozing, UNTIL_COMMIT } from '../../platform/lifecycle/solo.ts';
 import { RunLoop } from '../../platform/lifecycle/run-loop.ts';
 import { toLoggableError } from '../../platform/log/loggable-error.ts';
 import { createLogger } from '../../platform/log/logger.ts';
@@ -77,7 +78,8 @@ export class BrokerLoginSync {
     this.#redis = openRedis({ url: options.redisUrl, name: 'broker-logins', mode: 'offline-queue' }, log);
     options.metrics?.redis.watch('broker-logins', this.#redis);
     const pass = () => this.#refresh().catch((error: unknown) => this.#report(error));
-    this.#loop = new RunLoop({ name: 'broker logins', log, pauseMs: POLL_MS, pass });
+    const idle = { ...UNTIL_COMMIT, pauseMs: COMPARE_INTERVAL_MS };
+    this.#loop = new RunLoop({ name: 'broker logins', log, pauseMs: POLL_MS, idle, pass });
     this.#loop.start();
   }
 
@@ -101,7 +103,7 @@ export class BrokerLoginSync {
   async #refresh(): Promise<void> {
     const version = await this.#redis.get(redisKeys.registryVersion);
     if (version !== this.#version) this.#written = undefined;
-    if (this.#written === undefined || performance.now() - this.#comparedAtMs >= COMPARE_INTERVAL_MS) {
+    if (this.#written === undefined || isDozing() || performance.now() - this.#comparedAtMs >= COMPARE_INTERVAL_MS) {
       const devices = await this.#writeIfOutdated();
       this.#version = version;
       this.#comparedAtMs = performance.now();

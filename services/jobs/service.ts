@@ -10,6 +10,7 @@ import { parseKeyRingSetting } from '../../platform/crypto/parse-key-ring-settin
 import { AdminServer } from '../../platform/http/admin-server.ts';
 import { openJobQueue, openJobWorker } from '../../platform/jobs/job-queues.ts';
 import { RunLoop } from '../../platform/lifecycle/run-loop.ts';
+import { UNTIL_COMMIT } from '../../platform/lifecycle/solo.ts';
 import type { ServiceContext } from '../../platform/lifecycle/run-service.ts';
 import { Activity } from '../../platform/lifecycle/ticks.ts';
 import { createMetricsRegistry } from '../../platform/metrics/registry.ts';
@@ -67,6 +68,7 @@ export async function startJobs(context: ServiceContext<JobsConfig>): Promise<vo
     name: 'measure jobs',
     log,
     pauseMs: METRICS_INTERVAL_MS,
+    idle: UNTIL_COMMIT,
     pass: async () => {
       sizes.waiting = await jobQueue.queue.getWaitingCount();
     },
@@ -80,7 +82,7 @@ export async function startJobs(context: ServiceContext<JobsConfig>): Promise<vo
     name: 'reconcile rollouts',
     log,
     pauseMs: ROLLOUT_INTERVAL_MS,
-    idle: { pauseMs: METRICS_INTERVAL_MS, until: new Activity() },
+    idle: { pauseMs: METRICS_INTERVAL_MS, until: new Activity(), doze: UNTIL_COMMIT },
     pass: () => rollouts.pass(),
   });
   resources.deferBestEffort('rollouts', () => reconciling.close());

@@ -6,6 +6,7 @@ import { readTrackRecord } from '../../control/seismic/track-record/read-track-r
 import { updateTrackRecord } from '../../control/seismic/track-record/update-track-record.ts';
 import type { Stores } from '../../control/stores.ts';
 import { RunLoop } from '../../platform/lifecycle/run-loop.ts';
+import { UNTIL_COMMIT } from '../../platform/lifecycle/solo.ts';
 import type { Logger } from '../../platform/log/logger.ts';
 import { claimTrackRecordUpdate } from '../../platform/postgres/track-record-store.ts';
 import { writeOfficialListings } from '../../platform/redis/official-listings.ts';
@@ -28,5 +29,5 @@ export function createTrackRecordLoop(stores: Stores, clients: DataCentreClients
     await writeOfficialListings(stores.redis, record.entries);
     await finishReports(stores);
   };
-  return new RunLoop({ name: 'update the track record', log, pauseMs: PAUSE_MS, pass });
+  return new RunLoop({ name: 'update the track record', log, pauseMs: PAUSE_MS, idle: UNTIL_COMMIT, pass });
 }

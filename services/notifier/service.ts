@@ -7,6 +7,7 @@ import { setArchiveUrl } from '../../platform/archive/read-block.ts';
 import { parseKeyRingSetting } from '../../platform/crypto/parse-key-ring-setting.ts';
 import { AdminServer } from '../../platform/http/admin-server.ts';
 import { loadServiceCredentials } from '../../platform/lifecycle/service-credentials.ts';
+import { isSolo, stayAwake, UNTIL_COMMIT } from '../../platform/lifecycle/solo.ts';
 import { LoopMetrics } from '../../platform/lifecycle/loop-metrics.ts';
 import { RunLoop, type LoopOptions } from '../../platform/lifecycle/run-loop.ts';
 import type { ServiceContext } from '../../platform/lifecycle/run-service.ts';
@@ -63,6 +64,8 @@ const HEARTBEAT_INTERVAL_MS = 1000 / 3;
 const PROJECTION_INTERVAL_MS = 250;
 /** While the database is unchanged, only time changes the directory: it drops the causes of old alerts. */
 const PROJECTION_DOZE_MS = 15_000;
+/** A solo notifier's Redis cannot lose the directory. */
+const SOLO_PROJECTION_DOZE_MS = 60_000;
 const SYNC_INTERVAL_MS = 100;
 /** Pause of the heartbeat and the projection while there is nothing to send. */
 const IDLE_INTERVAL_MS = 1000;
@@ -212,11 +215,20 @@ export async function startNotifier({
   const residents = new ResidentPush({ stores: { ...stores, redis }, config, attempts: metrics.residentPushes, fail });
   resources.defer('pushes to residents', () => residents.close());
   const reports = new ReportMailer(stores, sender.reportSender, publicUrl);
-  const withoutResidents = (pauseMs: number) => ({ pauseMs, until: residents.activity });
+  const withoutResidents = (pauseMs: number) => ({ pauseMs, until: residents.activity, doze: UNTIL_COMMIT });
   const idle = { pauseMs: IDLE_INTERVAL_MS, until: activity, lingerMs: 2000 };
   const loops = (
     [
-      { name: 'plan deliveries', pauseMs: HEARTBEAT_INTERVAL_MS, idle, pass: () => coordinator.heartbeat() },
+      {
+        name: 'plan deliveries',
+        pauseMs: HEARTBEAT_INTERVAL_MS,
+        idle: { ...idle, doze: UNTIL_COMMIT },
+        pass: async () => {
+          await coordinator.heartbeat();
+          // A dozing notifier lets its leases lapse, and would be late for the first resident who subscribes.
+          if (coordinator.hasStandby || shared.registry.settings.mode !== 'off') stayAwake();
+        },
+      },
       {
         name: 'queue deliveries',
         pauseMs: SYNC_INTERVAL_MS,
@@ -226,7 +238,10 @@ export async function startNotifier({
       {
         name: 'project directory',
         pauseMs: PROJECTION_INTERVAL_MS,
-        idle: { ...idle, doze: { pauseMs: PROJECTION_DOZE_MS, until: listener.changes } },
+        idle: {
+          ...idle,
+          doze: { pauseMs: isSolo() ? SOLO_PROJECTION_DOZE_MS : PROJECTION_DOZE_MS, until: listener.changes },
+        },
         pass: async () => {
           await coordinator.project();
           if (!coordinator.isProjected) listener.repeatChange();
@@ -286,7 +301,7 @@ export async function startNotifier({
       {
         name: 'measure deliveries',
         pauseMs: BACKLOG_INTERVAL_MS,
-        idle: { ...idle, pauseMs: 10_000 },
+        idle: { ...idle, pauseMs: 10_000, doze: UNTIL_COMMIT },
         pass: () => backlog.refresh(),
       },
     ] satisfies Pick<LoopOptions, 'name' | 'pass' | 'pauseMs' | 'idle'>[]

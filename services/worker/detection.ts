@@ -1,5 +1,6 @@
 import { Cluster } from 'ioredis';
 import type { GaugeSamples } from '../../platform/metrics/metric-factory.ts';
+import { UNTIL_COMMIT } from '../../platform/lifecycle/solo.ts';
 import { openAlertLog } from './alerts/open-alert-log.ts';
 import { AlertFollower } from './associate/alert-follower.ts';
 import { AssociationRunner } from './association-thread/association-runner.ts';
@@ -76,7 +77,12 @@ export function createDetectionLoops(context: WorkerContext, registry: Detection
             stop,
           ),
       },
-      { name: 'end public drill', pauseMs: PUBLIC_DRILL_INTERVAL_MS, pass: () => associate.followDrill() },
+      {
+        name: 'end public drill',
+        pauseMs: PUBLIC_DRILL_INTERVAL_MS,
+        idle: UNTIL_COMMIT,
+        pass: () => associate.followDrill(),
+      },
       {
         name: 'follow zones',
         pauseMs: FOLLOW_INTERVAL_MS,
@@ -97,7 +103,7 @@ export function createDetectionLoops(context: WorkerContext, registry: Detection
       {
         name: 'report lag',
         pauseMs: LAG_REPORT_INTERVAL_MS,
-        idle: { pauseMs: 1000, until: times.load },
+        idle: { pauseMs: 1000, until: times.load, doze: UNTIL_COMMIT },
         pass: () => reports.send(),
       },
       { name: 'associate', pass: (stop) => associate.pass(stop) },

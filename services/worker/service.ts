@@ -3,6 +3,7 @@ import type { Registry } from 'prom-client';
 import { setArchiveUrl } from '../../platform/archive/read-block.ts';
 import { AdminServer } from '../../platform/http/admin-server.ts';
 import { LoopMetrics } from '../../platform/lifecycle/loop-metrics.ts';
+import { UNTIL_COMMIT } from '../../platform/lifecycle/solo.ts';
 import { RunLoop } from '../../platform/lifecycle/run-loop.ts';
 import type { ServiceContext } from '../../platform/lifecycle/run-service.ts';
 import { awaitWithTimeout } from '../../platform/lifecycle/await-with-timeout.ts';
@@ -97,7 +98,7 @@ export async function startWorker(service: ServiceContext<WorkerConfig>): Promis
     {
       name: 'measure backlogs',
       pauseMs: BACKLOG_INTERVAL_MS,
-      idle: { pauseMs: IDLE_BACKLOG_INTERVAL_MS, until: context.activity.messages },
+      idle: { pauseMs: IDLE_BACKLOG_INTERVAL_MS, until: context.activity.messages, doze: UNTIL_COMMIT },
       pass: () => backlogs.refresh(),
     },
     { name: 'watch clocks', pauseMs: CLOCK_CHECK_INTERVAL_MS, pass: () => clocks.refresh() },
@@ -225,7 +226,7 @@ function createRegistryLoops(context: WorkerContext, projector: RegistryProjecto
     {
       name: 'project',
       pauseMs: PROJECTION_INTERVAL_MS,
-      idle: idle(IDLE_PROJECTION_INTERVAL_MS),
+      idle: { ...idle(IDLE_PROJECTION_INTERVAL_MS), doze: UNTIL_COMMIT },
       pass: () => projector.check(),
     },
     {
@@ -274,7 +275,7 @@ function createStreamLoops(context: WorkerContext): readonly WorkerLoop[] {
     {
       name: 'store past alerts',
       pauseMs: PAST_ALERTS_INTERVAL_MS,
-      idle: { pauseMs: 2000, until: activity.messages, lingerMs: 30_000 },
+      idle: { pauseMs: 2000, until: activity.messages, lingerMs: 30_000, doze: UNTIL_COMMIT },
       pass: whileLeaseHeld(leases, 'alerts', () => storePastAlerts(redis, alertStore, context.log)),
     },
     {
@@ -300,6 +301,7 @@ function createStreamLoops(context: WorkerContext): readonly WorkerLoop[] {
     {
       name: 'store figures',
       pauseMs: STATISTICS_INTERVAL_MS,
+      idle: UNTIL_COMMIT,
       pass: whileLeaseHeld(leases, 'registry', () => statistics.pass()),
     },
   ];

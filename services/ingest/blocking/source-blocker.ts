@@ -10,6 +10,7 @@ import { nameBasedUuid } from '../../../platform/crypto/name-based-uuid.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { SourceBlockStore } from '../../../platform/redis/source-blocks.ts';
 import { Activity, repeat } from '../../../platform/lifecycle/ticks.ts';
+import { UNTIL_COMMIT } from '../../../platform/lifecycle/solo.ts';
 import { rejectedOutcome, type RejectedOutcome } from '../outcome.ts';
 import { SourceBlockCache, type ExpiredBlock } from './source-block-cache.ts';
 import type { AuthFailure } from './failure.ts';
@@ -77,7 +78,10 @@ export class SourceBlocker {
     await this.#trySync();
     this.#stops.push(
       repeat(
-        { pauseMs: SYNC_INTERVAL_MS, idle: { pauseMs: IDLE_SYNC_INTERVAL_MS, until: this.#requests } },
+        {
+          pauseMs: SYNC_INTERVAL_MS,
+          idle: { pauseMs: IDLE_SYNC_INTERVAL_MS, until: this.#requests, doze: UNTIL_COMMIT },
+        },
         () => void this.#trySync(),
       ),
       repeat({ pauseMs: REPORT_INTERVAL_MS }, () => this.#report()),

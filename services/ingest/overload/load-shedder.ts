@@ -3,6 +3,7 @@ import { shardOf } from '../../../contracts/redis/shard.ts';
 import { FairShareAllocator } from '../../../core/limits/fair-share-allocator.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import { Activity, repeat } from '../../../platform/lifecycle/ticks.ts';
+import { UNTIL_COMMIT } from '../../../platform/lifecycle/solo.ts';
 import type { DetectionLagReader } from './detection-lags.ts';
 
 /** Above this detection lag, alerts would arrive too late. */
@@ -53,7 +54,7 @@ export class LoadShedder {
 
   start(): void {
     this.#stop = repeat(
-      { pauseMs: POLL_INTERVAL_MS, idle: { pauseMs: IDLE_POLL_INTERVAL_MS, until: this.#load } },
+      { pauseMs: POLL_INTERVAL_MS, idle: { pauseMs: IDLE_POLL_INTERVAL_MS, until: this.#load, doze: UNTIL_COMMIT } },
       () => void this.poll(),
     );
   }

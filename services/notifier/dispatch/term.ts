@@ -4,6 +4,7 @@ import { FIRST_CURSOR } from '../../../contracts/alerts/cursor.ts';
 import { parsePastAlert } from '../../../contracts/redis/past-alert.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { awaitWithTimeout } from '../../../platform/lifecycle/await-with-timeout.ts';
+import { isDozing, UNTIL_COMMIT } from '../../../platform/lifecycle/solo.ts';
 import type { Activity } from '../../../platform/lifecycle/ticks.ts';
 import type { SendJob } from '../send-job.ts';
 import { findSirenDemands } from './siren-demands.ts';
@@ -292,7 +293,7 @@ export class CoordinatorTerm {
     for (const job of sirenJobs) submit({ ...job, term: this.#id, directory: revision }, true);
     if (this.dispatcher.jobs.all.length > 0) this.#context.activity.note();
     const isTiming = wakeMs < Infinity || (await demands).length > 0 || this.dispatcher.logs.hasActiveAlert;
-    return Math.min(wakeMs, Date.now() + (isTiming ? MAX_SLEEP_MS : IDLE_SLEEP_MS));
+    return Math.min(wakeMs, Date.now() + (isTiming ? MAX_SLEEP_MS : Infinity));
   }
 
   #markPlanned(cursor: string): void {
@@ -324,7 +325,7 @@ export class CoordinatorTerm {
   }
 
   async #sleepUntil(atMs: number): Promise<void> {
-    const sleepMs = Math.min(IDLE_SLEEP_MS, atMs - Date.now());
+    const sleepMs = Math.min(isDozing() ? UNTIL_COMMIT.pauseMs : IDLE_SLEEP_MS, atMs - Date.now());
     if (this.#isWoken || sleepMs <= 0) return await nextTurn();
     await awaitWithTimeout(sleepMs, new Promise<void>((resolve) => (this.#onWake = resolve)));
   }

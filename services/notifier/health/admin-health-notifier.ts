@@ -16,10 +16,14 @@ import {
 import { isOverdue } from '../../../core/records/calibration.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
+import { writeTransient } from '../../../platform/redis/script.ts';
 import type { HealthEvent } from '../channels/health-events.ts';
 import { buildHealthNotice } from './notice-text.ts';
 import { findNoticeRecipients, sendToAdmins, type AdminSenderContext } from './send-to-admins.ts';
 import { tellOfFailures } from './track-record-notice.ts';
+
+/** Between notices, only counts of checks change. A crash may set them back by this many. */
+const CHECKS_PER_LASTING_SAVE = 30;
 
 const stateSchema = z.object({
   pending: z.record(z.string(), z.int()),
@@ -83,7 +87,7 @@ export class AdminHealthNotifier {
     this.#isUnreachable = notice !== undefined && !isSent;
     this.#state = isSent ? notice.state : state;
     if (!isRedisUp) return;
-    await this.#save(this.#state);
+    await this.#save(this.#state, !isSent && checksSinceStart % CHECKS_PER_LASTING_SAVE !== 0);
     await this.#notifyOverdue(snapshot).catch(() => undefined);
   }
 
@@ -116,8 +120,10 @@ export class AdminHealthNotifier {
     });
   }
 
-  async #save(state: HealthNoticeState): Promise<void> {
+  async #save(state: HealthNoticeState, isTransient = false): Promise<void> {
+    const { redis } = this.#context;
+    const [key, json] = [redisKeys.healthNotices, JSON.stringify(state)];
     // Ignore write errors: a full Redis must not block the notices about it.
-    await this.#context.redis.set(redisKeys.healthNotices, JSON.stringify(state)).catch(() => undefined);
+    await (isTransient ? writeTransient(redis, 'set', key, json) : redis.set(key, json)).catch(() => undefined);
   }
 }

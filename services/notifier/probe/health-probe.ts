@@ -10,13 +10,16 @@ import { readRedisClockMs } from '../../../control/system/health/read-pipeline-s
 import { fetchServiceStatus } from '../../../platform/http/request-service.ts';
 import { SERVICE_SIGNATURE_HEADER, signServiceRequest } from '../../../platform/http/service-signature.ts';
 import type { ServiceCredentials } from '../../../platform/lifecycle/service-credentials.ts';
+import { isDozing } from '../../../platform/lifecycle/solo.ts';
 import { awaitWithTimeout } from '../../../platform/lifecycle/await-with-timeout.ts';
 import { stretchable } from '../../../platform/lifecycle/deadlines.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
+import { writeTransient } from '../../../platform/redis/script.ts';
 import { ClockWatch } from './clock-watch.ts';
 import { sendProbeReading } from './send-probe.ts';
 
 const DATABASE_TIMEOUT_MS = 3000;
+const DOZING_STORE_MS = 300_000;
 /** SQLSTATE: disk full, read-only transaction, I/O error. */
 const UNWRITABLE = new Set(['53100', '25006', '58030']);
 
@@ -30,6 +33,7 @@ class ProbeLog {
   readonly #isStreamOnly: boolean;
   /** The write in progress. At most one, so that writes do not pile up while the database hangs. */
   #storing: Promise<string | null> | undefined;
+  #stored: { readonly json: string; readonly atMs: number } | undefined;
 
   constructor(database: Pool, redis: Redis, isStreamOnly: boolean) {
     this.#database = database;
@@ -38,7 +42,7 @@ class ProbeLog {
   }
 
   async write(results: LinkResults): Promise<void> {
-    this.#storing ??= this.#store(results).finally(() => (this.#storing = undefined));
+    this.#storing ??= this.#storeIfDue(results).finally(() => (this.#storing = undefined));
     const writeFailure = await awaitWithTimeout(stretchable(DATABASE_TIMEOUT_MS), this.#storing);
     const [nowMs, json] = await Promise.all([readRedisClockMs(this.#redis), this.#redis.get(redisKeys.probe)]);
     const before = parseProbeRecord(json)?.links ?? [];
@@ -52,7 +56,17 @@ class ProbeLog {
       write_failure: writeFailure ?? null,
       stream_only: this.#isStreamOnly,
     };
-    await this.#redis.set(redisKeys.probe, JSON.stringify(record));
+    await writeTransient(this.#redis, 'set', redisKeys.probe, JSON.stringify(record));
+  }
+
+  /** A commit ends the doze of every process, so an unchanged result is stored rarely then. */
+  async #storeIfDue(results: LinkResults): Promise<string | null> {
+    const json = JSON.stringify(results);
+    if (isDozing() && json === this.#stored?.json && performance.now() - this.#stored.atMs < DOZING_STORE_MS)
+      return null;
+    const failure = await this.#store(results);
+    this.#stored = failure === null ? { json, atMs: performance.now() } : undefined;
+    return failure;
   }
 
   /** Returns the error if the database rejects writes. Connection failures are left to the health monitor. */
@@ -154,8 +168,10 @@ export class HealthProbe {
     // The projector copies only changed records, so a key that is missing from Redis has to be replaced.
     const isLost = this.#keyMisses >= this.#renewAfter;
     if (isLost) this.#renewAfter *= 2;
-    const opening = openProbeIdentity(stores, isLost).catch(() => undefined);
-    this.#identity = (await awaitWithTimeout(IDENTITY_TIMEOUT_MS, opening)) ?? this.#identity;
+    if (this.#identity === undefined || this.#keyMisses > 0 || !isDozing()) {
+      const opening = openProbeIdentity(stores, isLost).catch(() => undefined);
+      this.#identity = (await awaitWithTimeout(IDENTITY_TIMEOUT_MS, opening)) ?? this.#identity;
+    }
     if (this.#identity === undefined) return await this.#checkServices();
     const sent = await sendProbeReading({ identity: this.#identity, redis, ingestUrl });
     if ('isUnknown' in sent) this.#keyMisses += 1;

@@ -9,6 +9,7 @@ import { readFreeBytes } from '../../../platform/files/free-space.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import { readAnonymousAccessReports } from '../../../platform/redis/anonymous-access.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
+import { writeTransient } from '../../../platform/redis/script.ts';
 
 /** The database's size is sampled every two minutes. */
 const PASSES_PER_QUERY = 12;
@@ -52,7 +53,7 @@ export class InstallationProbe {
     const fields = Object.entries(state).flatMap(([name, part]) =>
       part ? [name, JSON.stringify({ ...part, checkedMs })] : [],
     );
-    if (fields.length > 0) await redis.hset(redisKeys.installation, ...fields);
+    if (fields.length > 0) await writeTransient(redis, 'hset', redisKeys.installation, ...fields);
   }
 
   async #findApi(nowMs: number): Promise<InstallationState['api']> {

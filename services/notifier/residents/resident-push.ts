@@ -8,6 +8,7 @@ import { countPushSubscribers } from '../../../control/residents/push-subscriber
 import { PushSubscriberSync } from '../../../control/residents/push-sync.ts';
 import type { RedisScript } from '../../../platform/redis/script.ts';
 import { Activity } from '../../../platform/lifecycle/ticks.ts';
+import { isDozing, UNTIL_COMMIT } from '../../../platform/lifecycle/solo.ts';
 import type { NotifierConfig } from '../config.ts';
 import { defineLeadScript } from './lead-script.ts';
 import { PUSH_OUTCOMES, type PushCounts, type PushThreadCommand, type PushThreadData } from './thread-messages.ts';
@@ -48,8 +49,10 @@ export class ResidentPush {
   }
 
   async renewLease(): Promise<void> {
+    // Redis would write the lease's expiry to the disk.
+    const leaseMs = LEASE_MS + (isDozing() ? UNTIL_COMMIT.pauseMs : 0);
     const [isLeader, subscribers] = await Promise.all([
-      this.#lead([redisKeys.pushLease], [this.#process, LEASE_MS]),
+      this.#lead([redisKeys.pushLease], [this.#process, leaseMs]),
       countPushSubscribers(this.#options.stores),
     ]);
     if (subscribers > 0 || this.subscribers > 0) this.activity.note();

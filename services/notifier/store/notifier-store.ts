@@ -4,7 +4,7 @@ import { channelHealthField, NOTIFY_CURSOR_FIELD } from '../../../contracts/redi
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { streamFieldValue } from '../../../contracts/redis/stream-fields.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { defineLuaScript, type RedisScript } from '../../../platform/redis/script.ts';
+import { defineLuaScript, defineTransientScript, type RedisScript } from '../../../platform/redis/script.ts';
 import type { JobMessageResult } from '../send-job.ts';
 
 /** TTL of the coordinator's lease, which bounds the failover time after a crash. */
@@ -51,6 +51,7 @@ export class NotifierStore {
   readonly #redis: Redis;
   readonly #heartbeat: RedisScript;
   readonly #commit: RedisScript;
+  readonly #renew: RedisScript;
   readonly #claim: RedisScript;
   readonly #appendResults: RedisScript;
   readonly #advanceGroup: RedisScript;
@@ -58,8 +59,9 @@ export class NotifierStore {
   constructor(redis: Redis, process: string) {
     this.#redis = redis;
     this.process = process;
-    this.#heartbeat = defineLuaScript(redis, 'ttNotifyHeartbeat', 'heartbeat.lua', import.meta.url);
+    this.#heartbeat = defineTransientScript(redis, 'ttNotifyHeartbeat', 'heartbeat.lua', import.meta.url);
     this.#commit = defineLuaScript(redis, 'ttNotifyCommit', 'commit.lua', import.meta.url);
+    this.#renew = defineTransientScript(redis, 'ttNotifyRenew', 'commit.lua', import.meta.url);
     this.#claim = defineLuaScript(redis, 'ttNotifyClaim', 'claim.lua', import.meta.url);
     this.#appendResults = defineLuaScript(redis, 'ttNotifyResults', 'append-results.lua', import.meta.url);
     this.#advanceGroup = defineLuaScript(redis, 'ttNotifyAdvance', 'advance-group.lua', import.meta.url);
@@ -85,7 +87,9 @@ export class NotifierStore {
     const keys = [redisKeys.notifyLease, redisKeys.notifyLog, redisKeys.notifyHistory, redisKeys.notifyResults];
     const pairs = [...fields].flatMap(([field, value]) => [field, toJson(value)]);
     const head = [term, revision, isLast ? 0 : COORDINATOR_LEASE_MS, toJson(history), resultsUpTo];
-    return (await this.#commit(keys, [...head, pairs])) === 1;
+    const isRenewal = fields.size === 0 && history === undefined && resultsUpTo === '' && !isLast;
+    const script = isRenewal ? this.#renew : this.#commit;
+    return (await script(keys, [...head, pairs])) === 1;
   }
 
   async loadLog(): Promise<ReadonlyMap<string, string>> {

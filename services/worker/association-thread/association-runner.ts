@@ -1,5 +1,6 @@
 import { extname } from 'node:path';
 import type { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
+import { stayAwake } from '../../../platform/lifecycle/solo.ts';
 import type { DetectionRegistryCache } from '../detect/registry-cache.ts';
 import { whileLeaseHeld } from '../lease/leased-pass.ts';
 import { ThreadHandle } from '../threads/thread-handle.ts';
@@ -84,6 +85,7 @@ export class AssociationRunner {
     const { drill } = this.#local.publisher;
     const before = drill.running;
     await drill.pass(Date.now());
+    if (drill.running !== undefined) stayAwake();
     if (drill.running !== before) this.#thread?.notify('setDrill', drill.running);
   }
 

@@ -1,4 +1,5 @@
 import { SYSTEM_ACTOR } from '../../../control/actor.ts';
+import { UNTIL_COMMIT } from '../../../platform/lifecycle/solo.ts';
 import { saveAuditCheckpoint } from '../../../control/security/audit/audit-checkpoint.ts';
 import { dropPartition, listOldPartitions } from '../../../control/system/retention/drop-partition.ts';
 import { DAY_MS } from '../../../core/time/units.ts';
@@ -23,7 +24,7 @@ export function createAuditLoops({ config, databases, redis, log, activity }: Wo
     {
       name: 'newest hash',
       pauseMs: SAVE_HASH_INTERVAL_MS,
-      idle: { pauseMs: 10_000, until: activity.changes },
+      idle: { pauseMs: 10_000, until: activity.changes, doze: UNTIL_COMMIT },
       pass: () => saveAuditCheckpoint({ database: databases.read, redis }),
     },
     { name: 'audit retention', pauseMs: RETENTION_INTERVAL_MS, pass: dropExpired },

@@ -6,7 +6,7 @@ import type { DevicePastAlert } from '../../../core/detection/engine/rule-evalua
 import type { GaugeSamples } from '../../../platform/metrics/metric-factory.ts';
 import { databaseScopedChannel } from '../../../platform/redis/scoped-channel.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { defineLuaScript, type RedisScript } from '../../../platform/redis/script.ts';
+import { defineTransientScript, type RedisScript } from '../../../platform/redis/script.ts';
 import { readStreams } from '../../../platform/redis/read-streams.ts';
 import type { StreamEntry } from '../../../platform/redis/stream-reply.ts';
 import { PastAlertLog } from '../alerts/past-alert-log.ts';
@@ -110,7 +110,7 @@ export class DetectionLoop {
   ) {
     this.#maxShardWorkMs = maxShardWorkMs;
     this.#connections = connections;
-    this.#ackProbeScript = defineLuaScript(connections.redis, 'ttAckProbe', 'ack-probe.lua', import.meta.url);
+    this.#ackProbeScript = defineTransientScript(connections.redis, 'ttAckProbe', 'ack-probe.lua', import.meta.url);
     this.#shards = new OwnedShards(connections.redis, shardCount, collaborators);
     this.#downtime = new IngestOutageMonitor(connections.redis);
     this.#pastAlerts = new PastAlertLog(connections.redis);

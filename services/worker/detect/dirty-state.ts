@@ -1,4 +1,5 @@
 import { CHECKPOINT_CURSOR_FIELD } from '../../../contracts/redis/detect-checkpoint.ts';
+import { isDozing } from '../../../platform/lifecycle/solo.ts';
 import { seriesProgressFields } from '../../../contracts/redis/series-checkpoint.ts';
 import { serialiseSensorProblems, serialiseSensorState } from '../../../contracts/redis/sensor-health.ts';
 import type { ShardDetector } from './shard-detector.ts';
@@ -27,7 +28,8 @@ export class DirtyShardState {
   /** Whether a checkpoint is worth writing. Only rule states change without a new entry. */
   get isDue(): boolean {
     const { position, atMs } = this.#drained;
-    return position !== this.#position || this.#states.size > 0 || performance.now() - atMs >= REWRITE_INTERVAL_MS;
+    if (position !== this.#position || this.#states.size > 0) return true;
+    return performance.now() - atMs >= REWRITE_INTERVAL_MS && !isDozing();
   }
 
   /** Takes a consistent snapshot of the changes. Call only between passes. */

@@ -2,8 +2,9 @@ import { z } from 'zod';
 import { serialiseRuleEngineLoad } from '../../../contracts/redis/detection-lag.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { groupShardsBySlot } from '../../../platform/redis/shard-batches.ts';
+import { isSolo, UNTIL_COMMIT } from '../../../platform/lifecycle/solo.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { defineLuaScript, type RedisScript } from '../../../platform/redis/script.ts';
+import { defineTransientScript, type RedisScript } from '../../../platform/redis/script.ts';
 import type { RuleCostTracker } from './rule-cost-tracker.ts';
 
 /** Detection's position in one shard's log. */
@@ -35,7 +36,7 @@ export class DetectionLagReporter {
 
   constructor(redis: Redis, positions: () => Iterable<DetectionCursor>, times: RuleCostTracker) {
     this.#redis = redis;
-    this.#report = defineLuaScript(redis, 'ttReportLag', 'report-lag.lua', import.meta.url);
+    this.#report = defineTransientScript(redis, 'ttReportLag', 'report-lag.lua', import.meta.url);
     this.#positions = positions;
     this.#times = times;
   }
@@ -56,12 +57,14 @@ export class DetectionLagReporter {
 
   async #reportBatch(positions: readonly DetectionCursor[]): Promise<readonly number[]> {
     const ownedBeforeMs = performance.now() - TAKEOVER_GRACE_MS;
+    // A calm report throttles nobody, so it may last through a doze.
+    const ttlMs = REPORT_TTL_MS + (isSolo() && this.#maxLagMs < CALM_LAG_MS ? UNTIL_COMMIT.pauseMs : 0);
     const reply = await this.#report(
       positions.flatMap(({ shard }) => [redisKeys.readings(shard), redisKeys.detectLag(shard)]),
       positions.flatMap(({ shard, position, sinceMs }) => [
         position,
         serialiseRuleEngineLoad(this.#times.of(shard)),
-        sinceMs <= ownedBeforeMs ? REPORT_TTL_MS : 0,
+        sinceMs <= ownedBeforeMs ? ttlMs : 0,
       ]),
     );
     return lagsSchema.parse(reply);

@@ -4,7 +4,7 @@ import { redisKeys, type LeaseName } from '../../../contracts/redis/redis-keys.t
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { GaugeSamples } from '../../../platform/metrics/metric-factory.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { defineLuaScript, type RedisScript } from '../../../platform/redis/script.ts';
+import { defineLuaScript, defineTransientScript, type RedisScript } from '../../../platform/redis/script.ts';
 import { Activity, type Pace } from '../../../platform/lifecycle/ticks.ts';
 import { groupShardsBySlot } from '../../../platform/redis/shard-batches.ts';
 import type { WorkerMetrics } from '../metrics.ts';
@@ -68,6 +68,8 @@ export class Leases implements HeldLeases {
   readonly #metrics: WorkerMetrics;
   readonly #log: Logger;
   readonly #lease: RedisScript;
+  /** Only renewals are transient: a token must survive a restart, after which the clock may be behind. */
+  readonly #renewal: RedisScript;
   readonly #announce: RedisScript;
   readonly #leases = new Map<LeaseName, Lease>();
   /** In-flight lease requests. A request to a slow cluster node is neither repeated nor awaited for long. */
@@ -84,7 +86,8 @@ export class Leases implements HeldLeases {
     this.#metrics = observers.metrics;
     this.#log = observers.log;
     this.#lease = defineLuaScript(redis, 'ttLease', 'lease.lua', import.meta.url);
-    this.#announce = defineLuaScript(redis, 'ttAnnounce', 'announce.lua', import.meta.url);
+    this.#renewal = defineTransientScript(redis, 'ttRenewLease', 'lease.lua', import.meta.url);
+    this.#announce = defineTransientScript(redis, 'ttAnnounce', 'announce.lua', import.meta.url);
     // A single server is either up or down. On a cluster, one slow node must not cost the leases on the others.
     this.#stepTimeoutMs = redis instanceof Cluster ? this.checkIntervalMs / STEP_TIMEOUT_DIVISOR : Infinity;
   }
@@ -235,7 +238,8 @@ export class Leases implements HeldLeases {
     // Measured from before the request, minus the clock margins, so that the lease expires locally first.
     const untilMs = performance.now() + this.#termMs * (1 - CLOCK_DRIFT) - CLOCK_RESOLUTION_MS;
     const values = [this.#options.worker, this.#termMs, freeForMs, wanted];
-    const replies = (await this.#lease(tags.map(redisKeys.lease), values)) as readonly number[];
+    const script = freeForMs === '' ? this.#renewal : this.#lease;
+    const replies = (await script(tags.map(redisKeys.lease), values)) as readonly number[];
     for (const [index, tag] of tags.entries()) {
       const reply = replies[index] ?? 0;
       // An owner that works renews its lease long before the last interval.

@@ -1,4 +1,5 @@
 import { Cluster } from 'ioredis';
+import { UNTIL_COMMIT } from '../../../platform/lifecycle/solo.ts';
 import { fencingTokensOfHeldShards } from '../lease/leased-pass.ts';
 import type { WorkerContext, WorkerLoop } from '../worker-context.ts';
 import { ShardLogInitialiser } from './log-initialiser.ts';
@@ -38,7 +39,7 @@ export async function startShardLogMaintenance({
     {
       name: 'log',
       pauseMs: INIT_INTERVAL_MS,
-      idle: { pauseMs: 5000, until: leases.changes },
+      idle: { pauseMs: 5000, until: leases.changes, doze: UNTIL_COMMIT },
       pass: () => initialiser.check(),
     },
     {
@@ -50,6 +51,7 @@ export async function startShardLogMaintenance({
     {
       name: 'trim alerts',
       pauseMs: TRIM_INTERVAL_MS,
+      idle: UNTIL_COMMIT,
       pass: () => trimmer.trimAlerts(config.TELLTALE_WORKER_ALERTS_KEEP_S * 1000),
     },
     {

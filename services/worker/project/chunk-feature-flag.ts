@@ -2,6 +2,7 @@ import type { Pool } from 'pg';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { loadChunksEnabled } from '../../../control/system/chunks/chunk-setting.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
+import { writeTransient } from '../../../platform/redis/script.ts';
 
 export const CHUNK_FLAG_REFRESH_INTERVAL_MS = 250;
 const KEY_TTL_MS = 5000;
@@ -28,6 +29,7 @@ export class ChunkFeatureFlagPublisher {
     const key = redisKeys.chunksEnabled;
     if (!this.#enabled) await this.#redis.del(key);
     // Unlike SET, PEXPIRE works while Redis is out of memory, which is when small log entries matter most.
-    else if ((await this.#redis.pexpire(key, KEY_TTL_MS)) === 0) await this.#redis.set(key, '1', 'PX', KEY_TTL_MS);
+    else if ((await writeTransient(this.#redis, 'pexpire', key, KEY_TTL_MS)) === 0)
+      await this.#redis.set(key, '1', 'PX', KEY_TTL_MS);
   }
 }

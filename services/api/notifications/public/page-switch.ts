@@ -6,6 +6,7 @@ import { publishPageSettings } from '../../../../control/residents/settings.ts';
 import type { Stores } from '../../../../control/stores.ts';
 import type { PublicPageMode } from '../../../../core/residents/audience.ts';
 import { awaitWithTimeout } from '../../../../platform/lifecycle/await-with-timeout.ts';
+import { UNTIL_COMMIT } from '../../../../platform/lifecycle/solo.ts';
 import { stretchable } from '../../../../platform/lifecycle/deadlines.ts';
 import { RunLoop } from '../../../../platform/lifecycle/run-loop.ts';
 import type { Logger } from '../../../../platform/log/logger.ts';
@@ -31,7 +32,7 @@ export class PublicPageSwitch {
   constructor(stores: Stores, isForced: boolean, log: Logger) {
     this.#stores = stores;
     this.#isForced = isForced;
-    const idle = (pauseMs: number) => ({ pauseMs, until: this.#use });
+    const idle = (pauseMs: number) => ({ pauseMs, until: this.#use, doze: UNTIL_COMMIT });
     this.#loops = [
       new RunLoop({
         name: 'follow page settings',

@@ -10,6 +10,7 @@ import type { Stores } from '../../../../control/stores.ts';
 import { matchAttackPattern } from '../../../../core/access/attack-patterns.ts';
 import { GeoIpLookup } from '../../../../platform/geoip/geoip-lookup.ts';
 import { LoopMetrics } from '../../../../platform/lifecycle/loop-metrics.ts';
+import { UNTIL_COMMIT } from '../../../../platform/lifecycle/solo.ts';
 import type { ResourceStack } from '../../../../platform/lifecycle/resource-stack.ts';
 import { RunLoop, type LoopOptions } from '../../../../platform/lifecycle/run-loop.ts';
 import type { Logger } from '../../../../platform/log/logger.ts';
@@ -142,7 +143,7 @@ export async function startTrafficControl(parts: TrafficControlOptions): Promise
   const loops = (
     [
       { name: 'share limits', pauseMs: LIMITS_SYNC_INTERVAL_MS, idle, pass: () => limits.share(limitScript) },
-      { name: 'refresh blocks', pauseMs: BLOCKS_REFRESH_INTERVAL_MS, pass: () => blocks.refresh() },
+      { name: 'refresh blocks', pauseMs: BLOCKS_REFRESH_INTERVAL_MS, idle: UNTIL_COMMIT, pass: () => blocks.refresh() },
       { name: 'refresh places', pauseMs: GEOIP_REFRESH_INTERVAL_MS, pass: () => places.refresh() },
       {
         name: 'watch visitors',
