@@ -1,8 +1,10 @@
+import { execFileSync } from 'node:child_process';
 import { readFileSync, readlinkSync } from 'node:fs';
 import { findDescendants } from '../../testbed/stack/process-tree.ts';
 
 /** Clock tick of /proc CPU accounting (USER_HZ is 100 on Linux). */
 const MS_PER_TICK = 10;
+const SECTOR_BYTES = 512;
 
 function readAccounting(path: string) {
   const stat = readFileSync(path, 'utf8');
@@ -83,6 +85,14 @@ function readMemoryBytes(pid: number, field: RegExp): number {
 export const readResidentBytes = (pid: number): number => readMemoryBytes(pid, /^VmRSS:\s+(\d+) kB$/m);
 
 export const readPeakResidentBytes = (pid: number): number => readMemoryBytes(pid, /^VmHWM:\s+(\d+) kB$/m);
+
+/** Flushes the file system at this mount point, and returns the bytes that its block device has been given so far. */
+export function readWrittenBytes(mountPoint: string): number {
+  execFileSync('sync', ['--file-system', mountPoint]);
+  const device = execFileSync('mountpoint', ['--fs-devno', mountPoint], { encoding: 'utf8' }).trim();
+  // Written sectors are field 7.
+  return Number(readFileSync(`/sys/dev/block/${device}/stat`, 'utf8').trim().split(/ +/)[6]) * SECTOR_BYTES;
+}
 
 /** Cumulative busy time of all CPUs, in milliseconds. */
 export function readMachineCpuMs(): number {

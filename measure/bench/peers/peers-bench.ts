@@ -1,10 +1,12 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { DAY_MS } from '../../../core/time/units.ts';
 import { CommandFailure } from '../../../runtime/process/failure.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { round } from '../../../testbed/report/statistics.ts';
 import { StackParts } from '../../../testbed/stack/stack-parts.ts';
+import { explainNoLoopDisk, openLoopDisk } from '../../chaos/cuts/loop-disk.ts';
 import type { BenchContext } from '../bench.ts';
-import { readFamilyCpuMs, readFamilyMemoryBytes } from '../process-cost.ts';
+import { readFamilyCpuMs, readFamilyMemoryBytes, readWrittenBytes } from '../process-cost.ts';
 import { startBareServer } from './bare-side.ts';
 import { assertRefusesForgeries } from './forgeries.ts';
 import { createFleet, LOADS, type ActiveLoadName, type DeviceEvent, type Figures } from './loads.ts';
@@ -79,17 +81,25 @@ class PeersRun {
     const { seconds = IDLE_S, stop, progress } = this.#context;
     if (names.length === 0) return;
     await using all = new StackParts(this.#context.folder, {});
-    const sides: (Side & { readonly name: SideName })[] = [];
+    const sides: (Side & { readonly name: SideName; readonly disk: string | undefined })[] = [];
     const idlers = { devices: createFleet([]), onAlert: () => undefined };
-    for (const name of names) sides.push({ ...(await this.#start(name, all, idlers)), name });
+    for (const name of names) {
+      const disk = name.endsWith('embedded') ? await this.#mountDisk(all) : undefined;
+      const owner = disk === undefined ? all : all.use(new StackParts(disk, {}));
+      sides.push({ ...(await this.#start(name, owner, idlers)), name, disk });
+    }
     progress(`idling for ${SETTLE_S + seconds} s`);
     await delay(SETTLE_S * 1000, undefined, { signal: stop });
+    const writtenBefore = sides.map(({ disk }) => (disk === undefined ? 0 : readWrittenBytes(disk)));
     const [before, startMs] = [sides.map(({ pids }) => readFamilyCpuMs(pids)), performance.now()];
     await delay(seconds * 1000, undefined, { signal: stop });
-    for (const [index, { name, pids }] of sides.entries()) {
-      const share = (readFamilyCpuMs(pids) - (before[index] ?? NaN)) / (performance.now() - startMs);
+    for (const [index, { name, pids, disk }] of sides.entries()) {
+      const tookMs = performance.now() - startMs;
+      const share = (readFamilyCpuMs(pids) - (before[index] ?? NaN)) / tookMs;
+      const bytes = disk === undefined ? undefined : readWrittenBytes(disk) - (writtenBefore[index] ?? NaN);
+      const writes = bytes !== undefined && { disk_gb_per_day: round((bytes * DAY_MS) / tookMs / 1e9, 2) };
       const megabytes = Math.round(readFamilyMemoryBytes(pids) / 1e6);
-      this.#record(name, 'idle', { cpu_percent: round(100 * share, 2), memory_mb: megabytes });
+      this.#record(name, 'idle', { cpu_percent: round(100 * share, 2), memory_mb: megabytes, ...writes });
     }
   }
 
@@ -113,6 +123,13 @@ class PeersRun {
       // The cost of incomplete work is not comparable.
       if (problems.length === 0) this.#record(name, load, figures);
     }
+  }
+
+  /** Writes can be counted only on a block device that nothing else uses. */
+  async #mountDisk(owner: StackParts): Promise<string | undefined> {
+    if (explainNoLoopDisk() !== undefined) return undefined;
+    const { folder } = await openSideParts(owner, this.#context);
+    return owner.use(openLoopDisk(folder)).path;
   }
 
   async #start(name: SideName, owner: StackParts, context: Omit<SideContext, 'parts'>): Promise<Side> {
