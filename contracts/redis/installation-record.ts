@@ -36,6 +36,7 @@ export const parseInstallationRecord = ({
   residentPush = '',
   backup = '',
   backupOff,
+  backupFailureSent,
   nightly = '',
   trustedMs = '',
   packingFailure,
@@ -55,6 +56,7 @@ export const parseInstallationRecord = ({
   nightly: parseJsonWithSchema(nightlySchema, nightly),
   /** See platform/redis/trusted-time.ts. */
   trustedMs: parseJsonWithSchema(z.number(), trustedMs),
+  isBackupFailureSent: backupFailureSent !== undefined,
   isBackupOff: backupOff !== undefined,
   packingFailure,
 });

@@ -31,6 +31,8 @@ export interface InstallationState {
   readonly isBackupOff?: boolean | undefined;
   /** Absent unless `telltale start` makes backups. */
   readonly nightly?: NightlyBackupState | undefined;
+  /** Whether admins have had a notice of the nightly backup's current failure. */
+  readonly isBackupFailureSent?: boolean;
   /** The latest time by which retention has run. */
   readonly trustedMs?: number | undefined;
   /** Why the last attempt to pack closed days failed. */

@@ -19,6 +19,7 @@ import { ApiClient } from '../support/compat/api-client.ts';
 import { Town } from '../support/compat/town.ts';
 import { assertFinds, diagnose } from '../support/doctor.ts';
 import { eventually } from '../support/eventually.ts';
+import { HookReceiver } from '../support/hook-receiver.ts';
 import { npmStart } from '../support/npm-start.ts';
 import { findPlatformPorts } from '../support/platform-ports.ts';
 import { startProgram, type ServiceSettings } from '../support/process.ts';
@@ -88,27 +89,38 @@ test('a start makes up for a missed night, keeps three nightly backups, and leav
   await running.stop();
 });
 
-test('a nightly backup restores, whole, into an empty folder, where health tells why the next one fails', async () => {
-  const elsewhere = {
-    TELLTALE_DEV_DIR: join(scratch.path, 'empty'),
-    TELLTALE_DEV_BACKUP_DIR: join(scratch.path, 'usb'),
-  };
+test('a nightly backup restores, whole, into an empty folder, where admins are told why the next one fails', async () => {
+  const usb = join(scratch.path, 'usb');
+  const elsewhere = { TELLTALE_DEV_DIR: join(scratch.path, 'empty'), TELLTALE_DEV_BACKUP_DIR: usb };
   await succeeds(telltale(['restore', nightly], elsewhere));
-  await mkdir(elsewhere.TELLTALE_DEV_BACKUP_DIR);
-  await copyFile(nightly, archivePathAt(elsewhere.TELLTALE_DEV_BACKUP_DIR, 'nightly', Date.UTC(2020, 0, 1)));
-  await writeFile(join(scratch.path, 'passphrase'), '');
-  await using running = await start({
-    ...elsewhere,
-    TELLTALE_BACKUP_PASSPHRASE_FILE: join(scratch.path, 'passphrase'),
-  });
+  await using unplugged = await start(elsewhere);
   await assertWhole();
+  await using phone = await new HookReceiver().start();
+  await admin.call('POST', '/channels', {
+    id: 'phone',
+    kind: 'webhook',
+    name: 'Phone',
+    url: phone.url,
+    health_notices: true,
+  });
+  const notices = () => phone.posts.filter(({ body }) => body.includes('"health.notice"'));
+  await eventually(() => assert.match(notices()[0]?.body ?? '', /nightly backup is failing.*usb is missing/));
+  assert.ok(!existsSync(usb), 'the folder was created on the wrong disk');
+  await unplugged.stop();
+
+  await mkdir(usb);
+  await copyFile(nightly, archivePathAt(usb, 'nightly', Date.UTC(2020, 0, 1)));
+  const emptyFile = join(scratch.path, 'passphrase');
+  await writeFile(emptyFile, '');
+  await using failing = await start({ ...elsewhere, TELLTALE_BACKUP_PASSPHRASE_FILE: emptyFile });
   await eventually(async () =>
     assert.match(
       await backupFindings(),
       /^warning: the nightly backup is failing: .*empty file; the last good one is from 2020/,
     ),
   );
-  await running.stop();
+  await failing.stop();
+  assert.equal(notices().length, 1);
 });
 
 test('doctor finds an index that a cut has emptied, and its repair keeps every reading', async () => {

@@ -10,6 +10,7 @@ import {
 } from '../../../contracts/protocol/gateway.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
+import { writeTransient } from '../../../platform/redis/script.ts';
 
 /** What gateways report about themselves. It is kept only in Redis, because the next sync replaces it. */
 
@@ -34,16 +35,16 @@ export async function saveGatewayReport(
   { status, inventory, dropped_values: dropped, misreadings }: GatewaySyncRequest,
 ): Promise<boolean> {
   const key = redisKeys.gatewayInventory(gateway);
+  const report = JSON.stringify({ at_ms: Date.now(), status, dropped_values: dropped, misreadings });
   const [remainingS, watchers] = await Promise.all([
     inventory === undefined
       ? redis.ttl(key)
       : redis.set(key, JSON.stringify(inventory), 'EX', INVENTORY_TTL_S).then(() => INVENTORY_TTL_S),
     redis.exists(redisKeys.gatewayWatched(gateway)),
-    redis.hset(
-      redisKeys.gatewayReports,
-      gateway,
-      JSON.stringify({ at_ms: Date.now(), status, dropped_values: dropped, misreadings }),
-    ),
+    // The reports between two inventories need not survive a crash.
+    inventory === undefined
+      ? writeTransient(redis, 'hset', redisKeys.gatewayReports, gateway, report)
+      : redis.hset(redisKeys.gatewayReports, gateway, report),
   ]);
   return watchers > 0 || INVENTORY_TTL_S - remainingS >= INVENTORY_REFRESH_S;
 }

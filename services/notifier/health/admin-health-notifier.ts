@@ -89,6 +89,7 @@ export class AdminHealthNotifier {
     if (!isRedisUp) return;
     await this.#save(this.#state, !isSent && checksSinceStart % CHECKS_PER_LASTING_SAVE !== 0);
     await this.#notifyOverdue(snapshot).catch(() => undefined);
+    await this.#notifyFailedBackup(snapshot, findings).catch(() => undefined);
   }
 
   async #notifyOverdue({ model, nowMs }: HealthReport['snapshot']): Promise<void> {
@@ -103,6 +104,19 @@ export class AdminHealthNotifier {
         redisKeys.overdueNotices,
         keys.filter((_, at) => added[at]),
       );
+  }
+
+  /** Once, until a backup has succeeded again. It stops no alert, so it opens no incident. */
+  async #notifyFailedBackup({ installation }: HealthReport['snapshot'], findings: readonly Finding[]): Promise<void> {
+    const { redis } = this.#context;
+    const finding = findings.find(({ code }) => code === 'backup-nightly-missed');
+    if (installation.isBackupFailureSent === true) {
+      if (installation.nightly?.failure === undefined && finding === undefined)
+        await redis.hdel(redisKeys.installation, 'backupFailureSent');
+    } else if (finding !== undefined && installation.nightly?.failure !== undefined) {
+      const isSent = await this.#send('notice', [{ ...finding, level: 'problem' }]);
+      if (isSent) await redis.hset(redisKeys.installation, 'backupFailureSent', 'true');
+    }
   }
 
   async tellOfFailures(database: Pool): Promise<void> {
