@@ -104,7 +104,7 @@ test('a nightly backup restores, whole, into an empty folder, where admins are t
     health_notices: true,
   });
   const notices = () => phone.posts.filter(({ body }) => body.includes('"health.notice"'));
-  await eventually(() => assert.match(notices()[0]?.body ?? '', /nightly backup is failing.*usb is missing/));
+  await eventually(() => assert.match(String(notices()[0]?.body), /nightly backup is failing.*usb is missing/));
   assert.ok(!existsSync(usb), 'the folder was created on the wrong disk');
   await unplugged.stop();
 
