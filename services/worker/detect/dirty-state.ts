@@ -1,11 +1,11 @@
 import { CHECKPOINT_CURSOR_FIELD } from '../../../contracts/redis/detect-checkpoint.ts';
-import { isDozing } from '../../../platform/lifecycle/solo.ts';
+import { isSolo } from '../../../platform/lifecycle/solo.ts';
 import { seriesProgressFields } from '../../../contracts/redis/series-checkpoint.ts';
 import { serialiseSensorProblems, serialiseSensorState } from '../../../contracts/redis/sensor-health.ts';
 import type { ShardDetector } from './shard-detector.ts';
 import type { ShardIngestStats } from './shard-ingest-stats.ts';
 
-/** An unchanged position is still written at this interval, in case Redis has lost it. */
+/** An unchanged position is still written at this interval, in case Redis has lost it. A solo worker's Redis cannot. */
 const REWRITE_INTERVAL_MS = 10_000;
 
 /**
@@ -29,7 +29,7 @@ export class DirtyShardState {
   get isDue(): boolean {
     const { position, atMs } = this.#drained;
     if (position !== this.#position || this.#states.size > 0) return true;
-    return performance.now() - atMs >= REWRITE_INTERVAL_MS && !isDozing();
+    return performance.now() - atMs >= REWRITE_INTERVAL_MS && !isSolo();
   }
 
   /** Takes a consistent snapshot of the changes. Call only between passes. */
