@@ -77,6 +77,7 @@ async function killDuring(installation: Installation, kind: CutKind, afterMs: nu
     if (!power.signal.aborted) throw error;
     return true;
   } finally {
-    await killed;
+    // Packing does not begin if no day is due.
+    await (killed ?? installation.kill());
   }
 }
