@@ -13,6 +13,9 @@ export interface Damage {
 
 interface Check extends Omit<Damage, 'message'> {
   readonly oid: string;
+  /** The table itself, or that of an index, and the path of its file. */
+  readonly table: string;
+  readonly tablePath: string;
   readonly pages: number;
   /** Fails, or returns a row with a message, if the relation is damaged. */
   readonly sql: string;
@@ -28,6 +31,7 @@ const BEGIN = `BEGIN; CREATE EXTENSION IF NOT EXISTS amcheck; SET LOCAL statemen
 
 const CHECKS = `
   SELECT c.oid::int8, c.oid::regclass::text AS name, c.relkind = 'i' AS "isIndex",
+    coalesce(i.indrelid, c.oid)::regclass::text AS table, pg_relation_filepath(coalesce(i.indrelid, c.oid)) AS "tablePath",
     (coalesce(pg_relation_size(coalesce(i.indrelid, c.oid)), 0) / 8192)::int + 10 AS pages,
     format(CASE WHEN c.relkind <> 'i' THEN '${CHECK_TABLE}'
                 WHEN i.indpred IS NULL AND first.attname IS NOT NULL THEN '${CHECK_INDEX}${FOLLOW_INDEX}'
@@ -53,7 +57,7 @@ export async function findDamage(session: Queryable): Promise<readonly Damage[]>
       await session.query('ROLLBACK');
     }
   }
-  return damage;
+  return [...new Map(damage.map((each) => [each.name, each])).values()];
 }
 
 /** Takes checks from the list until one finds damage, or the transaction has read its share. */
@@ -68,7 +72,9 @@ async function checkSome(session: Queryable, checks: Check[]): Promise<readonly 
       (rows) => rows[0]?.msg,
       (error: unknown) => toLoggableError(error).message,
     );
-    if (typeof message === 'string') return [{ name: check.name, isIndex: check.isIndex, message }];
+    if (typeof message !== 'string') continue;
+    const isIndex = check.isIndex && !message.includes(`"${check.tablePath}"`);
+    return [{ name: isIndex ? check.name : check.table, isIndex, message }];
   }
   return [];
 }

@@ -1,17 +1,17 @@
-import { addAbortListener } from 'node:events';
 import { stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { withRedis } from '../../cli/stores/with-stores.ts';
 import { listArchives } from '../../cli/system/backup/archive-folder.ts';
 import { recordNightlyBackups } from '../../cli/system/backup/schedule-record.ts';
 import { HOUR_MS, MINUTE_MS } from '../../core/time/units.ts';
+import { awaitWithTimeout } from '../../platform/lifecycle/await-with-timeout.ts';
+import { countRaisedAlerts, readLatestAlertCursor } from '../audit/raised-alerts.ts';
 import { describeExit } from '../process/exit-status.ts';
 import { lowerPriority } from '../process/lower-priority.ts';
 import { compiledProgramPath } from '../settings/compiled.ts';
 import type { StackConnections } from '../settings/environment.ts';
 import type { StackSettings } from '../settings/settings.ts';
 import type { LocalStack } from '../stack.ts';
-import { GAVE_WAY_EXIT_CODE, GIVE_WAY_FLAG } from './nightly-contract.ts';
 
 /** By this machine's clock and time zone. */
 const NIGHT_HOUR = 3;
@@ -21,6 +21,7 @@ const RETRY_AFTER_ALERT_MS = 15 * MINUTE_MS;
 const MAX_TIMES_GIVEN_WAY = 3;
 /** A backup that hangs, such as on a network drive, holds the embedded database. */
 const TIME_LIMIT_MS = 2 * HOUR_MS;
+const WATCH_INTERVAL_MS = 1000;
 
 /** Undefined if nightly backups are off. */
 function nightlyBackupFolder({ TELLTALE_DEV_BACKUP_DIR: folder, TELLTALE_DEV_DIR }: StackSettings): string | undefined {
@@ -75,29 +76,40 @@ export class NightlyBackups {
   }
 
   async #backUp(folder: string, signal: AbortSignal): Promise<void> {
-    const givesWay = this.#stores.databaseFolder !== undefined && this.#timesGivenWay < MAX_TIMES_GIVEN_WAY;
+    const { redisUrl, databaseFolder } = this.#stores;
+    const cursor = await readLatestAlertCursor(redisUrl);
+    // People need the embedded database to look at an alert, and to acknowledge it.
+    const givesWay = databaseFolder !== undefined && this.#timesGivenWay < MAX_TIMES_GIVEN_WAY;
     const running = await this.#stack.startUnsupervised({
       name: 'backup',
       command: process.execPath,
-      args: [compiledProgramPath('runtime/backup/nightly-main.js'), folder, ...(givesWay ? [GIVE_WAY_FLAG] : [])],
-      env: process.env,
+      args: [compiledProgramPath('runtime/backup/nightly-main.js'), folder],
+      env: { ...process.env, TELLTALE_DEV_DIR: this.#stack.settings.TELLTALE_DEV_DIR },
     });
-    await lowerPriority(running.pid);
-    const kill = (): void => running.kill('SIGKILL');
-    const timer = setTimeout(kill, TIME_LIMIT_MS);
-    using _onStop = addAbortListener(signal, kill);
-    const status = await running.exited.finally(() => clearTimeout(timer));
-    if (signal.aborted) return;
-    if (status.code === GAVE_WAY_EXIT_CODE) {
-      this.#timesGivenWay += 1;
-      this.#retryAtMs = performance.now() + RETRY_AFTER_ALERT_MS;
-    } else if (status.code === 0) {
-      this.#timesGivenWay = 0;
-      this.#failure = undefined;
-    } else {
-      const ending = running.isStopping ? 'it took too long' : `it ended with ${describeExit(status)}`;
-      this.#failure = (status.code === 1 ? running.lastLines(1)[0] : undefined) ?? ending;
-      this.#retryAtMs = performance.now() + RETRY_AFTER_FAILURE_MS;
+    try {
+      await lowerPriority(running.pid);
+      for (const endMs = performance.now() + TIME_LIMIT_MS; !signal.aborted;) {
+        const status = await awaitWithTimeout(WATCH_INTERVAL_MS, running.exited);
+        if (status?.code === 0) return this.#finish(undefined);
+        if (status?.code === 1) return this.#finish(running.lastLines(1).join());
+        if (status !== undefined) return this.#finish(`it ended with ${describeExit(status)}`);
+        if (performance.now() > endMs) return this.#finish('it took over two hours');
+        if (givesWay && (await countRaisedAlerts(redisUrl, cursor)) > 0) return this.#giveWay();
+      }
+    } finally {
+      // It may hang. The next backup removes its partial archive.
+      running.kill('SIGKILL');
     }
+  }
+
+  #finish(failure: string | undefined): void {
+    this.#failure = failure;
+    this.#timesGivenWay = 0;
+    this.#retryAtMs = failure === undefined ? 0 : performance.now() + RETRY_AFTER_FAILURE_MS;
+  }
+
+  #giveWay(): void {
+    this.#timesGivenWay += 1;
+    this.#retryAtMs = performance.now() + RETRY_AFTER_ALERT_MS;
   }
 }

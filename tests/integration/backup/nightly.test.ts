@@ -6,8 +6,12 @@ import { archivePathAt } from '../../../cli/system/backup/archive-folder.ts';
 import { connectToDatabase } from '../../../cli/system/backup/database.ts';
 import { recordNightlyBackups } from '../../../cli/system/backup/schedule-record.ts';
 import { HealthMonitor } from '../../../control/system/health/monitor.ts';
+import { readInstallationState } from '../../../control/system/health/read-pipeline-state.ts';
+import type { ProcessSpec } from '../../../runtime/process/running-process.ts';
 import { readFreeBytes } from '../../../platform/files/free-space.ts';
-import { GAVE_WAY_EXIT_CODE, GIVE_WAY_FLAG } from '../../../runtime/backup/nightly-contract.ts';
+import { NightlyBackups } from '../../../runtime/backup/nightly-backups.ts';
+import { parseStackSettings } from '../../../runtime/settings/settings.ts';
+import { LocalStack } from '../../../runtime/stack.ts';
 import { TestAlertLog } from '../../support/alert-log.ts';
 import { createScratchFolder } from '../../support/backups.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -20,21 +24,34 @@ const startNightly = (stores: WorkerStores, ...args: string[]) =>
     REDIS_URL: stores.server.url,
   });
 
-test('a nightly backup gives way to an alert that is raised meanwhile, and leaves no file', async () => {
+test('a nightly backup that hangs gives way to an alert, which is no failure', async (t) => {
   await using stores = await openWorkerStores();
   await using scratch = await createScratchFolder();
   using alerts = new TestAlertLog(stores.server.url);
+  const settings = { DATABASE_URL: stores.databaseUrl, REDIS_URL: stores.server.url, TELLTALE_DEV_DIR: scratch.path };
+  const stack = new LocalStack(parseStackSettings(settings), () => undefined);
+  const urls = await stack.startStores();
+  // Gives the program the addresses that a whole start would put in its run file.
+  const started = t.mock.method(stack, 'startUnsupervised', async ({ args }: ProcessSpec) => {
+    return (await startNightly(stores, ...args.slice(1))).running;
+  });
+  const folder = join(scratch.path, 'backups');
+  await mkdir(folder);
+  await writeFile(archivePathAt(folder, 'nightly', 0), '');
+  await alerts.raise(1);
   await using blocker = await connectToDatabase(stores.databaseUrl);
   await blocker.query('BEGIN; LOCK TABLE schema_migrations');
-  await using backup = await startNightly(stores, scratch.path, GIVE_WAY_FLAG);
-  await eventually(async () => assert.match((await readdir(scratch.path)).join(), /\.partial$/));
+  const backups = new NightlyBackups(stack, { ...urls, databaseFolder: scratch.path });
+  const pass = backups.pass(new AbortController().signal);
+  await eventually(async () => assert.match((await readdir(folder)).join(), /\.partial$/));
   await alerts.raise(1);
-  await blocker.query('ROLLBACK');
-  assert.equal((await backup.running.exited).code, GAVE_WAY_EXIT_CODE);
-  assert.deepEqual(await readdir(scratch.path), []);
-
-  await using next = await startNightly(stores, scratch.path, GIVE_WAY_FLAG);
-  assert.equal((await next.running.exited).code, 0, 'an alert from before the backup stops it');
+  await pass;
+  assert.equal((await (await started.mock.calls[0]?.result)?.exited)?.signal, 'SIGKILL');
+  const { nightly } = await readInstallationState(stores.redis);
+  assert.deepEqual([nightly?.failure, nightly?.holdsDatabase], [undefined, false]);
+  await backups.pass(new AbortController().signal);
+  assert.equal(started.mock.callCount(), 1, 'it is begun again at once');
+  await stack.close();
 });
 
 test('a nightly backup that would fill the disk is not begun, and the last one stays', async () => {

@@ -629,6 +629,7 @@ const ONLY_READ = [
   'loadStreetMap',
   'loadCatalogueEvents',
   'loadDataCentres',
+  'hasSealedSecrets',
   'loadTrackRecordState',
   'publishPageSettings',
   ...['planReadingsExport', 'exportWaveforms', 'hasWaveforms'],

@@ -149,7 +149,7 @@ test('a table that a cut has emptied is found through its index, and a sound dat
   await writeFile(join(folder, path), '');
   await serve();
   assert.deepEqual(
-    (await withClient(findDamage)).map(({ name }) => name),
-    ['cut_pkey'],
+    (await withClient(findDamage)).map(({ name, isIndex }) => [name, isIndex]),
+    [['cut', false]],
   );
 });

@@ -11,10 +11,10 @@ import { ManualClock } from '../../support/manual-clock.ts';
 
 /** Starts an idle process as the worker. The test answers its readiness probes. */
 async function startSlowWorker(context: TestContext) {
-  const admin = { status: 503, probes: 0 };
+  const admin = { status: 503, probes: 0, reasons: 'Redis does not answer\nno shards\n' };
   const server = createServer((_request, response) => {
     admin.probes += 1;
-    response.writeHead(admin.status).end('Redis does not answer\nno shards\n');
+    response.writeHead(admin.status).end(admin.reasons);
   }).listen(0, '127.0.0.1');
   context.after(() => server.close().closeAllConnections());
   await once(server, 'listening');
@@ -61,4 +61,16 @@ test('the start fails if the service exits meanwhile', async (context) => {
   const waiting = waitForService(service, 'logs/worker.log', () => undefined);
   service.running.kill('SIGKILL');
   await assert.rejects(waiting, /exited before it was ready/);
+});
+
+test('the start goes on, and names doctor, if only some loops of a service keep failing', async (context) => {
+  const { admin, service } = await startSlowWorker(context);
+  admin.reasons = 'the loop "keep evidence" fails\nthe loop "retention" fails\n';
+  using clock = new ManualClock('performance.now');
+  const printed: string[] = [];
+  const waiting = waitForService(service, 'logs/worker.log', (line) => printed.push(line));
+  await eventually(() => assert.ok(admin.probes >= 2, 'it does not wait at all'));
+  clock.advance(20_000);
+  await waiting;
+  assert.match(printed.join(), /^Going on, although in the worker the loop "keep evidence" fails; .*telltale doctor/);
 });
