@@ -48,7 +48,7 @@ export class LocalStackRun {
     const stores = await this.#stack.start();
     const ingestUrl = toConnectableUrl('http', settings.services.ingest);
     const alertsUrl = `${toConnectableUrl('ws', settings.services.broadcaster)}/ws/alerts`;
-    const demo = await this.#stack.patiently('the worker to load the devices and rules', () =>
+    const demo = await this.#stack.patiently('the database', () =>
       prepareDemo(this.#stack, stores, this.#options.demo),
     );
     const alertCursor = await this.#stack.patiently('Redis', () => readLatestAlertCursor(stores.redisUrl));

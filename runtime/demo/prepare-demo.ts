@@ -29,10 +29,13 @@ const ACTOR = createLocalOperator('start', 'localhost');
 export async function prepareDemo(stack: LocalStack, stores: StackConnections, choice: DemoMode): Promise<DemoPlan> {
   const fleetFolder = join(stack.settings.TELLTALE_DEV_DIR, 'fleets', 'demo');
   const manifestPath = join(fleetFolder, 'manifest.json');
+  // Only the wait is repeated: installing again would give a slow worker a new version to catch up with.
+  const untilProjected = (version: string): Promise<void> =>
+    stack.patiently('the worker to load the devices and rules', () => waitForProjection(stores.redisUrl, version));
   return await withStartPool(stores.databaseUrl, async (database) => {
     await withRedis(stores.redisUrl, (redis) => removeLegacyDemoRule({ database, redis }, ACTOR));
     const adopted = unwrapOutcome(await adoptDemo({ database }, ACTOR, readManifest(manifestPath)));
-    await waitForProjection(stores.redisUrl, adopted.registryVersion);
+    await untilProjected(adopted.registryVersion);
     const skippedBecause = await findReasonToSkipDemo({ database }, choice);
     if (skippedBecause !== undefined) return { skippedBecause };
 
@@ -44,7 +47,7 @@ export async function prepareDemo(stack: LocalStack, stores: StackConnections, c
     const installed = await installDemo({ database }, ACTOR, readManifest(manifestPath));
     // A problem with the demo must not keep real devices from being served.
     if (!installed.ok) return { skippedBecause: `it cannot be installed: ${installed.error.detail}` };
-    await waitForProjection(stores.redisUrl, installed.value.registryVersion);
+    await untilProjected(installed.value.registryVersion);
     return { fleetFolder };
   });
 }

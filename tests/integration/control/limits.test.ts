@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
+import { setTimeout as delay } from 'node:timers/promises';
 import { limitInputSchema } from '../../../contracts/api/limits.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { AlertStore } from '../../../control/alerting/alerts/alert-store.ts';
@@ -70,6 +71,8 @@ test('the nearest limit watches each device, also a later one, and a report has 
   assert.deepEqual((await told()).sort(), ['nowhere-1 limit-humidity raised', 'south-1 limit-humidity raised']);
 
   resultOf(await updateDevice(stores, ADMIN, 'north-1', { site: 'cellar' }));
+  // A period shorter than a millisecond is left out.
+  await delay(5);
   await set({ metric: 'humidity', device: 'north-1', below: 20, above: 75 });
   const effective = valueOf(await listLimits(stores, ADMIN, { limit: 9, device: 'north-1' })).items;
   assert.deepEqual(
