@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
-import { setTimeout as delay } from 'node:timers/promises';
 import { limitInputSchema } from '../../../contracts/api/limits.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { AlertStore } from '../../../control/alerting/alerts/alert-store.ts';
