@@ -28,7 +28,7 @@ let lingering: NodeJS.Timeout | undefined;
 export const UNTIL_COMMIT = { pauseMs: 20_000, until: awake };
 
 export function soloEnvironment(isSolo: boolean, databaseFolder = ''): NodeJS.ProcessEnv {
-  return isSolo ? { [VARIABLE]: databaseFolder } : {};
+  return { [VARIABLE]: isSolo ? databaseFolder : undefined };
 }
 
 export function isSolo(): boolean {

@@ -270,7 +270,7 @@ export const englishFindingTexts: FindingTranslations = {
     [failure, lastMs === undefined ? undefined : `the last good one is from ${formatUtcMinute(lastMs)}`]
       .filter(Boolean)
       .join('; '),
-    'fix the cause, or change TELLTALE_DEV_BACKUP_DIR; it is tried again within an hour, and logs/backup.log in the data folder has the details',
+    'check the backup folder and its disk, or change TELLTALE_DEV_BACKUP_DIR; Telltale keeps trying by itself',
   ],
   'retention-paused': ({ trustedMs, nowMs }) => [
     'old data is not being deleted until you confirm the date',

@@ -274,7 +274,7 @@ export const spanishFindingTexts: FindingTranslations = {
     [failure, lastMs === undefined ? undefined : `la última correcta es del ${formatUtcMinute(lastMs)}`]
       .filter(Boolean)
       .join('; '),
-    'corrija la causa o cambie TELLTALE_DEV_BACKUP_DIR; se reintenta antes de una hora, y los detalles están en logs/backup.log, en la carpeta de datos',
+    'revise la carpeta de las copias y su disco, o cambie TELLTALE_DEV_BACKUP_DIR; Telltale lo sigue intentando por sí solo',
   ],
   'retention-paused': ({ trustedMs, nowMs }) => [
     'no se borran datos antiguos hasta que confirme la fecha',
