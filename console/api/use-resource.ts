@@ -1,4 +1,4 @@
-import { useEffect, useMemo } from 'preact/hooks';
+import { useEffect, useMemo, useRef } from 'preact/hooks';
 import { signal, type ReadonlySignal } from '@preact/signals';
 import { isAbortError, retryAfterMs } from './api-error.ts';
 
@@ -21,11 +21,12 @@ export interface AsyncResource<T> {
   readonly mutate: (update: (data: T) => T) => void;
 }
 
-/**
- * Polling interval in milliseconds, or a function of the loaded data. The function's identity must be stable across
- * renders.
- */
+/** Polling interval in milliseconds, or a function of the loaded data. */
 export type PollInterval<T> = number | ((data: T | undefined) => number);
+
+function resolveIntervalMs<T>(interval: PollInterval<T> | undefined, data: T | undefined): number {
+  return typeof interval === 'function' ? interval(data) : (interval ?? Infinity);
+}
 
 /**
  * Loads data, reloads it when `key` changes, and polls while the tab is visible.
@@ -39,11 +40,15 @@ export function useResource<T>(
   const loader = useMemo(() => createResourceLoader<T>(), []);
   loader.load = load;
   loader.key = key;
+  const latestInterval = useRef(intervalMs);
+  latestInterval.current = intervalMs;
+  // An inline function is new in each render, and each response renders: restarting for it would load without end.
+  const fixedIntervalMs = typeof intervalMs === 'number' ? intervalMs : undefined;
   useEffect(() => {
     if (key === undefined) return undefined;
-    loader.start(intervalMs);
+    loader.start((data) => resolveIntervalMs(latestInterval.current, data));
     return () => loader.stop();
-  }, [key, intervalMs]);
+  }, [key, fixedIntervalMs]);
   return loader;
 }
 
@@ -92,7 +97,7 @@ export function createResourceLoader<T>(): ResourceLoader<T> {
   const finish = (): void => (isRefreshDue ? void run() : schedulePoll(retryAfterMs(error.peek())));
   const schedulePoll = (latestMs = Infinity): void => {
     clearTimeout(timer);
-    const afterMs = Math.min(latestMs, typeof interval === 'function' ? interval(data.peek()) : (interval ?? Infinity));
+    const afterMs = Math.min(latestMs, resolveIntervalMs(interval, data.peek()));
     if (afterMs !== Infinity) timer = setTimeout(poll, afterMs);
   };
   const poll = (): void => {
