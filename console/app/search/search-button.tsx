@@ -27,13 +27,19 @@ const isShortcut = (event: KeyboardEvent): boolean =>
 
 /** Opens the search for devices, sites and pages. It looks like a field where the header has room for one. */
 export function SearchButton() {
-  const [isOpen, setOpen] = useState(false);
+  // Each opening has its own dialog, because one that has closed reports it a frame later, possibly after the next opening.
+  const [openCount, setOpenCount] = useState(0);
+  const [lastClosed, setLastClosed] = useState(0);
+  const open = (): void => {
+    earlyText.value = '';
+    setOpenCount((count) => count + 1);
+  };
   useEffect(() => {
     const onKeyDown = (event: KeyboardEvent): void => {
       if (!isShortcut(event)) return;
       event.preventDefault();
       // Leaving the page would discard the input of an open dialog.
-      if (document.querySelector('dialog:modal') === null) setOpen(true);
+      if (document.querySelector('dialog:modal') === null) open();
     };
     addEventListener('keydown', onKeyDown);
     return () => removeEventListener('keydown', onKeyDown);
@@ -46,12 +52,12 @@ export function SearchButton() {
         aria-keyshortcuts="Control+K Meta+K"
         data-shortcut={IS_APPLE ? '⌘ K' : 'Ctrl K'}
         onPointerEnter={SearchPanel.preload}
-        onClick={() => setOpen(true)}
+        onClick={open}
       >
         <Icon name="search" />
         <span>{texts.value.frame.search}</span>
       </button>
-      {isOpen && <SearchDialog onClose={() => setOpen(false)} />}
+      {openCount > lastClosed && <SearchDialog key={openCount} onClose={() => setLastClosed(openCount)} />}
     </>
   );
 }
@@ -59,7 +65,6 @@ export function SearchButton() {
 function SearchDialog({ onClose }: { readonly onClose: () => void }) {
   const dialog = useRef<HTMLDialogElement>(null);
   useLayoutEffect(() => dialog.current?.showModal(), []);
-  useEffect(() => () => void (earlyText.value = ''), []);
   const close = (): void => dialog.current?.close();
   // A click on the backdrop has the dialog as its target.
   const closeFromBackdrop = (event: MouseEvent): void => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { generateKeyPairSync } from 'node:crypto';
 import { after, before, test } from 'node:test';
-import type { Page } from 'puppeteer-core';
+import type { HTTPRequest, Page } from 'puppeteer-core';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { addKey } from '../../../control/fleet/credentials/change-keys.ts';
 import { retireDevice } from '../../../control/fleet/devices/change-device.ts';
@@ -95,6 +95,18 @@ test('the list shows the latest value with its sign and age, and the most severe
   assert.equal(await cell('south-1', '.alert-mark'), 'Severe Too warm');
   assert.equal(await cell('north-1', '.alert-mark'), '');
   await assertForEverybody(page);
+});
+
+test('a response does not make the page send the same request again', async () => {
+  const urls: string[] = [];
+  const record = (request: HTTPRequest): void => void urls.push(request.url());
+  page.on('request', record);
+  await browser.load(page, '/devices');
+  for (let frame = 0; frame < 60; frame++) await page.evaluate('new Promise(requestAnimationFrame)');
+  page.off('request', record);
+  const requests = urls.filter((url) => url.endsWith('/v1/rollouts')).length;
+  // A busy API can cause a retry or two.
+  assert.ok(requests >= 1 && requests <= 3, `${requests} requests for the rollouts`);
 });
 
 test('the list filters by firmware, and only a device that has reported shows a status', async () => {
@@ -358,6 +370,15 @@ test('the search finds pages, sites and devices, and opens them by keyboard', as
   await search('temperat', /Temperature Chart of \d devices/);
   await page.keyboard.press('Escape');
   await page.waitForSelector('.search-dialog', { hidden: true });
+  await search('ntfy', /1 result$/);
+  // A dialog reports that it has closed only in the next frame, and the shortcut can come before that.
+  await page.evaluate(`new Promise((resolve) => {
+    const dialog = document.querySelector('.search-dialog');
+    dialog.addEventListener('close', resolve);
+    dialog.close();
+    dispatchEvent(new KeyboardEvent('keydown', { key: 'k', ctrlKey: true }));
+  })`);
+  assert.ok(await page.$('.search-dialog:modal'), 'the search has opened again');
   await search('ALMACEN', /^Almacén Site 1 result$/);
   await opens('/?site=almacen#sensors');
   await search('th-1', /^north-1 Device.* south-1 Device.* 2 results$/);
