@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { setTimeout as delay } from 'node:timers/promises';
 import { DOMParser, type Document } from '@xmldom/xmldom';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { ruleSchema } from '../../../core/detection/rules/rule.ts';
@@ -63,6 +64,8 @@ test('active alerts are in an Atom feed, each with its CAP message, which is the
     const log = new AlertLog(redis);
     const raised = await log.append(transitionRequest('raised', 1, { headline: 'Rengés & "más"' }), FENCE);
     await log.append(transitionRequest('updated', 2, { severity: 'Extreme' }), FENCE);
+    // The feed is ordered by the time of the decision, which counts milliseconds.
+    await delay(2);
     const other = await log.append(transitionRequest('raised', 1, { subject: 'dev-2', position: null }), FENCE);
     await eventually(async () => {
       const feed = parse((await load('/v1/alerts/feed.atom')).text);
