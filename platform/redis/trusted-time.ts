@@ -12,7 +12,7 @@ export async function trustTime(redis: Redis, nowMs: number): Promise<void> {
   await redis.hset(redisKeys.installation, 'trustedMs', nowMs);
 }
 
-/** Returns whether data may be deleted by this time. */
+/** Moves the trusted time forward to `nowMs`, unless the clock has jumped. Returns whether retention may use `nowMs`. */
 export async function advanceTrustedTime(redis: Redis, nowMs: number): Promise<boolean> {
   const trustedMs = await readTrustedTimeMs(redis);
   if (hasClockJumped(trustedMs, nowMs)) return false;

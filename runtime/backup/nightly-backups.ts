@@ -13,7 +13,7 @@ import type { StackConnections } from '../settings/environment.ts';
 import type { StackSettings } from '../settings/settings.ts';
 import type { LocalStack } from '../stack.ts';
 
-/** By this machine's clock and time zone. */
+/** The hour at which the nightly backup is due, in this machine's time zone. */
 const NIGHT_HOUR = 3;
 const RETRY_AFTER_FAILURE_MS = HOUR_MS;
 const RETRY_AFTER_ALERT_MS = 15 * MINUTE_MS;

@@ -13,7 +13,8 @@ const KEEP = 3;
 const MIN_FREE_BYTES = 300_000_000;
 
 async function requireRoom(folder: string, bytesToWrite = 0): Promise<void> {
-  const [freeBytes, needed] = [await readFreeBytes(folder), MIN_FREE_BYTES + bytesToWrite];
+  const freeBytes = await readFreeBytes(folder);
+  const needed = MIN_FREE_BYTES + bytesToWrite;
   if (freeBytes === undefined || freeBytes >= needed) return;
   throw new CommandFailure(`${folder} has ${formatBytes(freeBytes)} free, and a backup needs ${formatBytes(needed)}`);
 }

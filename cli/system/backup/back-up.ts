@@ -86,7 +86,7 @@ interface BackupPlan {
   readonly folder: string;
   readonly kind: ArchiveKind;
   readonly keep: number;
-  /** Throws to abandon the backup. */
+  /** Called before each record of the stores is written. If it throws, the backup is abandoned. */
   readonly beforeRecord?: () => Promise<void>;
 }
 

@@ -136,7 +136,8 @@ export class AdminHealthNotifier {
 
   async #save(state: HealthNoticeState, isTransient = false): Promise<void> {
     const { redis } = this.#context;
-    const [key, json] = [redisKeys.healthNotices, JSON.stringify(state)];
+    const key = redisKeys.healthNotices;
+    const json = JSON.stringify(state);
     // Ignore write errors: a full Redis must not block the notices about it.
     await (isTransient ? writeTransient(redis, 'set', key, json) : redis.set(key, json)).catch(() => undefined);
   }
