@@ -8,15 +8,14 @@ import { explainTimeout } from '../platform/lifecycle/explain-timeout.ts';
 import { signalBrokerReload } from '../services/broker-logins/signal-broker.ts';
 import type { CommandFailure } from './process/failure.ts';
 import { loadOrCreateSigningKeys } from '../platform/crypto/signing-keys.ts';
-import { WAITING_NOTICE } from '../platform/postgres/migration-retry.ts';
 import { describeExit } from './process/exit-status.ts';
 import { startOrphanProcessGuard, type OrphanProcessGuard } from './process/guard.ts';
 import { runProcess, startProcess, type ProcessSpec, type RunningProcess } from './process/running-process.ts';
 import { lowerPriority } from './process/lower-priority.ts';
-import { hasBrokerLoginFiles, startBroker } from './servers/broker.ts';
+import { startBroker } from './servers/broker.ts';
 import { requireFreePorts } from './servers/check-ports.ts';
 import { compiledProgramPath } from './settings/compiled.ts';
-import { findDatabaseUnreachableReason } from './database/database-outage.ts';
+import { StartMigration } from './database/start-migration.ts';
 import { withoutTelltaleSettings, type IngestBrokerConfig, type StackConnections } from './settings/environment.ts';
 import { ALL_INTERFACES } from './settings/lan-access.ts';
 import { lockFolder } from './settings/lock-folder.ts';
@@ -32,13 +31,12 @@ import { shouldStartBroker } from './servers/starts-broker.ts';
 import { waitForService } from './services/wait-for-service.ts';
 import { planSeparateProcesses, planSharedProcess, type ServiceProcessPlan } from './services/plan-processes.ts';
 import { sayWhileWaiting } from './process/while-waiting.ts';
-import { toConnectableUrl, withoutCredentials } from './settings/urls.ts';
+import { withoutCredentials } from './settings/urls.ts';
 import { stretchable } from '../platform/lifecycle/deadlines.ts';
 import { dozeBetweenCommits } from '../platform/lifecycle/solo.ts';
 
 const STOP_DEADLINE_MS = 10_000;
-const DATABASE_RETRY_MS = 1000;
-const DATABASE_ADVICE = 'Check the host and the port in DATABASE_URL, and that the server runs.';
+const STEP_RETRY_MS = 1000;
 
 export class LocalStack {
   readonly settings: StackSettings;
@@ -48,8 +46,7 @@ export class LocalStack {
   readonly #uncleanStops: string[] = [];
   #guard: OrphanProcessGuard | undefined;
   #mqttUrl: string | undefined;
-  /** Why the database is unreachable, while the services run without it. */
-  #databaseOutage: string | undefined;
+  #migration: StartMigration | undefined;
   #closing = false;
   #isKilling = false;
   #hasFailed = false;
@@ -86,7 +83,14 @@ export class LocalStack {
     await requireFreePorts(this.settings);
     const { redisUrl, databaseUrl } = await this.startStores();
     if (this.settings.REDIS_URL !== undefined) await requireRedis(redisUrl, this.#print);
-    const isMigrationDeferred = await this.#migrateOrDefer({ redisUrl, databaseUrl });
+    this.#migration = new StartMigration({
+      settings: this.settings,
+      databaseUrl,
+      migrate: (onLine) => this.run('migrate', ['scripts/migrate.js'], { redisUrl, databaseUrl }, onLine),
+      print: this.#print,
+      isClosing: () => this.#closing,
+    });
+    const isMigrationDeferred = await this.#migration.runOrDefer();
     const tokensFolder = join(folder, 'tokens');
     // Without the database, the signing keys tell: a first start creates them after the key ring.
     const isRingNeeded = async (): Promise<boolean> =>
@@ -153,7 +157,7 @@ export class LocalStack {
         const isSlow = error instanceof ProjectionFailure || explainTimeout(error) !== undefined;
         if (this.#closing || !isSlow) throw error;
         this.#print(`Still waiting for ${what}.`);
-        await delay(DATABASE_RETRY_MS);
+        await delay(STEP_RETRY_MS);
       }
     }
   }
@@ -175,64 +179,10 @@ export class LocalStack {
     await this.close();
   }
 
-  /** Returns true if the database is down or locked and the services start first: alerts and notifications do not need it. */
-  async #migrateOrDefer(stores: StackConnections): Promise<boolean> {
-    const { DATABASE_URL: url, TELLTALE_DEV_DIR: folder } = this.settings;
-    const outage = url === undefined ? undefined : await findDatabaseUnreachableReason(url);
-    // On a first start, the broker has no login files to fall back on.
-    const canDefer = !shouldStartBroker(this.settings) || hasBrokerLoginFiles(folder);
-    if (outage === undefined) return await this.#migrateUnlessLocked(stores, canDefer);
-    const warning = `The database at DATABASE_URL is unreachable (${outage}).`;
-    if (!canDefer) {
-      this.#print(`${warning} Waiting for it, because the first start needs it. ${DATABASE_ADVICE}`);
-      await this.#migrateWhenReachable(stores);
-      return false;
-    }
-    this.#databaseOutage = outage;
-    const { ingest, broadcaster } = this.settings.services;
-    this.#print(
-      [
-        `${warning} Starting without it: alerts and notifications run, the console waits for the database.`,
-        `${DATABASE_ADVICE} The console's address follows once it answers.`,
-        `  telemetry  POST ${toConnectableUrl('http', ingest)}/v1/telemetry`,
-        `  alerts     ${toConnectableUrl('ws', broadcaster)}/ws/alerts`,
-      ].join('\n'),
-    );
-    return true;
-  }
-
-  /** Returns true once the migration has to wait. It keeps running, and the deferred one queues behind it. */
-  #migrateUnlessLocked(stores: StackConnections, canDefer: boolean): Promise<boolean> {
-    return new Promise((resolve, reject) => {
-      this.run('migrate', ['scripts/migrate.js'], stores, (line) => {
-        if (!line.startsWith(WAITING_NOTICE)) return;
-        this.#print(canDefer ? `${line} Alerts and notifications do not wait for it.` : line);
-        if (canDefer) resolve(true);
-      }).then(() => resolve(false), reject);
-    });
-  }
-
-  async #migrateWhenReachable(stores: StackConnections): Promise<void> {
-    const isDown = async (): Promise<boolean> =>
-      (await findDatabaseUnreachableReason(stores.databaseUrl)) !== undefined;
-    for (;;) {
-      while (!this.#closing && (await isDown())) await delay(DATABASE_RETRY_MS);
-      try {
-        await this.run('migrate', ['scripts/migrate.js'], stores);
-        this.#databaseOutage = undefined;
-        this.#print('The database is available and migrated.');
-        return;
-      } catch (error) {
-        // A second outage during the migration must not stop the running services.
-        if (this.#closing || !(await isDown())) throw error;
-      }
-    }
-  }
-
   /** Every loop of every service fails without a store, which would bury the one message that explains it. */
   #repeatsOutage(warning: string): boolean {
     if (this.#hasFailed) return true;
-    const outage = this.#databaseOutage;
+    const outage = this.#migration?.outage;
     return outage !== undefined && (warning.includes(outage) || warning.startsWith('failed, trying again'));
   }
 
@@ -302,7 +252,7 @@ export class LocalStack {
     const plans = this.#isSmall ? [planSharedProcess(process.env, stores)] : planSeparateProcesses(process.env, stores);
     const started = [];
     for (const plan of plans) started.push({ ...plan, running: await this.#startServiceProcess(plan) });
-    if (isMigrationDeferred) await this.#migrateWhenReachable(stores);
+    if (isMigrationDeferred) await this.#migration?.runWhenReachable();
     for (const { name, services, running } of started) {
       for (const service of services) {
         const { adminPort } = this.settings.services[service];
