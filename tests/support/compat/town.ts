@@ -196,15 +196,23 @@ export class Town implements AsyncDisposable {
 
   async #assertEachArrivedOnce(planned: readonly Delivery[]): Promise<void> {
     const webhook = new Webhook(this.#webhookSecret);
-    const bodies = this.#receiver.posts.map((post) => webhook.verify(post.body, headersOf(post)) as Body);
-    const types = bodies.map(({ type }) => type);
-    assert.deepEqual(types.filter((type) => type !== 'alert.updated').sort(), ['alert.escalation', 'alert.raised']);
-    await eventually(async () =>
-      assert.equal(bodies.at(-1)?.data.alert.version, (await this.findEarthquake()).version),
-    );
-    const ids = this.#receiver.posts.map(({ headers }) => String(headers['webhook-id']));
+    // A restarted worker can still refine the earthquake, which arrives as an update a few seconds later.
+    const received = await eventually(async () => {
+      const { version } = await this.findEarthquake();
+      const posts = this.#receiver.posts.map((post) => ({
+        id: String(post.headers['webhook-id']),
+        ...(webhook.verify(post.body, headersOf(post)) as Body),
+      }));
+      assert.equal(posts.at(-1)?.data.alert.version, version);
+      return posts;
+    });
+    const pending = received.filter(({ type }) => type !== 'alert.updated');
+    assert.deepEqual(pending.map(({ type }) => type).sort(), ['alert.escalation', 'alert.raised']);
+    assert.ok(pending.every(({ id }) => planned.some((delivery) => delivery.id === id)));
+    const versions = received.filter(({ type }) => type !== 'alert.escalation').map(({ data }) => data.alert.version);
+    assert.equal(new Set(versions).size, versions.length, `a version arrived twice: ${versions.join()}`);
+    const ids = received.map(({ id }) => id);
     assert.equal(new Set(ids).size, ids.length);
-    assert.ok(ids.every((id) => planned.some((delivery) => delivery.id === id)));
     assert.ok(ids.includes(this.#pending.find(({ purpose }) => purpose === 'escalation')?.id ?? ''));
   }
 
