@@ -191,6 +191,8 @@ async function trustStations(page: Page): Promise<void> {
   await click(page, `Trust ${STATIONS} stations and switch detection on`);
   await shows(page, `${STATIONS} stations are adopted and trusted. Detection is on.`);
   await click(page, 'Continue on the overview');
+  // Home has the same checklist, and is shown until the console has loaded the new fleet.
+  await page.waitForSelector('main.now');
 }
 
 async function followChecklist(page: Page, relayUrl: string): Promise<void> {
