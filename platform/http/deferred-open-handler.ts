@@ -4,6 +4,8 @@ import type { HttpResponse, WebSocket } from './server-types.ts';
  * Runs a WebSocket's open handler after `cork` has returned. After an asynchronous upgrade, uWebSockets' `cork` reads the
  * freed HTTP state, and may close the new socket if the open handler has reused that memory:
  * https://github.com/uNetworking/uWebSockets/pull/1929
+ *
+ * Another thread can still reuse that memory. The socket then closes before its first message, and the client must reconnect.
  */
 export class DeferredOpenHandler<Data> {
   readonly #pending = new Set<WebSocket<Data>>();

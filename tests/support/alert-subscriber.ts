@@ -12,6 +12,7 @@ import { capStatusSchema } from '../../core/alerts/alert.ts';
 import { eventually } from './eventually.ts';
 
 const CONNECT_DEADLINE_MS = 20_000;
+const CONNECT_ATTEMPTS = 2;
 
 /** Alerts of every status. */
 export const ALL = [{ status: [...capStatusSchema.options] }];
@@ -25,6 +26,8 @@ export class AlertSubscriber {
   readonly others: StreamServerMessage[] = [];
   /** Resolves with the close code, 1006 for a connection that broke. */
   readonly closed: Promise<number>;
+  /** Resolves with false if the connection ends before its first message. */
+  readonly greeted: Promise<boolean>;
 
   constructor(socket: WebSocket) {
     this.socket = socket;
@@ -35,6 +38,10 @@ export class AlertSubscriber {
     });
     socket.on('error', () => undefined);
     this.closed = new Promise((resolve) => socket.once('close', resolve));
+    this.greeted = new Promise((resolve) => {
+      socket.once('message', () => resolve(true));
+      socket.once('close', () => resolve(false));
+    });
   }
 
   get alerts(): readonly AlertMessage[] {
@@ -65,15 +72,21 @@ export class AlertSubscriber {
   }
 }
 
-/** Connected, and nothing more. */
+/**
+ * Connected and greeted, but not subscribed. Connects a second time if uWebSockets drops the socket during its upgrade
+ * (see `DeferredOpenHandler`), as a real client would.
+ */
 export async function openSubscriber(
   url: string,
   protocols: readonly string[] = [ALERT_STREAM_SUBPROTOCOL],
   headers: Readonly<Record<string, string>> = {},
 ): Promise<AlertSubscriber> {
-  const subscriber = new AlertSubscriber(new WebSocket(url, [...protocols], { headers }));
-  await once(subscriber.socket, 'open', { signal: AbortSignal.timeout(CONNECT_DEADLINE_MS) });
-  return subscriber;
+  for (let attempt = 0; attempt < CONNECT_ATTEMPTS; attempt++) {
+    const subscriber = new AlertSubscriber(new WebSocket(url, [...protocols], { headers }));
+    await once(subscriber.socket, 'open', { signal: AbortSignal.timeout(CONNECT_DEADLINE_MS) });
+    if (await subscriber.greeted) return subscriber;
+  }
+  throw new Error(`${url} closed ${CONNECT_ATTEMPTS} connections before their first message`);
 }
 
 /** Live, with alerts of every status. */

@@ -40,7 +40,7 @@ export class RunningBroadcaster<Running extends Service = Service> {
     return this.#keep(await connectSubscriber(this.url));
   }
 
-  /** Connected, and nothing more. */
+  /** Connected and greeted, but not subscribed. */
   async open(protocols?: readonly string[], headers?: Readonly<Record<string, string>>): Promise<AlertSubscriber> {
     return this.#keep(await openSubscriber(this.url, protocols, headers));
   }
