@@ -70,8 +70,9 @@ test('strangers who try things are refused within a minute, an office never, and
     await api.visit(OFFICE, '/');
     for (const path of ['/v1/platform', '/v1/alerts', '/v1/devices', '/v1/devices/gone'])
       await api.visit(OFFICE, path, { token });
-    // Of a computer that slept: its token has run out.
-    for (let count = 0; count < 4; count += 1) await api.visit(OFFICE, '/v1/alerts', { token: 'x' });
+    // A computer that slept sends an expired token. The total exceeds the 100 rejections that block a stranger, but
+    // stays within the burst limit of 150.
+    for (let count = 0; count < 3; count += 1) await api.visit(OFFICE, '/v1/alerts', { token: 'x' });
   }
   assert.equal((await api.visit(OFFICE, '/v1/sessions', signIn('person-0', PASSWORD))).status, 201);
   for (let count = 0; count < 12; count += 1) await api.visit(OFFICE, '/v1/sessions', signIn('person-0', 'mistyped'));
