@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { setTimeout as delay } from 'node:timers/promises';
 import { newEmailSubscriptionSchema } from '../../../contracts/operations/subscriptions.ts';
 import {
   confirmSubscription,
@@ -77,6 +78,8 @@ test('a stranger confirms, hears of earthquakes there and of none elsewhere, and
   assert.match(partOf(first, 'text/plain'), /Earthquakes near Acapulco de Juárez/);
   for (const type of ['text/plain', 'text/html'] as const) assert.match(partOf(first, type), /GeoNames.*CC BY 4\.0/s);
   await shake('coast', OMETEPEC, 'before');
+  // A subscriber who confirms in the same millisecond as the alert is warned.
+  await delay(2);
   const [, token = ''] = /#confirm=(\S+)/.exec(partOf(first, 'text/plain')) ?? [];
   assert.deepEqual(valueOf(await confirmSubscription(platform.accounts, token, null)), {
     place: 'Acapulco de Juárez',
