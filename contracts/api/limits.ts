@@ -97,6 +97,10 @@ export const limitSchema = z.object({
   severity: severitySchema,
   headline: z.string(),
   enabled: z.boolean(),
+  muted_until: z.iso
+    .datetime()
+    .optional()
+    .describe('Present while it is muted for all of its devices, or for the one asked about.'),
   shared: z
     .boolean()
     .describe('It is an ordinary range rule with a list of devices, which counts as the limit of each.'),

@@ -7,6 +7,7 @@ import { parseInput } from '../../../control/outcome.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
 import { levelOf } from '../../../core/detection/rules/plan-limits.ts';
 import { ANY_METRIC } from '../../../core/detection/rules/rule-parts.ts';
+import { formatUtcMinute } from '../../../core/health/texts/catalogue.ts';
 import { CommandFailure, UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
 import { parseDurationMs } from '../../options/duration.ts';
@@ -114,7 +115,7 @@ export async function listLimits(options: TargetOptions): Promise<void> {
   const rows = limits.map((limit) => [
     limit.metric ?? OFFLINE_SWITCH,
     describeTarget(limit),
-    limit.enabled ? describeCondition(limit) : 'never (disabled)',
+    limit.enabled ? `${describeCondition(limit)}${describeMute(limit)}` : 'never (disabled)',
     limit.exempt ? '' : limit.severity,
     limit.headline,
     limit.rule,
@@ -122,6 +123,9 @@ export async function listLimits(options: TargetOptions): Promise<void> {
   const headers = ['value', 'set for', 'alerts when', 'severity', 'headline', 'rule'];
   printResult(options, { limits }, limits.length === 0 ? ['no limits'] : formatTable(headers, rows));
 }
+
+const describeMute = ({ muted_until: until }: Limit): string =>
+  until === undefined ? '' : ` (muted until ${formatUtcMinute(until)})`;
 
 function requireOneTarget({ site, device }: LimitTarget): void {
   if (site !== undefined && device !== undefined) throw new UsageFailure('use --site or --device, but not both');

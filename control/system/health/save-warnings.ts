@@ -12,6 +12,7 @@ import {
 import type { Finding, FindingCode, FleetDevice } from '../../../core/health/finding.ts';
 import { checkStationAvailability } from '../../../core/health/quorum-rule.ts';
 import { RuleCoverageAnalyser } from '../../../core/health/rule-coverage-analyser.ts';
+import { checkRuleActive } from '../../../core/health/rule-input.ts';
 import type { RouteEntry } from '../../../core/notifications/routing.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { Actor } from '../../actor.ts';
@@ -45,6 +46,13 @@ function toWarning(finding: Finding, ruleNames: RuleNames, language?: HealthLang
   return `${title}: ${cause}. ${fixLabel(language)}: ${fix}`;
 }
 
+/** A mute is part of the rule, so its warning needs neither Redis nor a running worker. */
+function warnOfMute(rule: Rule, language?: HealthLanguage): readonly string[] {
+  const finding = checkRuleActive(rule, Date.now());
+  if (finding?.code !== 'rule-muted') return [];
+  return [toWarning({ ...finding, subject: { type: 'rule', id: rule.id } }, ruleNamesOf([rule]), language)];
+}
+
 /** Returns the warnings of each rule, by id, as if it were saved. A trigger rule gets the warnings of its quorums. */
 export async function findRuleWarnings(
   { database, redis }: WarningStores,
@@ -53,16 +61,16 @@ export async function findRuleWarnings(
   language?: HealthLanguage,
   omitted?: FindingCode,
 ): Promise<ReadonlyMap<string, readonly string[]>> {
-  if (redis === undefined) return new Map();
+  const warnings = new Map(saved.map((rule) => [rule.id, warnOfMute(rule, language)]));
+  if (redis === undefined) return warnings;
   const snapshot = await getHealthMonitor({ database, redis }).snapshot();
-  if (snapshot.pipeline === undefined) return new Map();
+  if (snapshot.pipeline === undefined) return warnings;
   const ids = new Set(saved.map(({ id }) => id));
   const model = await analyseAsIfSaved({ database }, snapshot.model, saved);
   const switches = await readBooleanMetricNames(redis, model.possibleSwitches).catch(() => new Map<string, string[]>());
   const formulaFaults = await new FormulaFaultReader(redis).read(model, ids).catch(() => undefined);
   const states = snapshot.states && { ...snapshot.states, switches, formulaFaults };
   const ruleNames = ruleNamesOf(coverageAnalyserForZones(model, zones).registry.rules);
-  const warnings = new Map<string, readonly string[]>();
   for (const { rule, findings } of assessRuleHealthInZones({ ...snapshot, model, states }, zones)) {
     const triggers = rule.kind === 'quorum' ? rule.triggers : [];
     const cause = [rule.id, ...triggers].find((id) => ids.has(id));

@@ -208,6 +208,9 @@ test('the commands set, list and remove limits, warn of a route that misses one,
   assert.match(await telltale('limits set humidity --above 70%'), /--above must be a number/);
   assert.match(await telltale('migrate --to 0.6.0 --dry-run'), /limit limit-humidity-barn/);
   assert.match(await telltale('limits unset humidity --site barn'), /that of all devices applies again: above 70 %RH/);
+  resultOf(await muteRule(stores, ADMIN, 'limit-humidity', { for_s: 86_400 }));
+  assert.match(await telltale('limits set humidity --above 75'), /warning: .* is muted: it raises no alert until 20/);
+  assert.match(await telltale('limits list'), /above 75 %RH for 20s \(muted until 20/);
 });
 
 test('a rollback names the active alerts of a limit, and its remedy keeps them', async () => {
