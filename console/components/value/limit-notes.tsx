@@ -1,6 +1,6 @@
 import { useEffect, useRef } from 'preact/hooks';
 import type { CheckedLimit, MetricAlerting } from '../../../contracts/api/metric-alerting.ts';
-import type { LimitLevel } from '../../../core/detection/rules/exceptions.ts';
+import { isNearer, type LimitLevel } from '../../../core/detection/rules/exceptions.ts';
 import { ApiError } from '../../api/api-error.ts';
 import { describeError } from '../../app/toast.tsx';
 import { limitTexts } from '../../i18n/limits.ts';
@@ -10,7 +10,6 @@ import { isBeyondDraft, type LimitDraft } from './limit-draft.ts';
 import { describeLimit } from './limit-text.ts';
 import type { Probe } from './probe.ts';
 
-const NEAREST_FIRST: readonly LimitLevel[] = ['device', 'site', 'all'];
 const SENTENCE_END = /[.?!]$/;
 
 export const describeFailure = (error: unknown): string =>
@@ -29,7 +28,7 @@ export function describeEffect(
 ): string {
   const t = valueTexts.value;
   const inForce = alerting.limit;
-  const keepsNearer = NEAREST_FIRST.indexOf(limit.limit_for) > NEAREST_FIRST.indexOf(inForce?.limit_for ?? 'all');
+  const keepsNearer = isNearer(inForce?.limit_for ?? 'all', limit.limit_for);
   const watched = preview?.watched;
   if (watched !== undefined) {
     const { outside, total, outside_names: names } = watched;

@@ -1,8 +1,7 @@
 import type { Pool } from 'pg';
 import type { MetricAlerting } from '../../../contracts/api/metric-alerting.ts';
 import { allowedBand } from '../../../core/detection/rules/allowed-band.ts';
-import { isExemption, type LimitLevel } from '../../../core/detection/rules/exceptions.ts';
-import { nearestFirst } from '../../../core/detection/rules/plan-limits.ts';
+import { isExemption, nearestFirst, type LimitLevel } from '../../../core/detection/rules/exceptions.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { successResult } from '../../../core/result.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
@@ -12,7 +11,7 @@ import type { DatabaseStore } from '../../stores.ts';
 import { ruleVisibleSql } from '../rules/stored-rule.ts';
 import { loadTargetsWithSeries, type TargetWithSeries } from '../rules/watched-devices.ts';
 import { findNotified } from './find-notified.ts';
-import { isLimitLike, loadRulesSelecting, parseRuleRows, SELECT_RULES_SQL, toLimit } from './load-limits.ts';
+import { loadRulesSelecting, parseRuleRows, SELECT_RULES_SQL, toLimit } from './load-limits.ts';
 import { rulesReading, rulesWatching } from './watching-rules.ts';
 
 /** The limits that bear on one metric of a device, the other rules that watch it, and who is notified. */
@@ -24,7 +23,7 @@ export async function describeAlerting(
   const [target] = await loadTargetsWithSeries(database, actor.zones, id);
   if (target === undefined) return deviceNotFound(id);
   const selecting = await loadRulesSelecting(database, target);
-  const rules = nearestFirst(selecting.filter(isLimitLike).filter(({ scope }) => scope.metrics.includes(metric)));
+  const rules = nearestFirst(selecting, metric);
   const limits = rules.map((rule) => toLimit(rule, { metric, device: id }));
   const [nearest] = rules;
   const counts = await countDevices(database, actor, target, metric);

@@ -1,6 +1,6 @@
 import type { PageOf } from '../../../contracts/api/common.ts';
 import type { Limit, LimitsQuery } from '../../../contracts/api/limits.ts';
-import { nearestFirst } from '../../../core/detection/rules/plan-limits.ts';
+import { nearestFirst } from '../../../core/detection/rules/exceptions.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
@@ -29,8 +29,8 @@ export async function listLimits(
   if (site !== undefined || device !== undefined) {
     const scope = await findScopeOf(database, actor, { site, device });
     if (!scope.ok) return scope;
-    const limits = effectiveLimitsOf(await loadRulesSelecting(database, scope.value, metric), scope.value.device);
-    const rest = [...limits].filter(([name]) => name > last);
+    const limits = effectiveLimitsOf(await loadRulesSelecting(database, scope.value), scope.value.device);
+    const rest = [...limits].filter(([name]) => name > last && name === (metric ?? name));
     return successResult(pageOfRows(rest, limit, { map: ([, each]) => each, sortKey: ([name]) => [name] }));
   }
   const { rows } = await database.query<{ definition: unknown }>(
@@ -45,10 +45,10 @@ export async function listLimits(
 /** The nearest limit of each metric, in the order of their names. @param rules those that select the target */
 export function effectiveLimitsOf(rules: readonly Rule[], device: string): ReadonlyMap<string, Limit> {
   const limits = new Map<string, Limit>();
-  for (const rule of nearestFirst(rules.filter(isLimitLike))) {
-    for (const metric of rule.scope.metrics) {
-      if (!limits.has(metric)) limits.set(metric, toLimit(rule, { metric, device }));
-    }
+  const metrics = new Set(rules.filter(isLimitLike).flatMap(({ scope }) => scope.metrics));
+  for (const metric of [...metrics].sort()) {
+    const [nearest] = nearestFirst(rules, metric);
+    if (nearest !== undefined) limits.set(metric, toLimit(nearest, { metric, device }));
   }
-  return new Map([...limits].sort(([a], [b]) => (a < b ? -1 : 1)));
+  return limits;
 }

@@ -2,8 +2,8 @@
 import type { PoolClient } from 'pg';
 import type { Limit } from '../../../contracts/api/limits.ts';
 import { mutesAt } from '../../../core/detection/rules/active-hours.ts';
-import { isExemption, type ScopedDevice } from '../../../core/detection/rules/exceptions.ts';
-import { stateOf, type LimitLike } from '../../../core/detection/rules/plan-limits.ts';
+import { isExemption, type LimitLike, type ScopedDevice } from '../../../core/detection/rules/exceptions.ts';
+import { stateOf } from '../../../core/detection/rules/plan-limits.ts';
 import { ruleLimits } from '../../../core/detection/rules/rule-limits.ts';
 import { ANY_METRIC } from '../../../core/detection/rules/rule-parts.ts';
 import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
@@ -54,14 +54,13 @@ export async function findScopeOf(
 export async function loadRulesSelecting(
   database: Queryable,
   { device, zones, tags }: ScopedDevice,
-  metric?: string,
 ): Promise<readonly Rule[]> {
   const selects = (list: string, names: string): string =>
     `coalesce(r.stored_definition->'scope'->'${list}' ?| ${names}::text[], true)`;
   const { rows } = await database.query<{ definition: unknown }>(
     `${SELECT_RULES_SQL} WHERE r.kind <> 'quorum' AND ${selects('devices', '$1')} AND ${selects('zones', '$2')} AND ${selects('tags', '$3')}
-       AND ($4::text IS NULL OR r.stored_definition->'scope'->'metrics' ? $4) ORDER BY r.id`,
-    [[device], zones, tags, metric ?? null],
+     ORDER BY r.id`,
+    [[device], zones, tags],
   );
   return parseRuleRows(rows);
 }

@@ -1,15 +1,19 @@
 /** Works out what setting a limit would save, from the rules and devices as they are now. */
 import { isDeepStrictEqual } from 'node:util';
 import type { LimitInput } from '../../../contracts/api/limits.ts';
-import { isLimit, isRangeOfDevices, type LimitRule } from '../../../core/detection/rules/exceptions.ts';
+import {
+  isLimit,
+  isRangeOfDevices,
+  nearestFirst,
+  type LimitLike,
+  type LimitRule,
+} from '../../../core/detection/rules/exceptions.ts';
 import type { HeadlineLanguage } from '../../../core/detection/rules/limit-headline.ts';
 import {
   firstWatching,
   isReplacedBy,
   levelOf,
-  nearestFirst,
   planLimit,
-  type LimitLike,
   type LimitRequest,
 } from '../../../core/detection/rules/plan-limits.ts';
 import { ANY_METRIC } from '../../../core/detection/rules/rule-parts.ts';
@@ -72,11 +76,11 @@ export async function loadLimitPlan(
   const all = await loadRulesSelecting(database, scope.value);
   const selecting = all.filter(isLimitLike).filter((rule) => rule.scope.metrics.includes(asked.metric));
   const own = selecting.filter((rule) => isLimit(rule)).find((rule) => rule.limit_for === levelOf(asked));
-  const others = selecting.filter((rule) => rule.enabled && rule !== own);
-  const ordinary = others
+  const ordinary = selecting
     .filter((rule) => rule.kind === 'threshold')
-    .filter(({ limit_for: level, emits, status }) => level === undefined && emits === 'alert' && status === 'Actual');
-  const inherited = firstWatching([...(own ? [own] : []), ...nearestFirst(others)]);
+    .filter((rule) => rule.enabled && !isLimit(rule) && rule.emits === 'alert' && rule.status === 'Actual');
+  const chain = nearestFirst(all, asked.metric).filter((rule) => rule !== own);
+  const inherited = firstWatching([...(own ? [own] : []), ...chain]);
 
   const isCompared = asked.metric !== ANY_METRIC && asked.exempt !== true;
   const hints = { inherited: unitOf(inherited), sent: sentUnits.get(asked.metric) ?? [] };
@@ -109,7 +113,7 @@ export async function loadLimitPlan(
   if (!isLimit(rule)) throw new Error(`the planned rule ${rule.id} is not a limit`);
   const error = await checkOverrides(database, actor, rule, own);
   if (error !== undefined) return { ok: false, error };
-  const above = nearestFirst(others.filter((each) => isLimit(each))).slice(0, 1);
+  const above = chain.filter((each) => isLimit(each)).slice(0, 1);
   return successResult({
     rule,
     change: changeOf(own, rule),

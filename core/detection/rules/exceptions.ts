@@ -1,4 +1,7 @@
-/** Decides which devices a rule watches: those in its scope, except where a nearer limit has replaced it. */
+/**
+ * The precedence of limits: a rule watches the devices in its scope, except where a nearer limit has replaced it.
+ * `withExceptions` decides that for all devices at once, and `nearestFirst` for one. A property test compares them.
+ */
 import type { AbsenceRule, DeviceRule, Rule, ThresholdRule } from './rule.ts';
 
 /** The devices and sites in a rule's scope that another rule watches instead. Rules may share these sets. */
@@ -13,7 +16,8 @@ declare const RESOLVED: unique symbol;
 export type Resolved<R extends Rule = Rule> = R & { readonly [RESOLVED]: true; readonly exceptions?: Exceptions };
 
 export type LimitLevel = NonNullable<ThresholdRule['limit_for']>;
-export type LimitRule = (ThresholdRule | AbsenceRule) & { readonly limit_for: LimitLevel };
+export type LimitLike = ThresholdRule | AbsenceRule;
+export type LimitRule = LimitLike & { readonly limit_for: LimitLevel };
 
 export interface ScopedDevice {
   readonly device: string;
@@ -23,6 +27,9 @@ export interface ScopedDevice {
 }
 
 const NONE: ReadonlySet<string> = new Set();
+const DISTANCE = { device: 0, rangeOfDevices: 1, site: 2, all: 3 };
+
+export const isNearer = (level: LimitLevel, than: LimitLevel): boolean => DISTANCE[level] < DISTANCE[than];
 
 export const isLimit = <R extends Rule>(rule: R): rule is R & LimitRule =>
   'limit_for' in rule && rule.limit_for !== undefined;
@@ -38,26 +45,39 @@ export function isRangeOfDevices<R extends Rule>(rule: R): rule is R & Threshold
   return isRange && isAlwaysAlerting && devices !== undefined && zones === undefined && tags === undefined;
 }
 
+/** A disabled limit replaces nothing. */
+const countsAsLimit = (rule: Rule): rule is LimitLike => rule.enabled && (isLimit(rule) || isRangeOfDevices(rule));
+
+/** The limits of a metric, starting with the one that applies. @param rules all that select one target */
+export function nearestFirst(rules: readonly Rule[], metric: string): readonly LimitLike[] {
+  const limits = rules.filter(countsAsLimit);
+  const overridden = new Set(limits.flatMap(({ overrides = [] }) => overrides));
+  const distanceOf = (rule: LimitLike): number => DISTANCE[rule.limit_for ?? 'rangeOfDevices'];
+  return limits
+    .filter((rule) => rule.scope.metrics.includes(metric) && (isLimit(rule) || !overridden.has(rule.id)))
+    .sort((a, b) => distanceOf(a) - distanceOf(b));
+}
+
 /**
- * Attaches its exceptions to each rule that has any, and returns the others unchanged. A disabled limit replaces nothing.
+ * Attaches its exceptions to each rule that has any, and returns the others unchanged.
  * The result may be filtered and passed in again: attached exceptions stay.
  */
 export function withExceptions<R extends Rule>(rules: readonly R[]): readonly Resolved<R>[] {
   const devicesByMetric = new Map<string, Set<string>>();
   const sitesByMetric = new Map<string, Set<string>>();
   const devicesByOverridden = new Map<string, Set<string>>();
-  for (const rule of rules) {
-    if (!rule.enabled || !(isLimit(rule) || isRangeOfDevices(rule))) continue;
-    const { metrics, devices, zones } = rule.scope;
-    addAll(devicesByMetric, metrics, devices);
-    addAll(sitesByMetric, metrics, zones);
-    addAll(devicesByOverridden, rule.overrides ?? [], devices);
+  const limits = rules.flatMap((rule: Rule) => (countsAsLimit(rule) ? rule : []));
+  for (const { overrides = [], scope } of limits) addAll(devicesByOverridden, overrides, scope.devices);
+  for (const { id, limit_for: level, scope } of limits) {
+    const devices = scope.devices?.filter((device) => level !== undefined || !devicesByOverridden.get(id)?.has(device));
+    addAll(devicesByMetric, scope.metrics, devices);
+    addAll(sitesByMetric, scope.metrics, scope.zones);
   }
   const exceptionsOf = (rule: Rule): Exceptions => {
     if (!isLimit(rule)) return { devices: devicesByOverridden.get(rule.id) ?? NONE, sites: NONE };
     const [metric = ''] = rule.scope.metrics;
-    const devices = rule.limit_for === 'device' ? undefined : devicesByMetric.get(metric);
-    const sites = rule.limit_for === 'all' ? sitesByMetric.get(metric) : undefined;
+    const devices = isNearer('device', rule.limit_for) ? devicesByMetric.get(metric) : undefined;
+    const sites = isNearer('site', rule.limit_for) ? sitesByMetric.get(metric) : undefined;
     return { devices: devices ?? NONE, sites: sites ?? NONE };
   };
   const resolved = rules.map((rule) => {

@@ -2,12 +2,10 @@
 import type { Severity } from '../../alerts/alert.ts';
 import { converterBetween } from '../../telemetry/unit-conversion.ts';
 import { allowedBand } from './allowed-band.ts';
-import { isExemption, isLimit, isRangeOfDevices, type LimitLevel, type LimitRule } from './exceptions.ts';
+import { isExemption, type LimitLevel, type LimitLike, type LimitRule } from './exceptions.ts';
 import { limitHeadlineOf, type HeadlineLanguage } from './limit-headline.ts';
 import { ANY_METRIC } from './rule-parts.ts';
 import type { AbsenceRule, ThresholdRule } from './rule.ts';
-
-export type LimitLike = ThresholdRule | AbsenceRule;
 
 export interface LimitRequest {
   /** `ANY_METRIC` for the offline switch. */
@@ -29,19 +27,10 @@ export const BOOLEAN_LIMIT = 0.5;
 const HYSTERESIS = { celsius: 0.5, ofLimit: 0.02, ofRange: 0.25 };
 const DEFAULT_OFFLINE_S = 300;
 const DEFAULT_REPEAT_S = 3600;
-const DISTANCE = { device: 0, rangeOfDevices: 1, site: 2, all: 3 };
 
 export function levelOf({ site, device }: Pick<LimitRequest, 'site' | 'device'>): LimitLevel {
   if (device !== undefined) return 'device';
   return site === undefined ? 'all' : 'site';
-}
-
-/** The enabled limits among rules that all select one target and metric, starting with the one that applies. */
-export function nearestFirst<R extends LimitLike>(rules: readonly R[]): readonly R[] {
-  const rankOf = (rule: LimitLike): number => DISTANCE[rule.limit_for ?? 'rangeOfDevices'];
-  return rules
-    .filter((rule) => rule.enabled && (isLimit(rule) || isRangeOfDevices(rule)))
-    .toSorted((a, b) => rankOf(a) - rankOf(b));
 }
 
 /** Whether an ordinary rule would contradict the limit. A single limit outside the new range, such as one for fire, does not. */
