@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { MISREADING_KINDS } from '../../core/health/misreadings.ts';
+import { voidedRangeSchema } from '../../core/records/voids.ts';
 
 /**
  * Control protocol between a gateway and the API service: JSON over HTTP, errors as problem details with a `code`.
@@ -238,6 +239,8 @@ export type Adoption = z.output<typeof adoptionSchema>;
 export const syncedAdoptionSchema = adoptionSchema.extend({
   /** The unit of each metric that the device has stored. A gateway keeps these names, even if it has lost its data. */
   metrics: z.record(z.string(), z.string().nullable()).optional(),
+  /** The device's deleted readings, which the gateway does not restate. */
+  voided: z.array(voidedRangeSchema).optional(),
 });
 export type SyncedAdoption = z.output<typeof syncedAdoptionSchema>;
 

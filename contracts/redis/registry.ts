@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { capStatusSchema } from '../../core/alerts/alert.ts';
 import { ruleSchema, type Rule } from '../../core/detection/rules/rule.ts';
+import { voidedRangeSchema } from '../../core/records/voids.ts';
 import { ignoringUnknownFields } from '../../core/unknown-fields.ts';
 import { calibrationSchema } from '../api/calibrations.ts';
 
@@ -63,6 +64,8 @@ const deviceSchema = z.object({
   replaced_ms: z.int().optional(),
   /** End of the latest maintenance period, for messages that say why an alert ended. Omitted if there was none. */
   maintenance_until_ms: z.int().optional(),
+  /** Omitted if no reading is deleted, and by release 0.7.0. */
+  voided: z.array(voidedRangeSchema).optional(),
   /** All calibrations of the device's probes, with RFC 3339 times. Omitted if there are none. */
   calibrations: z
     .array(calibrationSchema.pick({ metric: true, offset: true, due_on: true, in_force_from: true, ended_at: true }))

@@ -1,3 +1,5 @@
+import { z } from 'zod';
+
 /** Unix microseconds. The end is exclusive, and either bound may be infinite. */
 export interface Period {
   readonly fromUs: number;
@@ -7,6 +9,14 @@ export interface Period {
 /** The first of the periods that contains the time. */
 export const findVoidAt = <Void extends Period>(voids: readonly Void[] | undefined, timeUs: number): Void | undefined =>
   voids?.find(({ fromUs, toUs }) => fromUs <= timeUs && timeUs < toUs);
+
+/** A void as rules and gateways know it. It ends when it was recorded, at the latest. Unix milliseconds. */
+export const voidedRangeSchema = z.object({ metric: z.string(), from_ms: z.number(), to_ms: z.number() });
+export type VoidedRange = z.infer<typeof voidedRangeSchema>;
+
+export const isVoided = (voided: readonly VoidedRange[] | undefined, metric: string, timeUs = NaN): boolean =>
+  voided?.some((each) => each.metric === metric && each.from_ms * 1000 <= timeUs && timeUs < each.to_ms * 1000) ===
+  true;
 
 /**
  * The parts of a range that no void covers, oldest first.

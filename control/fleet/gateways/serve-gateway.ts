@@ -10,6 +10,7 @@ import type { Actor } from '../../actor.ts';
 import { errorOutcome, type Outcome } from '../../outcome.ts';
 import { appendAudit } from '../../security/audit/append-audit.ts';
 import type { DatabaseStore, Stores } from '../../stores.ts';
+import { VOIDED_RANGES_SQL } from '../voids/list-voids.ts';
 import { saveGatewayReport } from './gateway-reports.ts';
 import { readRuleRevisions } from './rule-revisions.ts';
 import { gatewayAuditSubject, hashGatewaySecret } from './stored-gateway.ts';
@@ -90,7 +91,7 @@ export async function syncGateway(
   };
   if (reply.revision === request.revision) return reply;
   const { rows: adopted } = await database.query<SyncedAdoption>(
-    `SELECT a.sensor, a.device_id AS device, a.model, a.fields, a.key_id,
+    `SELECT a.sensor, a.device_id AS device, a.model, a.fields, a.key_id, coalesce(${VOIDED_RANGES_SQL}, '[]') AS voided,
        (SELECT coalesce(json_object_agg(m.name, m.unit), '{}') FROM metrics m WHERE m.device_id = d.id) AS metrics
      FROM ${OWN_DEVICES} AND NOT d.disabled ORDER BY d.id`,
     [gateway],

@@ -1,21 +1,17 @@
-import type { PoolClient } from 'pg';
 import { MAX_VOIDS_PER_SERIES, type AddedVoid, type NewVoid, type ReadingVoid } from '../../../contracts/api/voids.ts';
 import { successResult } from '../../../core/result.ts';
 import { formatTimestamptz } from '../../../platform/postgres/readings/series-query.ts';
 import { refreshVoidedHours } from '../../../platform/postgres/readings/voided-rollups.ts';
 import type { Actor } from '../../actor.ts';
-import { changeWithAudit } from '../../change-with-audit.ts';
+import { changeRegistry } from '../../change-registry.ts';
 import { errorOutcome, type Outcome } from '../../outcome.ts';
 import { deviceAuditSubject } from '../../security/audit/audit-entry.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { findDeviceAndCheckVersion } from '../devices/change-device.ts';
+import { touchDevices } from '../devices/write-devices.ts';
 import type { RecordStores } from '../records/retention-limits.ts';
 import { planVoid } from './check-void.ts';
 import { listVoids, periodOfVoid } from './list-voids.ts';
-
-/** Changes to one device's voids take turns, so that `voided_hours` reflects them all. */
-const lockVoids = (client: PoolClient, device: string) =>
-  client.query(`SELECT pg_advisory_xact_lock(hashtext('reading_voids'), hashtext($1))`, [device]);
 
 /** Deletes readings, or without bounds a metric. Nothing leaves storage, and no alert changes. */
 export async function addVoid(
@@ -27,8 +23,8 @@ export async function addVoid(
   const planned = await planVoid(stores, actor, device, selection);
   if (!planned.ok) return planned;
   const { series, period, check } = planned.value;
-  return await changeWithAudit(stores.database, actor, 'admin', async (client) => {
-    await lockVoids(client, device);
+  // The registry lock also serialises changes of voids, so that `voided_hours` reflects them all.
+  const changed = await changeRegistry(stores, actor, { needs: 'admin' }, async (client, version) => {
     const known = await findDeviceAndCheckVersion(client, actor, device);
     if (!known.ok) return known;
     const { rows } = await client.query<{ id: number }>(
@@ -43,23 +39,24 @@ export async function addVoid(
       return errorOutcome('too-many-voids', `${cause}: undo some neighbouring ones, and delete their time as one`);
     }
     await refreshVoidedHours(client, series, period);
+    await touchDevices(client, [device], version);
     const after = { ...describeForAudit(added), readings: check.readings, min: check.min, max: check.max };
     return successResult({
       result: { ...check, ...added },
       audit: [{ action: 'reading.void', subject: deviceAuditSubject(device), before: null, after }],
     });
   });
+  return changed.ok ? successResult(changed.value.result) : changed;
 }
 
 /** Removes a void. The audit log keeps what it was. */
 export async function undoVoid(
-  { database }: DatabaseStore,
+  stores: DatabaseStore,
   actor: Actor,
   device: string,
   id: number,
 ): Promise<Outcome<ReadingVoid>> {
-  return await changeWithAudit(database, actor, 'admin', async (client) => {
-    await lockVoids(client, device);
+  const changed = await changeRegistry(stores, actor, { needs: 'admin' }, async (client, version) => {
     const known = await findDeviceAndCheckVersion(client, actor, device);
     if (!known.ok) return known;
     const undone = (await listVoids(client, [device])).find((each) => each.id === id);
@@ -71,12 +68,14 @@ export async function undoVoid(
       return errorOutcome('not-found', `${device} has no void ${id}: it may have been undone already`);
     }
     await refreshVoidedHours(client, { device, metricId: rows[0].metricId }, periodOfVoid(undone));
+    await touchDevices(client, [device], version);
     const before = describeForAudit(undone);
     return successResult({
       result: undone,
       audit: [{ action: 'reading.restore', subject: deviceAuditSubject(device), before, after: null }],
     });
   });
+  return changed.ok ? successResult(changed.value.result) : changed;
 }
 
 const describeForAudit = ({ id, metric, from, to, reason }: ReadingVoid) => ({ void: id, metric, from, to, reason });

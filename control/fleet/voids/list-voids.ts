@@ -16,6 +16,15 @@ const VOIDS = `
     ${isoTimeSql('v.recorded_at')} AS recorded_at
   FROM reading_voids v JOIN metrics m USING (device_id, metric_id) WHERE v.device_id = ANY($1) ORDER BY v.id DESC`;
 
+/** The end of the void `v` for rules and current values: a deletion hides no reading that is taken after it. */
+export const VOID_CUTOFF_SQL = 'greatest(v.from_at, least(v.to_at, v.recorded_at))';
+
+/** The `VoidedRange`s of the device `d`; null if it has none. */
+export const VOIDED_RANGES_SQL = `(SELECT jsonb_agg(jsonb_build_object('metric', m.name,
+    'from_ms', extract(epoch FROM greatest(v.from_at, 'epoch')) * 1000,
+    'to_ms', extract(epoch FROM ${VOID_CUTOFF_SQL}) * 1000) ORDER BY v.id)
+  FROM reading_voids v JOIN metrics m USING (device_id, metric_id) WHERE v.device_id = d.id)`;
+
 export const periodOfVoid = ({ from, to }: Pick<ReadingVoid, 'from' | 'to'>): Period => ({
   fromUs: from === null ? -Infinity : Date.parse(from) * 1000,
   toUs: Date.parse(to) * 1000,

@@ -15,6 +15,7 @@ import { DEVICE_OFFSETS_SQL } from '../../../control/fleet/calibrations/list-cal
 import { queryPrepared } from '../../../platform/postgres/prepared-query.ts';
 import { deviceSiteIdSql, deviceZonesSql } from '../../../control/fleet/zones/device-in-zone.ts';
 import { REMOVED_DEVICES_SQL } from '../../../control/fleet/erasure/erased-devices.ts';
+import { VOIDED_RANGES_SQL } from '../../../control/fleet/voids/list-voids.ts';
 
 /** Registry data loaded from the database, in the record formats of contracts/redis/registry.ts. */
 export interface RegistryRows {
@@ -143,6 +144,7 @@ const OPTIONAL_FIELDS = `jsonb_strip_nulls(jsonb_build_object(
   'site_id', ${deviceSiteIdSql()},
   'hardware_since_ms', (SELECT ${MS('min(k.created_at)')} FROM device_keys k WHERE k.device_id = d.id AND k.created_at > d.replaced_at),
   'replaced_ms', ${MS('d.replaced_at')},
+  'voided', ${VOIDED_RANGES_SQL},
   'maintenance_until_ms', (SELECT ${MS('max(p.ends_at)')} FROM device_maintenance p WHERE p.device_id = d.id),
   'retired', CASE WHEN d.retired_at IS NOT NULL THEN true END,
   'removed', CASE WHEN d.id IN (${REMOVED_DEVICES_SQL}) THEN true END,
