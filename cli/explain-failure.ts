@@ -1,11 +1,10 @@
 import { DatabaseError } from 'pg';
 import { explainTimeout, TIMEOUT_ADVICE } from '../platform/lifecycle/explain-timeout.ts';
+import { lacksMigration } from '../platform/postgres/missing-migration.ts';
 
 /** SQLSTATE class 28: invalid authorisation (wrong role or password). */
 const AUTHENTICATION_FAILED = /^28/;
 const NO_DATABASE = '3D000';
-const NO_TABLE = '42P01';
-const NO_COLUMN = '42703';
 
 /** Turns an error into a one-line message for the user, with a suggested fix if one is known. */
 export function explainFailure(error: unknown): string {
@@ -41,7 +40,7 @@ function explainDatabase(error: DatabaseError): string {
   const { code = '' } = error;
   if (AUTHENTICATION_FAILED.test(code)) return `database authentication failed (${error.message}): check DATABASE_URL`;
   if (code === NO_DATABASE) return `${error.message}: check DATABASE_URL, or create it`;
-  if (code === NO_TABLE || code === NO_COLUMN) {
+  if (lacksMigration(error)) {
     return `the database schema does not match this version (${error.message}): run "telltale migrate"`;
   }
   return `database error: ${error.message}`;

@@ -502,6 +502,7 @@ CREATE TABLE public.metrics (
     hidden boolean DEFAULT false NOT NULL,
     merged_into smallint,
     merged_at timestamp with time zone,
+    display_unit text,
     CONSTRAINT metrics_merge_check CHECK ((((merged_into IS NULL) = (merged_at IS NULL)) AND (merged_into <> metric_id))),
     CONSTRAINT metrics_metric_id_check CHECK (((metric_id >= 1) AND (metric_id <= 64))),
     CONSTRAINT metrics_name_check CHECK ((name ~ '^[A-Za-z0-9][A-Za-z0-9_.-]{0,63}$'::text))
@@ -1605,6 +1606,17 @@ CREATE TABLE public.machine_tokens (
 );
 
 --
+-- Name: metric_descriptions; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.metric_descriptions (
+    device_id text NOT NULL,
+    metric text NOT NULL,
+    unit text NOT NULL,
+    is_stated boolean NOT NULL
+);
+
+--
 -- Name: newest_positions; Type: TABLE; Schema: public; Owner: -
 --
 
@@ -2544,6 +2556,13 @@ ALTER TABLE ONLY public.machine_tokens
     ADD CONSTRAINT machine_tokens_pkey PRIMARY KEY (id);
 
 --
+-- Name: metric_descriptions metric_descriptions_pkey; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.metric_descriptions
+    ADD CONSTRAINT metric_descriptions_pkey PRIMARY KEY (device_id, metric);
+
+--
 -- Name: metrics metrics_device_id_name_key; Type: CONSTRAINT; Schema: public; Owner: -
 --
 
@@ -3409,6 +3428,13 @@ ALTER TABLE ONLY public.gateway_devices
 
 ALTER TABLE ONLY public.machine_tokens
     ADD CONSTRAINT machine_tokens_account_id_fkey FOREIGN KEY (account_id) REFERENCES public.accounts(id) ON DELETE CASCADE;
+
+--
+-- Name: metric_descriptions metric_descriptions_device_id_fkey; Type: FK CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.metric_descriptions
+    ADD CONSTRAINT metric_descriptions_device_id_fkey FOREIGN KEY (device_id) REFERENCES public.devices(id) ON DELETE CASCADE;
 
 --
 -- Name: push_subscriptions push_subscriptions_account_id_fkey; Type: FK CONSTRAINT; Schema: public; Owner: -

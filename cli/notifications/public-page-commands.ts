@@ -26,6 +26,10 @@ export function addPublicPageCommands(program: Command): void {
     .option('--instructions <text>', 'what to do after an earthquake')
     .option('--language <code>', "the installation's language: en or es")
     .option('--time-zone <name>', "the installation's time zone")
+    .option(
+      '--temperature-unit <unit>',
+      'Cel or degF, for all temperatures that people read; "" for each sensor\'s own',
+    )
     .option('--ntfy-url <url>', "the town's ntfy topic")
     .option('--telegram-url <url>', "the town's Telegram channel")
     .action(async (options: PublicPageOptions) => (await load()).runChangePublicPage(options));

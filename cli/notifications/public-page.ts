@@ -9,7 +9,12 @@ import { withCommandStores, withRedis } from '../stores/with-stores.ts';
 import { unwrapOutcome } from '../unwrap-outcome.ts';
 
 export type PublicPageOptions = OutputOptions &
-  Partial<Record<'name' | 'contact' | 'instructions' | 'language' | 'timeZone' | 'ntfyUrl' | 'telegramUrl', string>>;
+  Partial<
+    Record<
+      'name' | 'contact' | 'instructions' | 'language' | 'timeZone' | 'temperatureUnit' | 'ntfyUrl' | 'telegramUrl',
+      string
+    >
+  >;
 
 const MODES = { on: 'on', demo: 'off, but it shows the demo', off: 'off' } as const;
 
@@ -27,10 +32,15 @@ export async function runShowPublicPage(options: OutputOptions): Promise<void> {
 
 export async function runChangePublicPage(options: PublicPageOptions, enabled?: boolean): Promise<void> {
   const { name, contact, instructions, language, timeZone, ntfyUrl, telegramUrl } = options;
-  const link = (url: string | undefined) => (url === '' ? null : url);
+  const nullIfEmpty = (text: string | undefined) => (text === '' ? null : text);
   const given = { enabled, name, contact, instructions, language, time_zone: timeZone };
   const change = unwrapOutcome(
-    parseInput(pageSettingsChangeSchema, { ...given, ntfy_url: link(ntfyUrl), telegram_url: link(telegramUrl) }),
+    parseInput(pageSettingsChangeSchema, {
+      ...given,
+      temperature_unit: nullIfEmpty(options.temperatureUnit),
+      ntfy_url: nullIfEmpty(ntfyUrl),
+      telegram_url: nullIfEmpty(telegramUrl),
+    }),
   );
   await withStores(async (stores) => {
     unwrapOutcome(await changePageSettings(stores, localOperator(), change));
@@ -44,7 +54,7 @@ function print(options: OutputOptions, settings: PageSettingsInForce): void {
     `The public page is ${MODES[mode]}${forced ? ', and stays on while TELLTALE_API_PUBLIC_PAGE is true' : ''}.`,
     ...(mode === 'on' ? [WHEN_ON] : []),
     ...Object.entries(town).flatMap(([field, value]) =>
-      value ? value.split('\n').map((line, index) => `  ${(index === 0 ? field : '').padEnd(14)}${line}`) : [],
+      value ? value.split('\n').map((line, index) => `  ${(index === 0 ? field : '').padEnd(18)}${line}`) : [],
     ),
   ]);
 }

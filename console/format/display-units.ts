@@ -1,5 +1,5 @@
 /** Readings are stored in primary SenML units. People read hPa, ppm, % and, if they prefer, °F. */
-import { familiarUnitOf } from '../../core/telemetry/familiar-unit.ts';
+import { familiarUnitOf } from '../../core/telemetry/value-unit.ts';
 import { converterBetween, type UnitConverter } from '../../core/telemetry/unit-conversion.ts';
 
 export type TemperatureUnit = 'Cel' | 'degF';
@@ -24,7 +24,9 @@ const UNCHANGED: UnitConverter = { convert: (value) => value, scale: (change) =>
  */
 export function displayUnitOf(unit: string | null, typical: number, metric = ''): DisplayUnit {
   if (unit === null) return { unit, ...UNCHANGED };
-  const shown = familiarUnitOf(unit, Math.abs(typical), metric, temperatureUnit);
+  const shown =
+    (unit === 'Cel' || unit === 'degF' ? temperatureUnit : undefined) ??
+    familiarUnitOf(unit, metric, Math.abs(typical) || undefined);
   return { unit: shown, ...(converterBetween(unit, shown) ?? UNCHANGED) };
 }
 

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { repeatableQueryParam } from './common.ts';
+import { displayUnitField } from './metrics.ts';
 
 export const MAX_SCOPE_QUERY_NAMES = 100;
 const names = repeatableQueryParam(z.string().max(128), MAX_SCOPE_QUERY_NAMES).optional();
@@ -19,6 +20,7 @@ export const deviceScopeSummarySchema = z.object({
       name: z.string(),
       /** The most common primary SenML unit. */
       unit: z.string().nullable(),
+      ...displayUnitField,
       /** A secondary unit in which a metric of this name has been sent, such as `cm` for `m`. */
       sent_unit: z.string().optional(),
       /** False for booleans and texts. */

@@ -19,7 +19,7 @@ const metricNameSchema = z
     METRIC_NAME_PATTERN,
     'must be one name, without wildcards: a letter or digit, then up to 63 of those or _ . -',
   );
-const unitSchema = z.string().refine(isKnownUnit, {
+export const unitSchema = z.string().refine(isKnownUnit, {
   error: ({ input }) => {
     const suggestion = suggestUnit(String(input));
     return `is not a known unit: ${suggestion === undefined ? UNIT_ADVICE : `write ${suggestion}`}`;

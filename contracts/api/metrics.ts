@@ -1,19 +1,32 @@
 import { z } from 'zod';
 import { recordedTextSchema, timestampSchema } from './common.ts';
+import { unitSchema } from './limits.ts';
 
 /** How people see a metric: `/v1/devices/{id}/metrics/{metric}`. */
 
 export const MAX_METRIC_LABEL_LENGTH = 60;
 
+export const displayUnitField = {
+  display_unit: z
+    .string()
+    .optional()
+    .describe('The unit in which people read the value. Its numbers here are in `unit`.'),
+};
+
 /** Accompany a metric's name in replies. */
 export const metricDisplayFields = {
   label: z.string().optional().describe('What people see instead of the name. Omitted if there is none.'),
   hidden: z.literal(true).optional().describe('Omitted unless the metric is hidden.'),
+  ...displayUnitField,
 };
 
 export const metricChangeSchema = z.strictObject({
   label: recordedTextSchema(MAX_METRIC_LABEL_LENGTH).nullable().optional().describe('Null removes the label.'),
   hidden: z.boolean().optional(),
+  display_unit: unitSchema
+    .nullable()
+    .optional()
+    .describe('The unit in which people read the value. Null removes the choice.'),
   merged_into: z
     .string()
     .max(64)
@@ -31,6 +44,7 @@ export const changedMetricSchema = z.object({
   metric: z.string(),
   label: z.string().nullable(),
   hidden: z.boolean(),
+  ...displayUnitField,
   merged_into: z.string().nullable(),
   merged_at: timestampSchema.nullable(),
   watched_by: z.array(z.string()).describe('If this request merged the metric, the ids of the rules that watch it.'),

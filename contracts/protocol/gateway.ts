@@ -41,6 +41,7 @@ export const GATEWAY_LIMITS = {
   notUnderstood: 16,
   droppedValues: 50,
   misreadings: 200,
+  descriptions: 200,
   inputs: 16,
   keysPerRequest: 100,
 } as const;
@@ -113,6 +114,8 @@ const heardValueSchema = readingSchema.extend({
   field: name.optional(),
   /** The number as it was sent, if the gateway has converted it. */
   raw: z.number().optional(),
+  /** The unit in which it was sent, as limits spell it. Absent from gateways of 0.7.0. */
+  stated_unit: name.optional(),
 });
 
 /** The latest reason of one kind for which a sensor's value was dropped or is in doubt, and how often that occurred. */
@@ -222,6 +225,11 @@ export const gatewaySyncRequestSchema = z.object({
   /** Metrics that a rule reads and whose latest value was dropped, by the platform's device ids and metric names. */
   dropped_values: droppedValuesSchema.optional(),
   misreadings: misreadingsSchema.optional(),
+  /** The units that adopted sensors state, where the adoption's `stated_units` differ. By the platform's ids and names. */
+  descriptions: z
+    .array(z.object({ device: name, metric: name, unit: name }))
+    .max(GATEWAY_LIMITS.descriptions)
+    .optional(),
 });
 export type GatewaySyncRequest = z.output<typeof gatewaySyncRequestSchema>;
 
@@ -241,6 +249,8 @@ export const syncedAdoptionSchema = adoptionSchema.extend({
   metrics: z.record(z.string(), z.string().nullable()).optional(),
   /** The device's deleted readings, which the gateway does not restate. */
   voided: z.array(voidedRangeSchema).optional(),
+  /** The descriptions that the platform has, by metric. A platform of release 0.7.0 takes none, and omits this. */
+  stated_units: z.record(z.string(), z.string()).optional(),
 });
 export type SyncedAdoption = z.output<typeof syncedAdoptionSchema>;
 

@@ -19,6 +19,8 @@ export interface AdmittedPack extends PackColumns {
   readonly nonce: number;
   readonly created_us: number;
   readonly received_us: number;
+  /** For each of `metrics`, the secondary unit that it was sent in. Omitted if there is none, and by release 0.7.0. */
+  readonly stated?: readonly (string | null)[] | undefined;
 }
 
 interface ChunkJson {
@@ -92,6 +94,7 @@ function isPackJson(input: unknown): input is PackJson {
     Number.isSafeInteger(pack.received_us) &&
     isColumn(metrics, isMetricName) &&
     isColumn(units, isTextOrNull) &&
+    (pack.stated === undefined || isColumn(pack.stated, isTextOrNull)) &&
     isColumn(metric, Number.isSafeInteger) &&
     isColumn(timeUs, Number.isSafeInteger) &&
     isColumn(value, isValue) &&

@@ -54,6 +54,10 @@ const deviceSchema = z.object({
   numbers: z.array(z.string()).optional(),
   /** Metric name to its label. Omitted when there are none, and by release 0.6.0. */
   labels: mapOf(z.string()).optional(),
+  /** Metric name to the unit in which people read it. Omitted when no metric has a unit, and by release 0.7.0. */
+  display_units: mapOf(z.string()).optional(),
+  /** Metric name to the unit that its sensor states, where that is known. Omitted like `display_units`. */
+  stated_units: mapOf(z.string()).optional(),
   /** Permanently out of service, which implies `disabled`. Omitted for other devices. */
   retired: z.boolean().optional(),
   /** About to be deleted, which implies `retired`. Detection forgets it. Omitted for other devices. */

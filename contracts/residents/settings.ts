@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { weeklyScheduleSchema } from '../../core/detection/rules/active-hours.ts';
 import { PUBLIC_PAGE_MODES } from '../../core/residents/audience.ts';
 import { RESIDENT_LANGUAGES } from '../../core/residents/wording.ts';
+import { TEMPERATURE_UNITS } from '../../core/telemetry/value-unit.ts';
 
 const line = (max: number) =>
   z
@@ -31,12 +32,19 @@ export const residentSettingsSchema = townSchema.extend({ mode: z.enum(PUBLIC_PA
 export type ResidentSettings = z.output<typeof residentSettingsSchema>;
 
 /** The record in PostgreSQL. */
-export const pageSettingsSchema = townSchema.extend({ enabled: z.boolean().default(false) });
+export const pageSettingsSchema = townSchema.extend({
+  enabled: z.boolean().default(false),
+  temperature_unit: z
+    .enum(TEMPERATURE_UNITS)
+    .nullable()
+    .default(null)
+    .describe('The unit in which people read temperatures. With null, each has the unit of its sensor'),
+});
 export type PageSettings = z.output<typeof pageSettingsSchema>;
 
 /** The whole record in Redis. */
 export const pageSettingsInForceSchema = residentSettingsSchema.extend({
-  enabled: pageSettingsSchema.shape.enabled,
+  ...pageSettingsSchema.pick({ enabled: true, temperature_unit: true }).shape,
   forced: z.boolean().default(false).describe('`TELLTALE_API_PUBLIC_PAGE` keeps the page on, whatever `enabled` says'),
 });
 export type PageSettingsInForce = z.output<typeof pageSettingsInForceSchema>;
@@ -50,6 +58,7 @@ export const pageSettingsChangeSchema = z
     instructions: shape.instructions.unwrap(),
     language: shape.language.unwrap(),
     time_zone: shape.time_zone.unwrap(),
+    temperature_unit: shape.temperature_unit.unwrap(),
     ntfy_url: shape.ntfy_url.unwrap(),
     telegram_url: shape.telegram_url.unwrap(),
   })

@@ -8,6 +8,7 @@ import {
 } from '../../contracts/residents/settings.ts';
 import { DEMO_EARTHQUAKE_RULE } from '../../core/residents/audience.ts';
 import { failureResult, successResult } from '../../core/result.ts';
+import { bumpRegistryVersion } from '../../platform/postgres/registry-version.ts';
 import { readPageSettings, writePageSettings } from '../../platform/redis/resident-settings.ts';
 import { checkAllZonesAccess, type Actor } from '../actor.ts';
 import { changeWithAudit } from '../change-with-audit.ts';
@@ -53,6 +54,12 @@ export async function changePageSettings(
        ON CONFLICT (singleton) DO UPDATE SET settings = public_page.settings || excluded.settings`,
       [JSON.stringify(after)],
     );
+    // Messages take display units from the projection.
+    if (after.temperature_unit !== before.temperature_unit)
+      await client.query(
+        `UPDATE devices SET registry_version = $1 WHERE id IN (SELECT device_id FROM metrics WHERE unit = 'Cel')`,
+        [await bumpRegistryVersion(client)],
+      );
     return successResult({ result: after, audit: [{ action: 'page.change', subject: 'page:public', before, after }] });
   });
 }

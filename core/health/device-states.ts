@@ -77,8 +77,6 @@ export interface DeviceStates {
   readonly switches: ReadonlyMap<string, readonly string[]>;
   readonly lowBatteries: ReadonlySet<string>;
   readonly rebootLoops?: ReadonlySet<string> | undefined;
-  /** By metric: the secondary units, such as ppm, in which any device has sent it. */
-  readonly sentUnits: ReadonlyMap<string, readonly string[]>;
   /** By rule: the devices whose readings it repeatedly skips, and why. */
   readonly skipped: ReadonlyMap<string, ReadonlyMap<string, ReadingSkipReason>>;
 }

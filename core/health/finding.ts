@@ -347,6 +347,9 @@ export interface FleetDevice {
   readonly status: CapStatus;
   /** Units by metric name. */
   readonly metrics: ReadonlyMap<string, string | null>;
+  /** By metric name: the unit in which people read it, and the one that its sensor states. */
+  readonly display_units?: ReadonlyMap<string, string> | undefined;
+  readonly stated_units?: ReadonlyMap<string, string> | undefined;
   /** Metrics without a unit that are known to be numbers. */
   readonly numbers?: readonly string[] | undefined;
   readonly calibrations?: readonly ProbeOffset[] | undefined;

@@ -93,12 +93,14 @@ function checkDuration(rule: DeviceRule, devices: readonly FleetDevice[], states
 }
 
 /** Only a warning: the limits may be meant in the stored unit. */
-export function checkImpliedUnit(rule: DeviceRule, devices: readonly FleetDevice[], states: DeviceStates): Finding[] {
+export function checkImpliedUnit(rule: DeviceRule, devices: readonly FleetDevice[]): Finding[] {
   const code = rule.kind === 'deviation' ? 'unit-unspecified-floor' : 'unit-unspecified';
   for (const metric of namedMetricsOf(rule)) {
-    const sent = states.sentUnits.get(metric);
-    const implied =
-      sent && findImpliedUnit(rule, metric, new Set(devices.map(({ metrics }) => metrics.get(metric))), sent);
+    const series = devices.flatMap(({ metrics, stated_units: units }) => {
+      const stated = units?.get(metric);
+      return stated === undefined ? [] : { unit: metrics.get(metric) ?? null, stated: [stated] };
+    });
+    const implied = findImpliedUnit(rule, metric, series);
     if (implied) return [{ code, level: 'warning', facts: { ...implied, rule: rule.id } }];
   }
   return [];

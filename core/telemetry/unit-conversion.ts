@@ -28,6 +28,42 @@ const DISPLAY_UNITS: ReadonlyMap<string, UnitConversion> = new Map<string, UnitC
   ['m3/h', { unit: 'm3/s', divide: 3600 }],
 ]);
 
+const US_GALLON_L = 3.785411784;
+const CUBIC_FOOT_M3 = 0.028316846592;
+
+/** Further units that sensors state. Release 0.7.0 knows neither these nor the prefixed ones in a rule. */
+const RARE_UNITS: ReadonlyMap<string, UnitConversion> = new Map<string, UnitConversion>([
+  ['d', { unit: 's', multiply: 86_400 }],
+  ['gal', { unit: 'l', multiply: US_GALLON_L }],
+  ['ft3', { unit: 'm3', multiply: CUBIC_FOOT_M3 }],
+  ['CCF', { unit: 'm3', multiply: 100 * CUBIC_FOOT_M3 }],
+  ['m3/min', { unit: 'm3/s', divide: 60 }],
+  ['gal/min', { unit: 'm3/s', multiply: US_GALLON_L, divide: 60_000 }],
+  ['ft3/min', { unit: 'm3/s', multiply: CUBIC_FOOT_M3, divide: 60 }],
+  ['mmHg', { unit: 'Pa', multiply: 133.322 }],
+  ['inHg', { unit: 'Pa', multiply: 3386.389 }],
+  ['yd', { unit: 'm', multiply: 0.9144 }],
+  ['mi', { unit: 'm', multiply: 1609.344 }],
+  ['ft/s', { unit: 'm/s', multiply: 0.3048 }],
+  ['yd/s', { unit: 'm/s', multiply: 0.9144 }],
+  ['in/h', { unit: 'm/s', multiply: 25.4, divide: 3.6e6 }],
+  ['in/d', { unit: 'm/s', multiply: 25.4, divide: 8.64e7 }],
+  ['mm/d', { unit: 'm/s', divide: 8.64e7 }],
+  ['lb', { unit: 'kg', multiply: 0.45359237 }],
+  ['oz', { unit: 'kg', multiply: 0.028349523125 }],
+  ['g/m3', { unit: 'kg/m3', divide: 1000 }],
+  ['S/cm', { unit: 'S/m', multiply: 100 }],
+  ['kB', { unit: 'B', multiply: 1000 }],
+  ['MB', { unit: 'B', multiply: 1e6 }],
+  ['MiB', { unit: 'B', multiply: 2 ** 20 }],
+  ['GiB', { unit: 'B', multiply: 2 ** 30 }],
+]);
+
+const PREFIXES = new Map(Object.entries({ n: 1e-9, u: 1e-6, m: 1e-3, c: 0.01, d: 0.1, k: 1e3, M: 1e6, G: 1e9 }));
+const TAKES_PREFIX: ReadonlySet<string> = new Set(
+  'm g s A Hz N Pa J W V Ohm S T lx Sv l bar Wh Ah VA VAh var varh m/s m/s2 S/m S/cm g/m3 g/l W/m2 bit/s'.split(' '),
+);
+
 /** Conversions between primary units of the same quantity. */
 const SAME_QUANTITY: ReadonlyMap<string, UnitConversion> = new Map<string, UnitConversion>([
   ['K', { unit: 'Cel', add: -273.15 }],
@@ -44,8 +80,8 @@ const RELATIVE_HUMIDITY = '%RH';
 /** A relative humidity converts only to these. Other ratios, such as ppm of water, measure something else. */
 const PERCENT_UNITS: ReadonlySet<string> = new Set([RELATIVE_HUMIDITY, '%', '/100']);
 
-/** Every unit that a rule can use. */
-const KNOWN_UNITS: readonly string[] = [...SENML_UNITS, ...DISPLAY_UNITS.keys()];
+/** The units that a misspelling can stand for. Rare ones would capture others: `Gal` is no gallon. */
+export const COMMON_UNITS: readonly string[] = [...SENML_UNITS, ...DISPLAY_UNITS.keys()];
 
 const SPELLINGS: ReadonlyMap<string, string> = new Map(
   Object.entries({
@@ -75,7 +111,7 @@ export interface UnitConverter {
   readonly scale: (change: number) => number;
 }
 
-const IDENTITY: UnitConverter = { convert: (value) => value, scale: (change) => change };
+export const NO_CONVERSION: UnitConverter = { convert: (value) => value, scale: (change) => change };
 
 export function isKnownUnit(unit: string): boolean {
   return conversionOf(unit) !== undefined;
@@ -92,19 +128,21 @@ export function suggestUnit(text: string): string | undefined {
   const lowerCase = plain.toLowerCase();
   // People write C and F for degrees, and hardly ever for coulomb and farad.
   const isSpelling = /^[cf]$/.test(lowerCase) || isCaseVariantOf(plain, lowerCase);
-  return (isSpelling ? SPELLINGS.get(lowerCase) : undefined) ?? findUnitIgnoringCase(plain, KNOWN_UNITS);
+  return (isSpelling ? SPELLINGS.get(lowerCase) : undefined) ?? findUnitIgnoringCase(plain, COMMON_UNITS);
 }
 
 /** The unit in which a value is stored, and the conversion to it. Accepts every unit that a rule can use. */
 export function storedUnitOf(name: string): Pick<PrimaryUnit, 'unit' | 'toPrimary'> | undefined {
-  const unit = DISPLAY_UNITS.get(name)?.unit;
+  const unit = senmlConversionOf(name) === undefined ? conversionOf(name)?.unit : undefined;
   const converter = unit === undefined ? undefined : converterBetween(name, unit);
   return unit === undefined || converter === undefined ? primaryUnitOf(name) : { unit, toPrimary: converter.convert };
 }
 
 /** The units to offer for a value in `unit`, starting with itself. Not every percentage is a humidity. */
 export function compatibleUnits(unit: string): readonly string[] {
-  const others = KNOWN_UNITS.filter((other) => other !== unit && other !== RELATIVE_HUMIDITY);
+  const others = [...COMMON_UNITS, ...RARE_UNITS.keys()].filter(
+    (other) => other !== unit && other !== RELATIVE_HUMIDITY,
+  );
   return [unit, ...others.filter((other) => converterBetween(unit, other) !== undefined)];
 }
 
@@ -117,14 +155,14 @@ const converters = new Map<string, UnitConverter | undefined>();
 
 /** Returns undefined if either unit is unknown or they measure different quantities. */
 export function converterBetween(from: string, to: string): UnitConverter | undefined {
-  if (from === to) return IDENTITY;
+  if (from === to) return NO_CONVERSION;
   const key = `${from}\n${to}`;
   if (!converters.has(key) && isKnownUnit(from) && isKnownUnit(to)) converters.set(key, makeConverter(from, to));
   return converters.get(key);
 }
 
 function makeConverter(from: string, to: string): UnitConverter | undefined {
-  if (from === RELATIVE_HUMIDITY || to === RELATIVE_HUMIDITY) return isSameScale(from, to) ? IDENTITY : undefined;
+  if (from === RELATIVE_HUMIDITY || to === RELATIVE_HUMIDITY) return isSameScale(from, to) ? NO_CONVERSION : undefined;
   const [toReference, fromReference] = [stepsOf(from), stepsOf(to)];
   if (toReference.at(-1)?.unit !== fromReference.at(-1)?.unit) return undefined;
   const isShifted = [...toReference, ...fromReference].some(({ add = 0 }) => add !== 0);
@@ -153,8 +191,17 @@ function stepsOf(unit: string): readonly UnitConversion[] {
   return second === undefined ? [first] : [first, second];
 }
 
-function conversionOf(unit: string): UnitConversion | undefined {
-  return senmlConversionOf(unit) ?? DISPLAY_UNITS.get(unit);
+/** The conversion to the primary unit, for every unit that a rule can use. */
+export function conversionOf(unit: string): UnitConversion | undefined {
+  return senmlConversionOf(unit) ?? DISPLAY_UNITS.get(unit) ?? RARE_UNITS.get(unit) ?? prefixedConversionOf(unit);
+}
+
+function prefixedConversionOf(unit: string): UnitConversion | undefined {
+  const scale = PREFIXES.get(unit.slice(0, 1));
+  const base = unit.slice(1);
+  const conversion = TAKES_PREFIX.has(base) ? conversionOf(base) : undefined;
+  if (scale === undefined || conversion === undefined) return undefined;
+  return { ...conversion, multiply: (conversion.multiply ?? 1) * scale };
 }
 
 /**

@@ -1,28 +1,22 @@
+import { isKnownUnit } from '../telemetry/unit-conversion.ts';
+
 /** How the console and messages write SenML's units. */
 const UNIT_SYMBOLS: Readonly<Record<string, string>> = {
-  'm/s2': 'm/s²',
-  'm2/s': 'm²/s',
-  'm/s': 'm/s',
   Cel: '°C',
   '%RH': '% RH',
   '/': '',
-  m3: 'm³',
-  'm3/s': 'm³/s',
-  'W/m2': 'W/m²',
   deg: '°',
   degF: '°F',
   '/100': '%',
   '%EL': '%',
-  'kg/m3': 'kg/m³',
-  'ug/m3': 'µg/m³',
-  'm3/h': 'm³/h',
-  m2: 'm²',
-  Ohm: 'Ω',
   count: '',
 };
 
 export function unitSymbol(unit: string | null): string {
-  return unit === null ? '' : (UNIT_SYMBOLS[unit] ?? unit);
+  if (unit === null) return '';
+  // A formula's unit is any text.
+  if (!isKnownUnit(unit)) return unit;
+  return UNIT_SYMBOLS[unit] ?? unit.replace(/^u/, 'µ').replace('Ohm', 'Ω').replace('2', '²').replace('3', '³');
 }
 
 /** The symbol after a number, where the metric's name already says that it is a humidity. */

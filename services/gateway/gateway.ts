@@ -162,6 +162,7 @@ class Gateway {
           .slice(0, GATEWAY_LIMITS.droppedValues),
       misreadings: () =>
         inventory.misreadings(adoptions.devices, (metric) => adoptions.isWatched(metric), clock.nowUs() / 1e6),
+      descriptions: () => inventory.descriptions(adoptions.devices),
       inventory: () => inventory.report(this.#feed?.sensors()),
       addressOf: (sensor) => decoder.device(sensor)?.address,
       onIngestUrl: (url) => setup.saveIngestUrl(url),

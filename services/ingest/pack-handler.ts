@@ -22,7 +22,6 @@ export interface PackHandlerDependencies {
   readonly pool: VerifierThreadPool;
   readonly admissions: AdmissionQueue;
   /** Receives the metrics that devices send in secondary units, as `<metric>|<unit>`. */
-  readonly onSentUnits: (sent: readonly string[]) => void;
   readonly overload: Pick<LoadShedder, 'admits'>;
   readonly configVersionOf: (deviceId: string) => number | undefined;
 }
@@ -83,7 +82,6 @@ export class PackHandler {
         relative: verification.relative,
         metrics: metrics.size > 0 ? { known: device.metrics, new: metrics } : undefined,
       });
-      if (verification.sentUnits !== undefined) this.#parts.onSentUnits(verification.sentUnits);
       if (typeof admission === 'object') return admission;
       if (admission === 'unit-conflict' || admission === 'too-many-metrics')
         return invalidNewMetrics(admission, metrics);

@@ -88,11 +88,10 @@ export async function startIngest(context: Context): Promise<void> {
     { registry: caches.watch, identities: caches.identities, limiter, blocker },
     { freshness: config.freshness, observeSkew: (seconds) => metrics.clockSkewSeconds.observe(seconds), log },
   );
-  const onSentUnits = createSentUnitsRecorder(context, redis);
   const issued = watchIssuedVersions(redis, log);
   resources.defer('configuration versions', () => void issued.close());
   const packHandler = new PackHandler(
-    { senderChecks, linger, pool, admissions, overload, onSentUnits, configVersionOf: issued.versionOf },
+    { senderChecks, linger, pool, admissions, overload, configVersionOf: issued.versionOf },
     log,
   );
   const requests = new RegistryRequestQueue(
@@ -229,14 +228,6 @@ async function startSourceBlocker(
   resources.deferBestEffort('source blocker', () => blocker.close());
   await blocker.start();
   return blocker;
-}
-
-function createSentUnitsRecorder({ log }: Context, redis: Redis): (sent: readonly string[]) => void {
-  return (sent) => {
-    redis
-      .hset(redisKeys.sentUnits, new Map(sent.map((each) => [each, Date.now()])))
-      .catch((error: unknown) => log.debug({ err: error }, 'failed to record secondary units'));
-  };
 }
 
 function createServer(

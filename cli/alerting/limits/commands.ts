@@ -27,7 +27,7 @@ export function addLimitCommands(program: Command): void {
     .addOption(new Option('--state <state>', 'alert while an on/off value is in this state').choices(['on', 'off']))
     .option('--offline', 'in place of a metric: alert when a device goes offline, or a watched value stops')
     .option('--exempt', 'replace the limit further up, and watch nothing')
-    .option('--unit <unit>', 'such as Cel, degF, % or ppm; by default that of the replaced limit, or of the devices')
+    .option('--unit <unit>', 'such as Cel, degF, % or ppm; by default the one in which the value is shown')
     .option(
       '--for <duration>',
       'the delay, such as 30s or 10m; by default that of the replaced limit, or none (offline: 5m)',

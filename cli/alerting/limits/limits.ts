@@ -61,7 +61,10 @@ export async function setLimit(metric: string | undefined, options: SetOptions):
   };
   const input = unwrapOutcome(parseInput(limitInputSchema, given), OPTION_NAMES);
   const saved = await withDatabaseAndOptionalRedis(async (stores, redisUrl) => {
-    const { result, registryVersion } = unwrapOutcome(await set(stores, localOperator(), input), OPTION_NAMES);
+    const { result, registryVersion } = unwrapOutcome(
+      await set(stores, localOperator(), input, 'en', { isTyped: true }),
+      OPTION_NAMES,
+    );
     await waitForProjection(redisUrl, registryVersion);
     return result;
   });

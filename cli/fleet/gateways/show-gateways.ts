@@ -1,8 +1,7 @@
 import { isPlainSender, type Gateway } from '../../../contracts/api/gateways.ts';
 import type { HeardSensor } from '../../../contracts/protocol/gateway.ts';
 import { listGateways, loadGatewayDetails } from '../../../control/fleet/gateways/list-gateways.ts';
-import { familiarUnitOf } from '../../../core/telemetry/familiar-unit.ts';
-import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
+import { displayIn, familiarUnitOf } from '../../../core/telemetry/value-unit.ts';
 import { escapeControlChars } from '../../../core/text/printable.ts';
 import { localOperator } from '../../operator.ts';
 import { printResult, type OutputOptions } from '../../output/print.ts';
@@ -54,11 +53,10 @@ const formatStation = (station: HeardSensor['station']): string[] =>
   );
 
 const formatValues = (values: HeardSensor['values']): string[] =>
-  values.map(({ metric, value, unit, unit_source: source }) => {
+  values.map(({ metric, value, unit, stated_unit: stated, unit_source: source }) => {
     if (typeof value !== 'number' || unit === null) return `${metric}=${value}`;
-    const shown = familiarUnitOf(unit, Math.abs(value), metric);
-    const converted = converterBetween(unit, shown)?.convert(value) ?? value;
-    return `${metric}=${Number(converted.toPrecision(10))} ${shown === '/100' ? '%' : shown}${source === 'guess' ? ' (unit guessed)' : ''}`;
+    const { unit: shown, convert } = displayIn(unit, stated ?? familiarUnitOf(unit, metric, Math.abs(value)));
+    return `${metric}=${Number(convert(value).toPrecision(10))} ${shown === '/100' ? '%' : shown}${source === 'guess' ? ' (unit guessed)' : ''}`;
   });
 
 /** Inputs and problems. An offline gateway's last report says nothing about its inputs now. */

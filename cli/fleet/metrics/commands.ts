@@ -11,6 +11,7 @@ export function addMetricCommands(program: Command): void {
     examples: ['metrics set fridge-1 t2 --label "Top shelf"', 'metrics set fridge-1 humidty --merge-into humidity'],
   })
     .option('--label <text>', 'what people see instead of its name; "" removes the label')
+    .option('--unit <unit>', 'the unit in which people read it, such as degF or l/min; "" removes the choice')
     .option('--hide', 'fold it away in the console, and leave it off the wall')
     .option('--show', 'undo --hide')
     .option('--merge-into <metric>', 'show its readings up to now in the charts of this metric; "" undoes that')

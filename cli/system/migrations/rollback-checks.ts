@@ -5,6 +5,7 @@ import {
   IS_OFFLINE_SWITCH_SQL,
 } from '../../../control/system/demo/demo-belongings.ts';
 import { ROLLBACK_TARGETS, type RollbackTarget } from '../../../platform/postgres/rollback-target.ts';
+import { COMMON_UNITS } from '../../../core/telemetry/unit-conversion.ts';
 
 export interface RollbackCheck {
   /** The migration that `sql` needs, without `.sql`. The check is skipped on a database that lacks it. */
@@ -57,6 +58,23 @@ const blockingLimitsSql = (name: string, condition: string): string => `${WITH_C
   FROM current_rules newest
   WHERE (stored_definition ? 'limit_for' OR ${IS_OFFLINE_SWITCH_SQL}) AND ${condition}
     AND NOT ${IS_HARMLESS_LIMIT} AND id NOT IN (${IDLE_OFFLINE_SWITCH_SQL}) ORDER BY id`;
+
+const BLOCKERS_OF_0_7: readonly RollbackBlocker[] = [
+  {
+    // The unit of a formula's result is only a label.
+    sql: `${WITH_CURRENT_RULES} SELECT DISTINCT 'rule ' || id || ', in ' || (unit #>> '{}') AS object FROM current_rules,
+          jsonb_path_query(stored_definition, CASE WHEN stored_definition ? 'formula' THEN '$.inputs.*.unit' ELSE '$.unit' END::jsonpath) unit
+          WHERE NOT '${JSON.stringify(COMMON_UNITS)}'::jsonb @> unit ORDER BY 1`,
+    remedy: 'save it in another unit of that quantity, such as a SenML unit',
+  },
+];
+
+const LOSSES_OF_0_7: readonly RollbackLoss[] = [
+  {
+    migration: '0095_value_units',
+    sql: `SELECT 'the units that were chosen for showing values' AS object WHERE EXISTS (SELECT FROM metrics WHERE display_unit IS NOT NULL)`,
+  },
+];
 
 const BLOCKERS_OF_0_6: readonly RollbackBlocker[] = [
   {
@@ -152,7 +170,7 @@ const LOSSES_OF_0_6: readonly RollbackLoss[] = [
 
 /** For each release, what the one after it has added. */
 export const ROLLBACK_CHECKS: Record<RollbackTarget['release'], ReleaseChecks> = {
-  '0.7.0': { blockers: [], losses: [], unknownSettings: ['TELLTALE_DEV_BACKUP_DIR'] },
+  '0.7.0': { blockers: BLOCKERS_OF_0_7, losses: LOSSES_OF_0_7, unknownSettings: ['TELLTALE_DEV_BACKUP_DIR'] },
   '0.6.0': { blockers: BLOCKERS_OF_0_6, losses: LOSSES_OF_0_6, unknownSettings: ['TELLTALE_INGEST_LINGER_MS'] },
 };
 

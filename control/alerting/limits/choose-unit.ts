@@ -1,57 +1,81 @@
+/** Decides the unit that a limit's numbers are meant in. */
 import type { LimitRequest } from '../../../core/detection/rules/plan-limits.ts';
 import { successResult } from '../../../core/result.ts';
-import { familiarUnitOf } from '../../../core/telemetry/familiar-unit.ts';
-import { compatibleUnits, converterBetween, suggestUnit } from '../../../core/telemetry/unit-conversion.ts';
+import { converterBetween, storedUnitOf, suggestUnit } from '../../../core/telemetry/unit-conversion.ts';
+import { displayUnitOf, explainMisfit, type ValueUnit } from '../../../core/telemetry/value-unit.ts';
+import { listSeries, readLatestReadings } from '../../../platform/postgres/readings/read-series.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
+import { STATED_UNIT_SQL, UNIT_CHOICE_COLUMNS } from '../../fleet/metrics/value-units.ts';
+import { loadSeriesAs } from '../../fleet/readings/series-views.ts';
 import { fieldErrorOutcome, type Outcome } from '../../outcome.ts';
 import type { Queryable } from './load-limits.ts';
 
-const MAX_SUGGESTED_UNITS = 4;
 const TEMPERATURE_NAME = /temp/i;
 /** People write these for degrees. */
 const DEGREE_LETTERS: ReadonlyMap<string, string> = new Map([
   ['C', 'coulomb'],
   ['F', 'farad'],
 ]);
+/** A number within this factor of a reading is in that reading's unit, if the other candidate is its square away. */
+const NEAR_FACTOR = 10;
 
-interface StoredSeries {
-  readonly unit: string | null;
-  readonly is_number: boolean;
+/** The devices that send the metric in the same way. */
+interface SeriesGroup extends ValueUnit {
+  readonly statedUnit: string | null;
+  readonly isNumber: boolean;
+  readonly isOwn: boolean;
+  readonly exampleDevice: string;
 }
 
 export interface UnitHints {
   /** The unit of the limit that is replaced. */
   readonly inherited: string | undefined;
-  /** Secondary units in which any device sends the metric. */
-  readonly sent: readonly string[];
+  /** Whether a person typed the numbers, and so may mean the display unit. A program never does. */
+  readonly isTyped?: boolean | undefined;
+  /** Secondary units that an ingest of release 0.7.0 has seen for the metric. */
+  readonly formerlySent?: readonly string[] | undefined;
 }
 
-/** How the target's devices store the metric, the most common way first. A target without any has that of the others. */
-async function loadStoredSeries(database: Queryable, { zones }: Actor, { metric, site, device }: LimitRequest) {
-  const { rows } = await database.query<StoredSeries & { is_own: boolean }>(
-    `SELECT m.unit, m.is_number IS NOT false AS is_number, d.id = coalesce($3, d.id) AND ${deviceVisibleSql('$4')} AS is_own
-     FROM metrics m JOIN devices d ON d.id = m.device_id
-     WHERE m.name = $2 AND d.retired_at IS NULL AND ${deviceVisibleSql('$1')} GROUP BY 1, 2, 3 ORDER BY count(*) DESC, 1`,
+export interface LimitUnit {
+  readonly unit: string | undefined;
+  /** Set if the request named no unit, and people read the value in this other one. */
+  readonly shownIn?: string | undefined;
+}
+
+/** The most common way first. Includes sensors that are adopted, but whose first reading is not stored yet. */
+async function loadSeriesGroups(database: Queryable, { zones }: Actor, { metric, site, device }: LimitRequest) {
+  const { rows } = await database.query<SeriesGroup>(
+    `SELECT m.name, m.unit, m.is_number IS NOT false AS "isNumber", ${STATED_UNIT_SQL} AS "statedUnit", ${UNIT_CHOICE_COLUMNS},
+       d.id = coalesce($3, d.id) AND ${deviceVisibleSql('$4')} AS "isOwn", min(d.id) AS "exampleDevice"
+     FROM (SELECT device_id, name, unit, is_number, display_unit FROM metrics
+           UNION ALL SELECT device_id, metric, unit, true, NULL FROM metric_descriptions u
+           WHERE NOT EXISTS (SELECT FROM metrics WHERE device_id = u.device_id AND name = u.metric)) m
+     JOIN devices d ON d.id = m.device_id
+     WHERE m.name = $2 AND d.retired_at IS NULL AND ${deviceVisibleSql('$1')}
+     GROUP BY 1, 2, 3, 4, 5, 6, 7, 8 ORDER BY count(*) DESC, 2, 4`,
     [zones, metric, device ?? null, site === undefined ? null : [site]],
   );
-  return { own: rows.filter((row) => row.is_own), all: rows };
+  return rows.map((row) => ({ ...row, unit: storedUnitOf(row.unit ?? '')?.unit ?? row.unit }));
 }
 
-/** The unit that the limit's numbers are meant in. Refuses a limit that none of its devices could ever cross. */
+const isSameNumber = (first: string, second: string): boolean => converterBetween(first, second)?.convert(1) === 1;
+
+/** Refuses a limit that none of its devices could ever cross, or whose unit is in doubt. */
 export async function chooseUnit(
   database: Queryable,
   actor: Actor,
   request: LimitRequest,
-  { inherited, sent }: UnitHints,
-): Promise<Outcome<string | undefined>> {
+  { inherited, isTyped = false, formerlySent = [] }: UnitHints,
+): Promise<Outcome<LimitUnit>> {
   const { metric, state, above, unit } = request;
-  const { own, all } = await loadStoredSeries(database, actor, request);
-  const isAlways = (has: (series: StoredSeries) => boolean): boolean => own.length > 0 && own.every(has);
+  const all = await loadSeriesGroups(database, actor, request);
+  const own = all.filter((series) => series.isOwn);
+  const isAlways = (has: (series: SeriesGroup) => boolean): boolean => own.length > 0 && own.every(has);
   if (state !== undefined) {
-    if (!isAlways((series) => series.is_number && series.unit !== null)) return successResult(undefined);
+    if (!isAlways((series) => series.isNumber && series.unit !== null)) return successResult({ unit: undefined });
     return fieldErrorOutcome('state', `is for on/off values, but ${metric} is a number: use above or below`);
   }
-  if (isAlways((series) => !series.is_number)) {
+  if (isAlways((series) => !series.isNumber)) {
     const field = above === undefined ? 'below' : 'above';
     return fieldErrorOutcome(
       field,
@@ -60,26 +84,53 @@ export async function chooseUnit(
   }
   const fits = (wanted: string): boolean =>
     !isAlways((series) => series.unit !== null && converterBetween(series.unit, wanted) === undefined);
-  const stored = (own.length > 0 ? own : all).flatMap((series) => series.unit ?? []);
+  // A target without any devices has the units of the others.
+  const groups = (own.length > 0 ? own : all).flatMap((series) =>
+    series.unit === null ? [] : { ...series, unit: series.unit, shown: displayUnitOf(series) ?? series.unit },
+  );
   if (unit !== undefined) {
-    const meant = suggestUnit(unit);
+    const stored = groups.map((series) => series.unit);
     const isTemperature = stored.includes('Cel') || TEMPERATURE_NAME.test(metric);
     if (DEGREE_LETTERS.has(unit) && isTemperature && !stored.includes(unit))
-      return fieldErrorOutcome('unit', `${unit} is the ${DEGREE_LETTERS.get(unit)}: for degrees, write ${meant}`);
-    if (fits(unit)) return successResult(unit);
-    const [usual = ''] = stored;
-    const fitting = new Set([...sent.filter(fits), familiarUnitOf(usual, 1, metric), ...compatibleUnits(usual)]);
-    const listed = [...fitting].slice(0, MAX_SUGGESTED_UNITS).join(', ');
-    const advice = meant !== undefined && fits(meant) ? `write ${meant}` : `use one of ${listed}`;
-    return fieldErrorOutcome('unit', `${unit} is a unit of another quantity than ${metric}: ${advice}`);
+      return fieldErrorOutcome(
+        'unit',
+        `${unit} is the ${DEGREE_LETTERS.get(unit)}: for degrees, write ${suggestUnit(unit)}`,
+      );
+    const [usual] = groups;
+    const misfit = usual && !fits(unit) ? explainMisfit(unit, metric, usual.unit, usual.shown) : undefined;
+    return misfit === undefined ? successResult({ unit }) : fieldErrorOutcome('unit', misfit);
   }
-  if (inherited !== undefined && fits(inherited)) return successResult(inherited);
-  const used = stored.flatMap((primary) => {
-    const secondary = sent.filter((each) => converterBetween(primary, each) !== undefined);
-    return secondary.length > 0 ? secondary : [primary];
+  const sent = groups.flatMap(({ unit: stored, statedUnit }) => {
+    const stated = (statedUnit === null ? formerlySent : [statedUnit]).filter((each) => converterBetween(stored, each));
+    return stated.length > 0 ? stated : stored;
   });
-  const [first] = used;
-  if (first === undefined || used.every((other) => converterBetween(first, other)?.convert(1) === 1))
-    return successResult(first);
-  return fieldErrorOutcome('unit', `is needed, because devices send ${metric} in ${[...new Set(used)].join(' and ')}`);
+  const isInherited = inherited !== undefined && fits(inherited);
+  const chosen = isInherited ? inherited : sent[0];
+  if (chosen === undefined) return successResult({ unit: undefined });
+  if (!isInherited && !sent.every((other) => isSameNumber(chosen, other)))
+    return fieldErrorOutcome(
+      'unit',
+      `is needed, because devices send ${metric} in ${[...new Set(sent)].join(' and ')}`,
+    );
+  const other = groups.find(({ shown }) => converterBetween(chosen, shown) && !isSameNumber(chosen, shown));
+  if (other === undefined || !isTyped || (await isEvidentlyIn(database, request, chosen, other)))
+    return successResult({ unit: chosen, shownIn: other?.shown });
+  const origin = isInherited ? 'the limit that this one replaces is' : 'is sent';
+  const doubt = `${metric} is shown in ${other.shown}, but ${origin} in ${chosen}`;
+  return fieldErrorOutcome('unit', `is needed, because ${doubt}: say which of the two you mean`);
+}
+
+/** Nobody means 101000 hPa, and scripts for earlier releases give such numbers in the unit that devices send. */
+async function isEvidentlyIn(
+  database: Queryable,
+  { metric, above, below }: LimitRequest,
+  unit: string,
+  { exampleDevice, unit: stored, shown }: SeriesGroup & { readonly unit: string; readonly shown: string },
+): Promise<boolean> {
+  const isWithin = (factor: number, ratio = 1): boolean => ratio > 1 / factor && ratio < factor;
+  if (isWithin(NEAR_FACTOR ** 2, converterBetween(unit, shown)?.scale(1))) return false;
+  const series = (await listSeries(database, [exampleDevice])).filter(({ name }) => name === metric);
+  const [latest] = await readLatestReadings(database, await loadSeriesAs(database, series, 'corrected'));
+  const value = converterBetween(stored, unit)?.convert(Number(latest?.value)) ?? NaN;
+  return isWithin(NEAR_FACTOR, (above ?? below ?? NaN) / value);
 }

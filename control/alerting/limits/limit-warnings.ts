@@ -18,6 +18,8 @@ const TEXTS = {
     unwatched: ({ side, limit }: UnwatchedSide) =>
       `Values ${side} ${limit} no longer alert there, because a limit replaces both sides of the earlier one. Fix: give both sides`,
     unreachable: (limit: number) => `A percentage is seldom above 100, so the limit of ${limit} may never alert`,
+    otherUnit: (unit: string, shown: string) =>
+      `The limit is in ${unit}, but the value is shown in ${shown}. Fix: give the unit that you mean`,
     stopUnnoticed: (metric: string) =>
       `You still get an alert when a device goes offline, but no longer when an exempt device stops sending only ${metric}`,
     muted: (title: string) => `The rule “${title}” is muted, but this limit is not`,
@@ -33,6 +35,8 @@ const TEXTS = {
       `Los valores por ${side === 'above' ? 'encima' : 'debajo'} de ${limit} ya no avisan ahí, porque un límite sustituye ambos lados del anterior. Solución: indique los dos lados`,
     unreachable: (limit: number) =>
       `Un porcentaje rara vez supera 100, así que puede que el límite de ${limit} nunca avise`,
+    otherUnit: (unit: string, shown: string) =>
+      `El límite está en ${unit}, pero el valor se muestra en ${shown}. Solución: indique la unidad que desea`,
     stopUnnoticed: (metric: string) =>
       `Se sigue alertando si un dispositivo se desconecta, pero ya no si un dispositivo exento deja de enviar solo ${metric}`,
     muted: (title: string) => `La regla «${title}» está silenciada, pero este límite no`,
@@ -45,7 +49,7 @@ const TEXTS = {
 export async function findLimitWarnings(
   stores: LimitStores,
   actor: Actor,
-  { rule, replaces, contradicting, unwatchedSides, detectsSilence }: LimitPlan,
+  { rule, replaces, contradicting, unwatchedSides, detectsSilence, shownIn }: LimitPlan,
   language: HealthLanguage = 'en',
 ): Promise<string[]> {
   const t = TEXTS[language];
@@ -55,6 +59,7 @@ export async function findLimitWarnings(
     return [...stillAlerting, ...(isThreshold && detectsSilence ? rule.scope.metrics.map(t.stopUnnoticed) : [])];
   const isUnreachable = isThreshold && rule.when === 'above' && rule.limit > 100 && PERCENT_UNITS.has(rule.unit);
   const own = [...unwatchedSides.map(t.unwatched), ...(isUnreachable ? [t.unreachable(rule.limit)] : [])];
+  if (isThreshold && shownIn !== undefined) own.push(t.otherUnit(rule.unit ?? '', shownIn));
   const { rows: routes } = await stores.database.query<{ name: string | null; rule: string }>(
     `SELECT CASE WHEN ${coversZonesSql('$1', 'reach')} THEN coalesce(definition->>'name', id) END AS name, named.rule
      FROM routes CROSS JOIN unnest($2::text[]) AS named (rule)

@@ -26,7 +26,7 @@ import { errorOutcome, fieldErrorOutcome, type Outcome } from '../../outcome.ts'
 import type { DatabaseStore } from '../../stores.ts';
 import { parseRuleInput } from '../rules/parse-rules.ts';
 import { checkOverrides } from './check-limit-rule.ts';
-import { chooseUnit } from './choose-unit.ts';
+import { chooseUnit, type LimitUnit, type UnitHints } from './choose-unit.ts';
 import { findScopeOf, isLimitLike, loadRulesSelecting, toLimit, type Queryable } from './load-limits.ts';
 import { detectsSilence, rulesWatching } from './watching-rules.ts';
 
@@ -38,7 +38,7 @@ export interface UnwatchedSide {
   readonly limit: string;
 }
 
-export interface LimitPlan {
+export interface LimitPlan extends Pick<LimitUnit, 'shownIn'> {
   readonly rule: LimitRule;
   readonly change: 'created' | 'changed' | 'none';
   readonly detectsSilence: boolean;
@@ -50,9 +50,7 @@ export interface LimitPlan {
   readonly contradicting: readonly ThresholdRule[];
 }
 
-export interface PlanOptions {
-  /** Secondary units in which devices send each metric. */
-  readonly sentUnits: ReadonlyMap<string, readonly string[]>;
+export interface PlanOptions extends Omit<UnitHints, 'inherited'> {
   /** Of a title that has to be made. */
   readonly language?: HeadlineLanguage | undefined;
   /** Computes the limit's delay from the replaced rule's. If given, the input's `duration_s` is ignored. */
@@ -66,7 +64,7 @@ export async function loadLimitPlan(
   database: Queryable,
   actor: Actor,
   input: LimitInput,
-  { sentUnits, delayFrom, language = 'en' }: PlanOptions,
+  { delayFrom, language = 'en', ...options }: PlanOptions,
 ): Promise<Outcome<LimitPlan>> {
   const asked = { ...input, metric: input.metric ?? ANY_METRIC };
   if (levelOf(asked) === 'all' && actor.zones !== null)
@@ -83,10 +81,12 @@ export async function loadLimitPlan(
   const inherited = firstWatching([...(own ? [own] : []), ...chain]);
 
   const isCompared = asked.metric !== ANY_METRIC && asked.exempt !== true;
-  const hints = { inherited: unitOf(inherited), sent: sentUnits.get(asked.metric) ?? [] };
-  const unit = isCompared ? await chooseUnit(database, actor, asked, hints) : successResult(undefined);
+  const hints = { ...options, inherited: unitOf(inherited) };
+  const unit = isCompared
+    ? await chooseUnit(database, actor, asked, hints)
+    : successResult<LimitUnit>({ unit: undefined });
   if (!unit.ok) return unit;
-  const request = { ...asked, unit: unit.value };
+  const request = { ...asked, unit: unit.value.unit };
 
   const isOverridden = (rule: ThresholdRule): boolean =>
     own?.overrides?.includes(rule.id) === true ||
@@ -117,6 +117,7 @@ export async function loadLimitPlan(
   return successResult({
     rule,
     change: changeOf(own, rule),
+    shownIn: unit.value.shownIn,
     detectsSilence: detectsSilence(
       rulesWatching([rule, ...all.filter((each) => each !== own)], scope.value),
       asked.metric,

@@ -1,11 +1,13 @@
 import type { LimitInput, SavedLimit } from '../../../contracts/api/limits.ts';
 import type { CheckedLimit } from '../../../contracts/api/metric-alerting.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { HealthLanguage } from '../../../core/health/describe-finding.ts';
 import { successResult } from '../../../core/result.ts';
+import { DAY_MS } from '../../../core/time/units.ts';
 import type { Actor } from '../../actor.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
 import type { Outcome } from '../../outcome.ts';
-import { readSentUnits } from '../rules/lint-rules.ts';
+import { checkUnitsKnownEverywhere } from '../rules/check-new-units.ts';
 import { insertRuleVersions } from '../rules/write-rules.ts';
 import { findLimitWarnings } from './limit-warnings.ts';
 import { toLimit } from './load-limits.ts';
@@ -18,8 +20,9 @@ export async function setLimit(
   actor: Actor,
   input: LimitInput,
   language?: HealthLanguage,
+  { isTyped }: Pick<PlanOptions, 'isTyped'> = {},
 ): Promise<Outcome<RegistryWriteResult<SavedLimit>>> {
-  const saved = await saveLimit(stores, actor, input, { language });
+  const saved = await saveLimit(stores, actor, input, { language, isTyped });
   if (!saved.ok) return saved;
   const { result: plan, registryVersion } = saved.value;
   return successResult({ result: await describePlan(stores, actor, plan, language), registryVersion });
@@ -37,7 +40,7 @@ export async function checkLimit(
   previewed?: string,
 ): Promise<Outcome<CheckedLimit>> {
   const plan = await loadLimitPlan(stores.database, actor, input, {
-    sentUnits: await sentUnitsFor(stores, input),
+    formerlySent: await readFormerlySentUnits(stores, input),
     language,
   });
   if (!plan.ok) return plan;
@@ -51,23 +54,33 @@ export async function saveLimit(
   stores: LimitStores,
   actor: Actor,
   input: LimitInput,
-  options: Omit<PlanOptions, 'sentUnits'>,
+  options: PlanOptions,
 ): Promise<Outcome<RegistryWriteResult<LimitPlan>>> {
-  const sentUnits = await sentUnitsFor(stores, input);
+  const formerlySent = await readFormerlySentUnits(stores, input);
   return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, version) => {
-    const plan = await loadLimitPlan(client, actor, input, { ...options, sentUnits });
+    const plan = await loadLimitPlan(client, actor, input, { ...options, formerlySent });
     if (!plan.ok) return plan;
+    const error = await checkUnitsKnownEverywhere(stores.redis, [plan.value.rule]);
+    if (error !== undefined) return { ok: false, error };
     const audit = await insertRuleVersions(client, actor, [plan.value.rule], version);
     return audit.ok ? successResult({ result: plan.value, audit: audit.value }) : audit;
   });
 }
 
-/** A limit that needs no guess at its unit is saved without Redis. */
-async function sentUnitsFor(
+/**
+ * After an upgrade, a device's stated unit is unknown until its next reading. Release 0.7.0 recorded these for each metric,
+ * with the time of the last such reading. Remove in 0.9.0.
+ */
+async function readFormerlySentUnits(
   { redis }: LimitStores,
-  { unit, above, below }: LimitInput,
-): Promise<PlanOptions['sentUnits']> {
-  return await readSentUnits(unit === undefined && (above ?? below) !== undefined ? redis : undefined);
+  { metric, unit, above, below }: LimitInput,
+): Promise<string[]> {
+  // A limit that needs no guess at its unit is saved without Redis.
+  if (redis === undefined || unit !== undefined || (above ?? below) === undefined) return [];
+  return Object.entries(await redis.hgetall(redisKeys.sentUnits)).flatMap(([field, sentAtMs]) => {
+    const [name, sent = ''] = field.split('|');
+    return name === metric && Date.now() - Number(sentAtMs) < 2 * DAY_MS ? sent : [];
+  });
 }
 
 async function describePlan(

@@ -9,6 +9,7 @@ import type { DatabaseStore } from '../../stores.ts';
 import { checkRuleScope } from './check-scope.ts';
 import { lintRules } from './lint-rules.ts';
 import { insertRuleVersions, type ExpectedRuleVersions } from './write-rules.ts';
+import { checkUnitsKnownEverywhere } from './check-new-units.ts';
 
 export interface AppliedRules {
   readonly applied: readonly string[];
@@ -18,7 +19,7 @@ export interface AppliedRules {
 
 /**
  * Atomically stores each rule as its next version, skipping unchanged rules.
- * @param stores without Redis there are no warnings about the units that devices send
+ * @param stores without Redis there are no warnings from health
  * @param expectedVersions the change is rejected if a stored version differs
  */
 export async function applyRules(
@@ -29,6 +30,8 @@ export async function applyRules(
 ): Promise<Outcome<RegistryWriteResult<AppliedRules>>> {
   const forbidden = checkRole('operator', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
+  const unfinished = await checkUnitsKnownEverywhere(stores.redis, rules);
+  if (unfinished !== undefined) return { ok: false, error: unfinished };
   const found = [...(await lintRules(rules, stores, actor.zones))];
   const misfits = found.flatMap(([id, each]) => each.errors.map((misfit) => ({ pointer: `/${id}`, detail: misfit })));
   if (misfits.length > 0) {

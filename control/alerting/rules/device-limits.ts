@@ -69,7 +69,7 @@ export async function checkDeviceLimits(
   const request = await toLimitRequest(stores, actor, id, input);
   if (!request.ok) return request;
   const { limit, delayFrom } = request.value;
-  const plan = await loadLimitPlan(stores.database, actor, limit, { sentUnits: new Map(), delayFrom });
+  const plan = await loadLimitPlan(stores.database, actor, limit, { delayFrom });
   if (!plan.ok) return plan;
   return successResult({
     changes: changesOf(plan.value),

@@ -1,16 +1,13 @@
 import type { Pool } from 'pg';
-import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { triggerCompatibilityErrors } from '../../../core/detection/rules/earthquake-fields.ts';
 import { isLimit, isRangeOfDevices } from '../../../core/detection/rules/exceptions.ts';
 import { namedMetricsOf } from '../../../core/detection/rules/rule-metrics.ts';
 import {
   checkRuleAgainstRegistry,
   shortNamesOf,
-  type KnownRuleReferences,
   type RuleErrorsAndWarnings,
 } from '../../../core/detection/rules/rule-warnings.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
-import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { IS_DEMO_DEVICE_LIMIT_SQL } from '../../system/demo/demo-belongings.ts';
 import type { ZoneScope } from '../../zone-scope.ts';
@@ -21,12 +18,12 @@ import { loadQuorumTriggerRules } from './trigger-sources.ts';
 /** Checks each rule's references against the registry. The given rules may refer to each other. */
 export async function lintRules(
   rules: readonly Rule[],
-  { database, redis }: DatabaseStore & { readonly redis?: Redis | undefined },
+  { database }: DatabaseStore,
   actorZones: ZoneScope,
 ): Promise<ReadonlyMap<string, RuleErrorsAndWarnings>> {
   const known = await loadRegistryNames(database, actorZones);
   const emitting = rules.map((rule) => [rule.id, 'emits' in rule && rule.emits === 'trigger'] as const);
-  const names = { ...known, rules: new Map([...known.rules, ...emitting]), sentUnits: await readSentUnits(redis) };
+  const names = { ...known, rules: new Map([...known.rules, ...emitting]) };
   const found = new Map<string, RuleErrorsAndWarnings>();
   for (const rule of rules) {
     const metrics = namedMetricsOf(rule).flatMap((metric) => [metric, ...shortNamesOf(metric)]);
@@ -60,13 +57,4 @@ async function findLimitsBeside(database: Pool, rule: Rule, actorZones: ZoneScop
     ({ metric }) =>
       `${metric} has limits, and this rule applies in addition, also to exempt devices. If you meant to change a limit instead, select the value on a device's page, or use "telltale limits set"`,
   );
-}
-
-export async function readSentUnits(redis: Redis | undefined): Promise<KnownRuleReferences['sentUnits']> {
-  const units = new Map<string, string[]>();
-  for (const field of redis === undefined ? [] : await redis.hkeys(redisKeys.sentUnits)) {
-    const [metric = '', unit = ''] = field.split('|');
-    units.set(metric, [...(units.get(metric) ?? []), unit]);
-  }
-  return units;
 }

@@ -6,12 +6,10 @@ import { deviceVisibleSql } from '../../actor.ts';
 import type { ZoneScope } from '../../zone-scope.ts';
 import { ruleVisibleSql } from './stored-rule.ts';
 import { deviceInZoneSql } from '../../fleet/zones/device-in-zone.ts';
+import { STATED_UNIT_SQL } from '../../fleet/metrics/value-units.ts';
 
 /** Loads the devices, zones, tags, metrics and rules that a rule can refer to within the actor's zones. */
-export async function loadRegistryNames(
-  database: Pool,
-  actorZones: ZoneScope,
-): Promise<Omit<KnownRuleReferences, 'sentUnits'>> {
+export async function loadRegistryNames(database: Pool, actorZones: ZoneScope): Promise<KnownRuleReferences> {
   const { rows } = await database.query<{ what: string; name: string; emits: boolean }>(
     `WITH seen AS (SELECT id, tags FROM devices d WHERE ${deviceVisibleSql('$1')})
      SELECT 'device' AS what, id AS name, false AS emits FROM seen
@@ -43,7 +41,8 @@ export async function readMetricsInScope(
   if (rule.kind === 'quorum' || metrics.length === 0) return [];
   const { devices, zones, tags } = rule.scope;
   const { rows } = await database.query<MetricInScope>(
-    `SELECT m.name AS metric, m.unit, count(*)::int AS devices, min(d.id) AS example
+    `SELECT m.name AS metric, m.unit, count(*)::int AS devices, min(d.id) AS example,
+       array_remove(array_agg(DISTINCT ${STATED_UNIT_SQL}), NULL) AS stated
      FROM metrics m JOIN devices d ON d.id = m.device_id
      WHERE m.name = ANY($1) AND ($2::text[] IS NULL OR d.id = ANY($2)) AND ($3::text[] IS NULL OR d.tags && $3)
        AND ${deviceVisibleSql('$5')} AND ($4::text[] IS NULL

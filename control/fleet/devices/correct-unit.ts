@@ -70,6 +70,8 @@ export async function correctMetricUnit(
        WHERE m.device_id = $1 AND m.name IN ($2, $3) AND old.device_id = $1 AND old.name = $3`,
       [device, metric, archiveName],
     );
+    await client.query('UPDATE metrics SET display_unit = NULL WHERE device_id = $1 AND name = $2', [device, metric]);
+    await client.query('DELETE FROM metric_descriptions WHERE device_id = $1 AND metric = $2', [device, metric]);
     await touchDevices(client, [device], version);
     const [before, after] = [{ unit: current.unit }, { unit, metric, stored_before_is_now: archiveName }];
     return successResult({

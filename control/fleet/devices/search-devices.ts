@@ -27,8 +27,11 @@ import type { FleetPresence } from './presence.ts';
 import { listFirmwareInUse, matchesFirmware, readFleetStatuses } from './reported-status.ts';
 import { loadSeriesAs } from '../readings/series-views.ts';
 import { displayFieldsOf, WAS_DELETED_SQL, type MetricSettings } from '../metrics/metric-settings.ts';
+import { UNIT_CHOICE_COLUMNS } from '../metrics/value-units.ts';
 
-type LabelledSeries = NamedSeries & Pick<MetricSettings, 'label' | 'isHidden'>;
+type LabelledSeries = NamedSeries & Omit<MetricSettings, 'mergedInto' | 'mergedAtUs'>;
+
+const LABELLED_SERIES_COLUMNS = `device_id AS device, metric_id AS "metricId", name, unit, label, hidden AS "isHidden", ${UNIT_CHOICE_COLUMNS}`;
 
 interface PageRow extends Pick<DeviceListRow, 'id' | 'zones' | 'site_id'> {
   readonly series: LabelledSeries | null;
@@ -41,9 +44,8 @@ interface PageRow extends Pick<DeviceListRow, 'id' | 'zones' | 'site_id'> {
  */
 const SELECT_PAGE = `
   SELECT d.id, ${DEVICE_ZONES_COLUMN}, alert,
-    (SELECT json_build_object('device', device_id, 'metricId', metric_id, 'name', name, 'unit', unit,
-       'label', label, 'isHidden', hidden) FROM metrics m
-     WHERE device_id = d.id ORDER BY hidden OR merged_into IS NOT NULL OR ${WAS_DELETED_SQL}, is_number IS false, metric_id LIMIT 1) AS series
+    (SELECT to_json(first) FROM (SELECT ${LABELLED_SERIES_COLUMNS} FROM metrics m
+     WHERE device_id = d.id ORDER BY hidden OR merged_into IS NOT NULL OR ${WAS_DELETED_SQL}, is_number IS false, metric_id LIMIT 1) first) AS series
   FROM unnest($2::text[]) AS page (id) JOIN devices d USING (id) LEFT JOIN (
     SELECT DISTINCT ON (a.subject) a.subject,
       json_build_object('id', a.id, 'headline', a.headline, 'severity', a.severity, 'status', a.status) AS alert
@@ -52,7 +54,7 @@ const SELECT_PAGE = `
   WHERE ${deviceVisibleSql('$1')}`;
 
 const NUMERIC_METRICS = `
-  SELECT device_id AS device, metric_id AS "metricId", name, unit, label, hidden AS "isHidden" FROM metrics
+  SELECT ${LABELLED_SERIES_COLUMNS} FROM metrics m
   WHERE device_id = ANY($1) AND is_number IS NOT false AND NOT hidden AND merged_into IS NULL ORDER BY device_id, metric_id`;
 
 /** A metric whose last reading is this much older than the device's last message may no longer be sent. */

@@ -1,19 +1,22 @@
 import type { DeviceScopeQuery, DeviceScopeSummary } from '../../../contracts/api/device-scope.ts';
 import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
+import { displayUnitOf, type UnitChoices } from '../../../core/telemetry/value-unit.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
-import { readSentUnits } from '../../alerting/rules/lint-rules.ts';
-import type { Stores } from '../../stores.ts';
+import type { DatabaseStore } from '../../stores.ts';
+import { STATED_UNIT_SQL, UNIT_CHOICE_COLUMNS } from '../metrics/value-units.ts';
 import { deviceInZoneSql } from '../zones/device-in-zone.ts';
 
 const MAX_NAMES = 1000;
 
+type MetricRow = DeviceScopeSummary['metrics'][number] & { choices: UnitChoices; stated: string | null };
+
 /** Counts the devices that a rule's scope selects, with their metrics, tags and sites. Retired devices are excluded. */
 export async function summariseDeviceScope(
-  { database, redis }: Stores,
+  { database }: DatabaseStore,
   actor: Actor,
   { device, tag, zone, metric }: DeviceScopeQuery,
 ): Promise<DeviceScopeSummary> {
-  const { rows } = await database.query<DeviceScopeSummary>(
+  const { rows } = await database.query<Omit<DeviceScopeSummary, 'metrics'> & { metrics: MetricRow[] }>(
     `WITH selected AS MATERIALIZED (
        SELECT d.id, d.tags, d.site FROM devices d
        WHERE ${deviceVisibleSql('$1')} AND d.retired_at IS NULL
@@ -21,12 +24,15 @@ export async function summariseDeviceScope(
          AND ($4::text[] IS NULL OR EXISTS (
            SELECT 1 FROM zones z WHERE z.id = ANY($4) AND ($1::text[] IS NULL OR z.id = ANY($1))
              AND ${deviceInZoneSql()}))),
-     sent AS MATERIALIZED (SELECT m.* FROM metrics m JOIN selected s ON s.id = m.device_id)
+     sent AS MATERIALIZED (SELECT m.*, ${STATED_UNIT_SQL} AS stated, ${UNIT_CHOICE_COLUMNS}
+       FROM metrics m JOIN selected s ON s.id = m.device_id)
      SELECT (SELECT count(*)::int FROM selected) AS devices,
        (SELECT count(DISTINCT device_id)::int FROM sent WHERE $5::text[] IS NULL OR name = ANY($5)) AS sending,
        (SELECT coalesce(json_agg(m), '[]') FROM (
           SELECT name, mode() WITHIN GROUP (ORDER BY unit) AS unit, bool_or(is_number IS NOT false) AS numeric,
-            count(*)::int AS devices
+            count(*)::int AS devices, mode() WITHIN GROUP (ORDER BY stated) AS stated,
+            mode() WITHIN GROUP (ORDER BY jsonb_build_object(
+              'chosenUnit', "chosenUnit", 'temperatureUnit', "temperatureUnit", 'describedUnit', "describedUnit")) AS choices
           FROM sent GROUP BY name ORDER BY devices DESC, name LIMIT $6) m) AS metrics,
        (SELECT coalesce(json_agg(t), '[]') FROM (
           SELECT name, count(*)::int AS devices FROM selected, unnest(tags) name
@@ -37,11 +43,14 @@ export async function summariseDeviceScope(
     [actor.zones, device ?? null, tag ?? null, zone ?? null, metric ?? null, MAX_NAMES],
   );
   const summary = rows[0] ?? { devices: 0, sending: 0, metrics: [], tags: [], sites: [] };
-  // The sent units are only suggestions, so the summary does not fail with Redis.
-  const sentUnits = await readSentUnits(redis).catch(() => undefined);
-  for (const each of summary.metrics) {
-    const sent = sentUnits?.get(each.name)?.find((unit) => converterBetween(each.unit ?? '', unit));
-    if (sent !== undefined) each.sent_unit = sent;
-  }
-  return summary;
+  const metrics = summary.metrics.map(({ choices, stated, ...metric }) => {
+    const displayUnit = displayUnitOf({ ...metric, ...choices });
+    const isConverted = stated !== null && stated !== metric.unit && converterBetween(metric.unit ?? '', stated);
+    return {
+      ...metric,
+      ...(isConverted && { sent_unit: stated }),
+      ...(displayUnit !== null && { display_unit: displayUnit }),
+    };
+  });
+  return { ...summary, metrics };
 }

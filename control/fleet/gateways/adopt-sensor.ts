@@ -26,6 +26,8 @@ import {
 import { endCalibrations } from '../calibrations/record-calibration.ts';
 import { touchDevices } from '../devices/write-devices.ts';
 import { loadSiteIds } from '../zones/site-members.ts';
+import { statedUnitsOf } from '../../../core/telemetry/mapped-units.ts';
+import { writeDescriptions } from '../metrics/value-units.ts';
 
 interface SensorSettings {
   readonly model: string | null;
@@ -101,6 +103,13 @@ export async function adoptSensor(
       `INSERT INTO gateway_devices (device_id, gateway_id, sensor, model, fields) VALUES ($1, $2, $3, $4, $5)
        ON CONFLICT (device_id) DO UPDATE SET sensor = excluded.sensor, model = excluded.model, fields = excluded.fields`,
       [id, gateway, input.sensor, settings.model, settings.fields && JSON.stringify(settings.fields)],
+    );
+    // A limit may be saved before the gateway's next report.
+    const stated = [...statedUnitsOf(heard?.values ?? [], settings.fields)];
+    await writeDescriptions(
+      client,
+      stated.map(([metric, unit]) => ({ device: id, metric, unit, isStated: true })),
+      version,
     );
     if (previous !== undefined && previous.sensor !== input.sensor) {
       await endCalibrations(client, id);

@@ -11,6 +11,7 @@ import { errorOutcome, type Outcome } from '../../outcome.ts';
 import { appendAudit } from '../../security/audit/append-audit.ts';
 import type { DatabaseStore, Stores } from '../../stores.ts';
 import { VOIDED_RANGES_SQL } from '../voids/list-voids.ts';
+import { saveDescriptions } from '../metrics/value-units.ts';
 import { saveGatewayReport } from './gateway-reports.ts';
 import { readRuleRevisions } from './rule-revisions.ts';
 import { gatewayAuditSubject, hashGatewaySecret } from './stored-gateway.ts';
@@ -70,6 +71,22 @@ export async function authenticateGateway({ database }: DatabaseStore, secret: s
 
 const OWN_DEVICES = 'gateway_devices a JOIN devices d ON d.id = a.device_id WHERE a.gateway_id = $1';
 
+/** A gateway may describe only its own devices. */
+async function saveOwnDescriptions(
+  { database }: DatabaseStore,
+  gateway: string,
+  { descriptions = [] }: GatewaySyncRequest,
+): Promise<void> {
+  if (descriptions.length === 0) return;
+  const { rows } = await database.query<{ id: string }>(`SELECT d.id FROM ${OWN_DEVICES}`, [gateway]);
+  const own = new Set(rows.map(({ id }) => id));
+  const valid = descriptions.filter(({ device }) => own.has(device));
+  await saveDescriptions(
+    database,
+    valid.map((each) => ({ ...each, isStated: true })),
+  );
+}
+
 /** Saves an authenticated gateway's report, and returns its adoptions if they have changed. Disabled devices are left out. */
 export async function syncGateway(
   { database, redis }: Stores,
@@ -77,6 +94,7 @@ export async function syncGateway(
   request: GatewaySyncRequest,
 ): Promise<Omit<GatewaySyncReply, 'ingest_url'>> {
   const sendInventory = await saveGatewayReport(redis, gateway, request);
+  await saveOwnDescriptions({ database }, gateway, request);
   // Read the revision first: a change between the two queries is then sent again instead of being missed.
   const versions = await database.query<{ revision: number }>(
     `SELECT coalesce(max(d.registry_version), 0)::float8 AS revision FROM ${OWN_DEVICES}`,
@@ -92,7 +110,9 @@ export async function syncGateway(
   if (reply.revision === request.revision) return reply;
   const { rows: adopted } = await database.query<SyncedAdoption>(
     `SELECT a.sensor, a.device_id AS device, a.model, a.fields, a.key_id, coalesce(${VOIDED_RANGES_SQL}, '[]') AS voided,
-       (SELECT coalesce(json_object_agg(m.name, m.unit), '{}') FROM metrics m WHERE m.device_id = d.id) AS metrics
+       (SELECT coalesce(json_object_agg(m.name, m.unit), '{}') FROM metrics m WHERE m.device_id = d.id) AS metrics,
+       (SELECT coalesce(json_object_agg(u.metric, u.unit), '{}') FROM metric_descriptions u
+        WHERE u.device_id = d.id AND u.is_stated) AS stated_units
      FROM ${OWN_DEVICES} AND NOT d.disabled ORDER BY d.id`,
     [gateway],
   );

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ChangedMetric, MetricChange } from '../../../contracts/api/metrics.ts';
 import { successResult } from '../../../core/result.ts';
+import { displayUnitOf, explainMisfit } from '../../../core/telemetry/value-unit.ts';
 import type { Actor } from '../../actor.ts';
 import { changeRegistry } from '../../change-registry.ts';
 import { errorOutcome, fieldErrorOutcome, type Outcome } from '../../outcome.ts';
@@ -13,7 +14,7 @@ import { listConfiguredSeries, mergeOf, type ConfiguredSeries } from './metric-s
 import { planMerge } from './plan-merge.ts';
 import { listWatchingRules } from './watching-rules.ts';
 
-/** Labels, hides or merges a metric. Its name and its readings stay as they are. */
+/** Labels, hides or merges a metric, or chooses its display unit. Its name and its readings stay as they are. */
 export async function changeMetric(
   stores: DatabaseStore,
   actor: Actor,
@@ -33,18 +34,22 @@ export async function changeMetric(
     const namesake = all.find((each) => each !== current && (each.label ?? each.name) === change.label);
     if (namesake !== undefined)
       return fieldErrorOutcome('label', `is how the metric ${namesake.name} is shown: choose another label`);
+    const { display_unit: chosenUnit = current.chosenUnit } = change;
+    const misfit = checkDisplayUnit(current, change.display_unit);
+    if (misfit !== undefined) return fieldErrorOutcome('display_unit', misfit);
     const merge = typeof target === 'string' ? await planMerge(client, all, current, target) : undefined;
     if (merge?.ok === false) return merge;
     const unmerged = target === null && { mergedInto: null, mergedAtUs: null };
-    const next = { ...current, label, isHidden, ...merge?.value, ...unmerged };
+    const next = { ...current, label, isHidden, chosenUnit, ...merge?.value, ...unmerged };
     const before = describeSettings(current, all);
     const after = describeSettings(next, all);
     await client.query(
-      `UPDATE metrics SET label = $3, hidden = $4, merged_into = $5, merged_at = $6 WHERE device_id = $1 AND metric_id = $2`,
-      [device, current.metricId, label, isHidden, next.mergedInto, after.merged_at],
+      `UPDATE metrics SET label = $3, hidden = $4, merged_into = $5, merged_at = $6, display_unit = $7
+       WHERE device_id = $1 AND metric_id = $2`,
+      [device, current.metricId, label, isHidden, next.mergedInto, after.merged_at, chosenUnit],
     );
-    // Messages take labels from the projection.
-    if (label !== current.label) await touchDevices(client, [device], version);
+    // Messages take labels and units from the projection.
+    if (label !== current.label || chosenUnit !== current.chosenUnit) await touchDevices(client, [device], version);
     const subject = deviceAuditSubject(device);
     // Only `after` names the metric, because the audit page lists the fields that differ.
     const event = { action: 'metric.change', subject, before, after: { metric, ...after } } as const;
@@ -60,11 +65,19 @@ export async function changeMetric(
   return successResult({ device, metric, ...changed.value.result, watched_by: rules, warnings });
 }
 
+function checkDisplayUnit(series: ConfiguredSeries, unit: string | null | undefined): string | undefined {
+  if (typeof unit !== 'string') return undefined;
+  if (series.unit !== null) return explainMisfit(unit, series.name, series.unit, displayUnitOf(series));
+  return `cannot be chosen, because ${series.name} is stored without a unit: send one, and run "telltale devices correct-unit"`;
+}
+
 function describeSettings(series: ConfiguredSeries, all: readonly ConfiguredSeries[]) {
   const merge = mergeOf(series, all);
+  const displayUnit = displayUnitOf(series);
   return {
     label: series.label,
     hidden: series.isHidden,
+    ...(displayUnit !== null && { display_unit: displayUnit }),
     merged_into: merge?.merged_into ?? null,
     merged_at: merge?.merged_at ?? null,
   };

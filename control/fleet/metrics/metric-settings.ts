@@ -1,9 +1,11 @@
 import type { MetricMerge } from '../../../contracts/api/metrics.ts';
+import { displayUnitOf, type UnitChoices, type ValueUnit } from '../../../core/telemetry/value-unit.ts';
 import type { NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
 import { unixMicrosecondsSql, type Queryable } from '../../../platform/postgres/readings/series-query.ts';
+import { UNIT_CHOICE_COLUMNS } from './value-units.ts';
 
-/** What an operator has set for a metric. Rules, reports and exports ignore it. */
-export interface MetricSettings {
+/** What an operator has set for a metric. Rules and exports ignore it. */
+export interface MetricSettings extends UnitChoices {
   readonly label: string | null;
   readonly isHidden: boolean;
   /** The `metricId` of the target. */
@@ -21,7 +23,7 @@ export const WAS_DELETED_SQL = `EXISTS (SELECT FROM reading_voids v
 
 /** Selects `MetricSettings` from `metrics m`. */
 export const METRIC_SETTINGS_COLUMNS = `m.label, m.hidden AS "isHidden", m.merged_into AS "mergedInto",
-  ${unixMicrosecondsSql('m.merged_at')} AS "mergedAtUs"`;
+  ${unixMicrosecondsSql('m.merged_at')} AS "mergedAtUs", ${UNIT_CHOICE_COLUMNS}`;
 
 export const CONFIGURED_SERIES_COLUMNS = `m.device_id AS device, m.metric_id AS "metricId", m.name, m.unit,
   m.is_number IS NOT false AS "isNumber", ${WAS_DELETED_SQL} AS "wasDeleted", ${METRIC_SETTINGS_COLUMNS},
@@ -52,10 +54,15 @@ export const isUnlisted = (series: ConfiguredSeries, newestUs: number | undefine
   isMergedAway(series, newestUs) || (series.wasDeleted && newestUs === undefined);
 
 /** The values of `metricDisplayFields`. */
-export const displayFieldsOf = ({ label, isHidden }: Pick<MetricSettings, 'label' | 'isHidden'>) => ({
-  ...(label !== null && { label }),
-  ...(isHidden && { hidden: true as const }),
-});
+export function displayFieldsOf(series: Pick<MetricSettings, 'label' | 'isHidden'> & ValueUnit) {
+  const { label, isHidden } = series;
+  const displayUnit = displayUnitOf(series);
+  return {
+    ...(label !== null && { label }),
+    ...(isHidden && { hidden: true as const }),
+    ...(displayUnit !== null && { display_unit: displayUnit }),
+  };
+}
 
 /** @param all the series of the source's device */
 export function mergeOf(source: ConfiguredSeries, all: readonly ConfiguredSeries[]): MetricMerge | undefined {

@@ -89,9 +89,9 @@ export class SensorTileService {
     const ids = page.map(({ device }) => device.id);
     const metrics = await this.#metrics.load(ids, wantsAll ? ALL_METRICS : MAIN_METRICS, corrected);
     const stale = await findStale(this.#stores, fleet, metrics.shown);
-    const values = metrics.shown.map(({ label, isHidden, ...metric }, index) => ({
+    const values = metrics.shown.map(({ label, ...metric }, index) => ({
       ...metric,
-      ...displayFieldsOf({ label, isHidden }),
+      ...displayFieldsOf({ ...metric, label }),
       stale: stale[index] ?? true,
     }));
     const valuesByDevice = groupBy(values, ({ device }) => device);

@@ -10,7 +10,6 @@ import type { ReadingSkipReason } from '../../../core/sensor-health/skipped-read
 import { CLOCK_SKEW_WARNING_MS } from '../../../core/telemetry/clock-offset.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { readMaintenance } from '../../../platform/redis/read-maintenance.ts';
-import { readSentUnits } from '../../alerting/rules/lint-rules.ts';
 import { PresenceReader, type FleetPresence } from '../../fleet/devices/presence.ts';
 import { readSensorProblems, readBooleanMetricNames } from '../../fleet/devices/sensor-health.ts';
 
@@ -26,18 +25,17 @@ export async function readDeviceStates(
   storedOffsetsMs: ReadonlyMap<string, number>,
   possibleSwitches: readonly string[],
 ): Promise<DeviceStates> {
-  const [fleet, problems, associate, switches, maintenance, sentUnits, loops, rejected] = await Promise.all([
+  const [fleet, problems, associate, switches, maintenance, loops, rejected] = await Promise.all([
     new PresenceReader(redis).read(),
     readSensorProblems(redis),
     redis.hgetall(redisKeys.associate),
     readBooleanMetricNames(redis, possibleSwitches),
     readMaintenance(redis),
-    readSentUnits(redis),
     redis.zrangebyscore(redisKeys.rebootLoops, Date.now(), '+inf'),
     readContentRejections(redis),
   ]);
   const { states: quorums } = parseQuorumCheckpoint(associate);
-  const stored = { fleet, problems, quorums, switches, maintenance, sentUnits, storedOffsetsMs };
+  const stored = { fleet, problems, quorums, switches, maintenance, storedOffsetsMs };
   return { ...toDeviceStates(stored, Date.now()), rebootLoops: new Set(loops), rejected };
 }
 
@@ -55,7 +53,7 @@ async function readContentRejections(redis: Redis) {
   );
 }
 
-interface StoredDeviceStates extends Pick<DeviceStates, 'switches' | 'sentUnits'> {
+interface StoredDeviceStates extends Pick<DeviceStates, 'switches'> {
   readonly fleet: FleetPresence;
   readonly problems: ReadonlyMap<string, readonly SensorProblem[]>;
   readonly quorums: ReturnType<typeof parseQuorumCheckpoint>['states'];
@@ -64,7 +62,7 @@ interface StoredDeviceStates extends Pick<DeviceStates, 'switches' | 'sentUnits'
 }
 
 export function toDeviceStates(stored: StoredDeviceStates, nowMs: number): DeviceStates {
-  const { fleet, problems, quorums, switches, maintenance, sentUnits, storedOffsetsMs } = stored;
+  const { fleet, problems, quorums, switches, maintenance, storedOffsetsMs } = stored;
   const [online, late] = [new Set(fleet.online), new Set(fleet.late)];
   const nowUs = nowMs * 1000;
   const skipped = new Map<string, Map<string, ReadingSkipReason>>();
@@ -117,7 +115,6 @@ export function toDeviceStates(stored: StoredDeviceStates, nowMs: number): Devic
     skipped,
     overdue,
     switches,
-    sentUnits,
     lowBatteries,
   };
 }

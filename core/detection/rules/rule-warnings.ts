@@ -14,6 +14,8 @@ export interface MetricInScope {
   readonly metric: string;
   /** Primary SenML unit, null for none. */
   readonly unit: string | null;
+  /** The units that its sensors state. */
+  readonly stated: readonly string[];
   readonly devices: number;
   /** Id of one device that sends the metric. */
   readonly example: string;
@@ -26,8 +28,6 @@ export interface KnownRuleReferences {
   readonly metrics: ReadonlySet<string>;
   /** Maps each rule id to whether the rule emits triggers. */
   readonly rules: ReadonlyMap<string, boolean>;
-  /** Secondary units in which metrics are sent, by metric. */
-  readonly sentUnits: ReadonlyMap<string, readonly string[]>;
 }
 
 export interface RuleErrorsAndWarnings {
@@ -67,7 +67,7 @@ export function checkRuleAgainstRegistry(
     else if (found.length === 0 && warnings.length === 0)
       warnings.push(`no device in its scope has sent ${metric} yet`);
     for (const { name, unit } of unitFieldsOf(rule, metric)) {
-      const { refused, doubted } = checkUnits(rule, metric, unit, found, known.sentUnits.get(metric) ?? []);
+      const { refused, doubted } = checkUnits(rule, metric, unit, found);
       const locate = (text: string): string => (name === undefined ? text : `inputs.${name}.unit: ${text}`);
       errors.push(...refused.map(locate));
       warnings.push(...doubted.map(locate));
@@ -168,14 +168,13 @@ function unitFieldsOf(rule: Rule, metric: string): readonly UnitField[] {
 export function findImpliedUnit(
   rule: Rule,
   metric: string,
-  storedUnits: Iterable<string | null | undefined>,
-  sentUnits: readonly string[],
+  series: Iterable<Pick<MetricInScope, 'unit' | 'stated'>>,
 ): ImpliedUnit | undefined {
   const unitless = unitFieldsOf(rule, metric).find(({ unit }) => unit === undefined);
   if (unitless === undefined) return undefined;
   const { name } = unitless;
-  for (const stored of storedUnits) {
-    const sent = stored && sentUnits.find((each) => converterBetween(stored, each));
+  for (const { unit: stored, stated } of series) {
+    const sent = stored && stated.find((each) => (converterBetween(stored, each)?.convert(1) ?? 1) !== 1);
     if (stored && sent) return { metric, sent, stored, ...(name !== undefined && { input: name }) };
   }
   return undefined;
@@ -186,15 +185,9 @@ function checkUnits(
   metric: string,
   unit: string | undefined,
   found: readonly MetricInScope[],
-  sentUnits: readonly string[],
 ): { readonly refused: readonly string[]; readonly doubted: readonly string[] } {
   if (unit === undefined) {
-    const implied = findImpliedUnit(
-      rule,
-      metric,
-      found.map((one) => one.unit),
-      sentUnits,
-    );
+    const implied = findImpliedUnit(rule, metric, found);
     // The limits of a deviation rule are ratios.
     if (implied === undefined || rule.kind === 'deviation') return { refused: [], doubted: [] };
     const { sent, stored } = implied;

@@ -16,6 +16,7 @@ interface NotUnderstoodField {
 interface Origin {
   readonly field: string;
   readonly unitSource: UnitSource | undefined;
+  readonly statedUnit: string | undefined;
 }
 
 interface SensorFields {
@@ -30,12 +31,12 @@ export class FieldLog {
   readonly #sensors = new Map<string, SensorFields>();
 
   record(outcomes: readonly FieldOutcome[]): void {
-    for (const { device, field, value, metric, code, reason, unitSource } of outcomes) {
+    for (const { device, field, value, metric, code, reason, unitSource, statedUnit } of outcomes) {
       const { origins, notUnderstood } = this.#fieldsOf(device);
       if (code === undefined && metric !== undefined) {
         const known = origins.get(metric);
-        if (known?.field !== field || known.unitSource !== unitSource)
-          origins.set(metric, { field: clipName(field), unitSource });
+        if (known?.field !== field || known.unitSource !== unitSource || known.statedUnit !== statedUnit)
+          origins.set(metric, { field: clipName(field), unitSource, statedUnit });
       }
       if (notUnderstood.size > 0) notUnderstood.delete(field.slice(0, GATEWAY_LIMITS.nameChars));
       if (code === undefined || traitsOf(code).isNotUnderstood !== true) continue;

@@ -4,8 +4,10 @@ import {
   type DroppedValues,
   type FieldMapping,
   type GatewayInventory,
+  type GatewaySyncRequest,
   type HeardSensor,
   type HeardTopic,
+  type SyncedAdoption,
 } from '../../../contracts/protocol/gateway.ts';
 import type { Misreading } from '../../../core/health/misreadings.ts';
 import type { InputMessage } from '../inputs/input.ts';
@@ -24,6 +26,7 @@ import { ALL_METRICS, DropLog } from './drop-log.ts';
 import { FieldLog } from './field-log.ts';
 import { MisreadingLog } from './misreading-log.ts';
 import { canRenameMetrics, renameMetric } from './rename-metric.ts';
+import { statedUnitsOf } from '../../../core/telemetry/mapped-units.ts';
 
 /** Shares of a sync request. The rest is for the status. */
 const SENSORS_BYTES = GATEWAY_LIMITS.syncBytes * 0.55;
@@ -167,6 +170,19 @@ export class Inventory {
     });
   }
 
+  /** The stated units that the platform lacks. */
+  descriptions(adopted: readonly SyncedAdoption[]): GatewaySyncRequest['descriptions'] {
+    return adopted
+      .flatMap(({ sensor, device, fields, stated_units: known }) => {
+        if (known === undefined) return [];
+        const values = this.latestValues(sensor).map((value) => this.#withOrigin(sensor, value));
+        return [...statedUnitsOf(values, fields)].flatMap(([metric, unit]) =>
+          known[metric] === unit ? [] : { device, metric, unit },
+        );
+      })
+      .slice(0, GATEWAY_LIMITS.descriptions);
+  }
+
   /** Those that fit into a sync request. */
   misreadings(adopted: readonly Adoption[], isWatched: (metric: string) => boolean, nowS: number): Misreading[] {
     const all = this.#misreadings.list(adopted, isWatched, nowS);
@@ -213,13 +229,19 @@ export class Inventory {
     }));
     const notUnderstood = [...this.#fields.notUnderstoodOf(sensor), ...entities].slice(0, GATEWAY_LIMITS.notUnderstood);
     return {
-      values: values.map((value) => {
-        const origin = this.#fields.originOf(sensor, value.metric);
-        if (origin === undefined) return value;
-        return { ...value, field: origin.field, ...(origin.unitSource && { unit_source: origin.unitSource }) };
-      }),
+      values: values.map((value) => this.#withOrigin(sensor, value)),
       ...(dropped.length > 0 && { dropped }),
       ...(notUnderstood.length > 0 && { not_understood: notUnderstood }),
+    };
+  }
+
+  #withOrigin<Value extends Pick<DecodedReading, 'metric' | 'unit'>>(sensor: string, value: Value) {
+    const { field, unitSource, statedUnit } = this.#fields.originOf(sensor, value.metric) ?? {};
+    return {
+      ...value,
+      ...(field !== undefined && { field }),
+      ...(unitSource && { unit_source: unitSource }),
+      ...(statedUnit !== undefined && value.unit !== null && { stated_unit: statedUnit }),
     };
   }
 

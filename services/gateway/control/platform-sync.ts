@@ -27,6 +27,7 @@ export interface PlatformSyncOptions {
   readonly inventory: () => GatewayInventory;
   readonly droppedValues: () => DroppedValues;
   readonly misreadings: () => GatewaySyncRequest['misreadings'];
+  readonly descriptions: () => GatewaySyncRequest['descriptions'];
   readonly addressOf: (sensor: string) => string | undefined;
   readonly onAdoptions: (added: readonly AdoptedDevice[]) => void;
   /** Called with the metrics on which a rule was saved or enabled. */
@@ -78,6 +79,7 @@ export class PlatformSync {
       status: status(),
       dropped_values: this.#options.droppedValues(),
       misreadings: this.#options.misreadings(),
+      descriptions: this.#options.descriptions(),
       ...(this.#sendsInventory && { inventory: inventory() }),
     };
     // If the inventory is what fails, such as at a proxy's size limit, the next request still gets through.

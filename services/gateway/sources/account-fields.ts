@@ -81,7 +81,8 @@ export class FieldAccount {
     for (const [index, { given, unit, name }] of values.entries()) {
       const { metric = name, code, reason } = verdicts[index] ?? {};
       const { field, value } = given;
-      this.#record({ device: device.id, field, value, metric, code, reason, unitSource: unit.source });
+      const origin = { unitSource: unit.source, statedUnit: unit.conversion?.stated };
+      this.#record({ device: device.id, field, value, metric, code, reason, ...origin });
     }
   }
 
@@ -124,12 +125,13 @@ export class FieldAccount {
     return this.#record({ device, field, value, code, reason });
   }
 
-  #record({ device, field, value, metric, code, reason, unitSource }: Omit<FieldOutcome, 'outcome'>): FieldOutcome {
+  #record(given: Omit<FieldOutcome, 'outcome'>): FieldOutcome {
+    const { device, field, value, metric, code, reason, unitSource, statedUnit } = given;
     const outcome = outcomeOf(code);
     if (metric !== undefined && code !== undefined && outcome === 'lost')
       this.#losses.set(`${device} ${metric}`, { code, message: reason ?? '', device, metric });
     else if (outcome === 'stored' && this.#losses.size > 0) this.#losses.delete(`${device} ${metric}`);
-    const recorded = { device, field, value, outcome, metric, code, reason, unitSource };
+    const recorded = { device, field, value, outcome, metric, code, reason, unitSource, statedUnit };
     this.#outcomes.push(recorded);
     return recorded;
   }

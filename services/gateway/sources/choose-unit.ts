@@ -6,6 +6,7 @@ import { quote, type SourceValue } from './source.ts';
 
 const ZERO_CELSIUS_K = 273.15;
 const KELVIN_AS_CELSIUS: SourceUnit = {
+  stated: 'K',
   unit: 'Cel',
   convert: (kelvin) => Number((kelvin - ZERO_CELSIUS_K).toFixed(10)),
 };

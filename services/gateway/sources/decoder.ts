@@ -154,6 +154,8 @@ export interface FieldOutcome {
   readonly code?: DropCode | undefined;
   readonly reason?: string | undefined;
   readonly unitSource?: UnitSource | undefined;
+  /** The unit before the conversion, as limits spell it. */
+  readonly statedUnit?: string | undefined;
 }
 
 /** Its `fields` are only the entries that the correction adds to the sensor's mapping. */

@@ -49,8 +49,6 @@ export type VerificationResult =
       readonly newestUs: number;
       readonly metrics: readonly PackMetric[];
       readonly warnings: readonly MetricWarning[];
-      /** `<metric>|<unit>` for secondary units that this thread has not reported recently. */
-      readonly sentUnits?: readonly string[] | undefined;
     }
   | { readonly kind: 'refused'; readonly code: ProblemCode; readonly extras: ProblemExtensions };
 

@@ -8,7 +8,6 @@ export interface VerificationResultBatch {
   readonly rejected: ReadonlyMap<number, Rejected>;
   /** Keyed by position in the batch; usually empty. */
   readonly warnings: ReadonlyMap<number, readonly MetricWarning[]>;
-  readonly sentUnits: ReadonlyMap<number, readonly string[]>;
   /** This and the following columns have one element for each verified envelope, in order. */
   readonly pack: readonly string[];
   /** Empty string for a pack without relative times. */
@@ -24,7 +23,6 @@ export interface VerificationResultBatch {
 export function encodeVerificationResults(verifications: readonly VerificationResult[]): VerificationResultBatch {
   const rejected = new Map<number, Rejected>();
   const warnings = new Map<number, readonly MetricWarning[]>();
-  const sentUnits = new Map<number, readonly string[]>();
   const pack: string[] = [];
   const relative: string[] = [];
   const readings: number[] = [];
@@ -38,7 +36,6 @@ export function encodeVerificationResults(verifications: readonly VerificationRe
       continue;
     }
     if (verification.warnings.length > 0) warnings.set(position, verification.warnings);
-    if (verification.sentUnits !== undefined) sentUnits.set(position, verification.sentUnits);
     pack.push(verification.pack);
     relative.push(verification.relative ?? '');
     readings.push(verification.readings);
@@ -49,7 +46,7 @@ export function encodeVerificationResults(verifications: readonly VerificationRe
       metricUnit.push(unit);
     }
   }
-  return { rejected, warnings, sentUnits, pack, relative, readings, newestUs, metrics, metricName, metricUnit };
+  return { rejected, warnings, pack, relative, readings, newestUs, metrics, metricName, metricUnit };
 }
 
 export function decodeVerificationResults(batch: VerificationResultBatch): VerificationResult[] {
@@ -68,12 +65,10 @@ export function decodeVerificationResults(batch: VerificationResultBatch): Verif
       metric += 1;
     }
     const relative = batch.relative[row] ?? '';
-    const sentUnits = batch.sentUnits.get(position);
     verifications.push({
       kind: 'verified',
       pack: batch.pack[row] ?? '',
       ...(relative !== '' && { relative }),
-      ...(sentUnits !== undefined && { sentUnits }),
       readings: batch.readings[row] ?? 0,
       newestUs: batch.newestUs[row] ?? 0,
       metrics,

@@ -6,7 +6,6 @@ import type { ResolvedSenmlPack } from '../../../core/telemetry/senml/resolver.t
 import type { SignatureVerifier } from '../../../platform/crypto/signature-verifier.ts';
 import type { EnvelopeToVerify, VerificationResult } from './envelope.ts';
 import { parsePackContent } from './parse-pack-content.ts';
-import { unreportedSecondaryUnits } from './sent-units.ts';
 
 export interface VerifyOptions {
   readonly maxReadingAgeUs: number;
@@ -42,12 +41,20 @@ function verified(envelope: EnvelopeToVerify, pack: ResolvedSenmlPack, chunksEna
   // A chunk's times can only be shifted together, so a partly relative pack keeps single readings.
   const columns =
     chunksEnabled && (relative === '' || relative === 'all') ? compressIntoChunks(pack.columns) : pack.columns;
-  const sentUnits = unreportedSecondaryUnits(pack.secondaryUnits);
+  const stated =
+    pack.secondaryUnits.size === 0 ? undefined : metrics.map((name) => pack.secondaryUnits.get(name) ?? null);
   return {
     kind: 'verified',
     ...(relative !== '' && { relative }),
-    ...(sentUnits.length > 0 && { sentUnits }),
-    pack: serialiseAdmittedPack({ device, key, nonce, created_us: createdUs, received_us: receivedUs, ...columns }),
+    pack: serialiseAdmittedPack({
+      device,
+      key,
+      nonce,
+      created_us: createdUs,
+      received_us: receivedUs,
+      ...columns,
+      stated,
+    }),
     readings: metric.length,
     newestUs: newestReadingTimeUs(columns),
     metrics: metrics.map((name, index) => ({ name, unit: units[index] ?? null })),

@@ -18,6 +18,7 @@ import {
   type PackWithMetricIds,
 } from './key-order.ts';
 import { MetricIdResolver } from './metric-id-resolver.ts';
+import { UnitRecorder } from './unit-recorder.ts';
 
 export interface StoreReadingsResult {
   /** Number of readings that were not already stored. */
@@ -46,6 +47,7 @@ export class ReadingsStore {
   readonly #database: Pool;
   readonly #shardCount: number;
   readonly #metrics: MetricIdResolver;
+  readonly #units: UnitRecorder;
   readonly #partitions: PartitionCreator;
   readonly #chunks = new ChunkWriter();
   /** Remaining batches that expect duplicate rows, which come in bursts, for example after a crash. */
@@ -57,6 +59,7 @@ export class ReadingsStore {
     this.#database = database;
     this.#shardCount = shardCount;
     this.#metrics = new MetricIdResolver(database);
+    this.#units = new UnitRecorder(database);
     this.#partitions = new PartitionCreator(database);
   }
 
@@ -64,13 +67,15 @@ export class ReadingsStore {
     try {
       return await this.#store(packs);
     } catch (error) {
-      for (const cached of [this.#metrics, this.#partitions, this.#chunks]) cached.clearCache();
+      for (const cached of [this.#metrics, this.#units, this.#partitions, this.#chunks]) cached.clearCache();
       this.#isEmbedded = undefined;
       throw error;
     }
   }
 
   async #store(packs: readonly AdmittedPack[]): Promise<StoreReadingsResult> {
+    // First, so that no limit is saved for a new metric whose unit is still unknown.
+    await this.#units.record(packs);
     await this.#metrics.register(packs);
     const unstorable = new Map<number, DeadLetterReason>();
     const storable: PackWithMetricIds[] = [];

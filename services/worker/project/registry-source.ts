@@ -16,6 +16,8 @@ import { queryPrepared } from '../../../platform/postgres/prepared-query.ts';
 import { deviceSiteIdSql, deviceZonesSql } from '../../../control/fleet/zones/device-in-zone.ts';
 import { REMOVED_DEVICES_SQL } from '../../../control/fleet/erasure/erased-devices.ts';
 import { VOIDED_RANGES_SQL } from '../../../control/fleet/voids/list-voids.ts';
+import { loadValueUnits } from '../../../control/fleet/metrics/value-units.ts';
+import { ignoreMissingMigration } from '../../../platform/postgres/missing-migration.ts';
 
 /** Registry data loaded from the database, in the record formats of contracts/redis/registry.ts. */
 export interface RegistryRows {
@@ -99,6 +101,7 @@ export async function loadRegistryRows(database: Pool, afterVersion: string): Pr
   );
   const devicesAfter = zones.rows.some((zone) => !zone.is_site) ? '0' : afterVersion;
   const devices = await database.query<{ record: DeviceRecordJson }>(DEVICES, [devicesAfter]);
+  await addUnits(database, new Map(devices.rows.map(({ record }) => [record.id, record])));
   const apiKeys = await database.query<{ id: string; record: ApiKeyRecord }>(API_KEYS, [afterVersion]);
   const probeDevices = await database.query<ProbeDeviceRow>(PROBE_DEVICES, [afterVersion]);
   // Reads the table instead of `current_rules`, so that rules reach the workers while the migration waits.
@@ -128,6 +131,19 @@ export async function loadRegistryRows(database: Pool, afterVersion: string): Pr
     rules: new Map(rules.rows.map(({ id, definition }) => [id, definition])),
     ruleExtensions: new Map(rules.rows.map(({ id, extended }) => [id, extended])),
   };
+}
+
+/** A query of its own, so that devices reach ingest and the workers while the migration waits. */
+async function addUnits(database: Pool, records: ReadonlyMap<string, DeviceRecordJson>): Promise<void> {
+  if (records.size === 0) return;
+  for (const { device, name, statedUnit, displayUnit } of (await loadValueUnits(database, [...records.keys()]).catch(
+    ignoreMissingMigration,
+  )) ?? []) {
+    const record = records.get(device);
+    if (record === undefined) continue;
+    record.display_units = { ...record.display_units, [name]: displayUnit };
+    if (statedUnit !== null) record.stated_units = { ...record.stated_units, [name]: statedUnit };
+  }
 }
 
 const MS = (column: string): string => `floor(extract(epoch FROM ${column}) * 1000)::bigint`;

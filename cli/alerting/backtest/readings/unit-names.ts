@@ -2,7 +2,7 @@
 import { parseSourceUnit, type SourceUnit } from '../../../../core/telemetry/source-units.ts';
 import { converterBetween, suggestUnit } from '../../../../core/telemetry/unit-conversion.ts';
 
-export interface FileUnit extends SourceUnit {
+export interface FileUnit extends Omit<SourceUnit, 'stated'> {
   /** The unit as the notes name it. `unit` is the one that values are converted to. */
   readonly name: string;
 }

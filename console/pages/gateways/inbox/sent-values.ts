@@ -1,7 +1,7 @@
 /** A new sensor's values as it sends them, under the names and units that a mapping would give them. */
 import { isPlainSender, type NewSensor } from '../../../../contracts/api/gateways.ts';
 import type { FieldMapping } from '../../../../contracts/protocol/gateway.ts';
-import { familiarUnitOf } from '../../../../core/telemetry/familiar-unit.ts';
+import { familiarUnitOf } from '../../../../core/telemetry/value-unit.ts';
 import { guessMappedUnit } from '../../../../core/telemetry/guessed-unit.ts';
 import { compatibleUnits, converterBetween } from '../../../../core/telemetry/unit-conversion.ts';
 
@@ -70,7 +70,7 @@ function wordOf({ fields = [] }: NewSensor, field: string, { value }: HeardValue
 /** Undoes the gateway's conversion to the stored unit. */
 function asSent({ metric, value, unit, raw }: HeardValue): Pick<HeardValue, 'value' | 'unit'> {
   if (unit === null || typeof value !== 'number') return { value, unit };
-  const familiar = familiarUnitOf(unit, Math.abs(value), metric);
+  const familiar = familiarUnitOf(unit, metric, Math.abs(value));
   const valueIn = (other: string): number => converterBetween(unit, other)?.convert(value) ?? value;
   const givesRaw = (other: string): boolean => raw !== undefined && Math.abs(valueIn(other) / raw - 1) < 1e-6;
   const sent = [familiar, ...compatibleUnits(unit)].find(givesRaw) ?? familiar;

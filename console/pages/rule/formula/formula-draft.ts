@@ -3,7 +3,7 @@ import type { DeviceScopeSummary } from '../../../../contracts/api/device-scope.
 import { compileFormula } from '../../../../core/detection/formula/compile.ts';
 import { FORMULA_CONSTANTS } from '../../../../core/detection/formula/operations.ts';
 import { explainInvalidInputName } from '../../../../core/detection/rules/formula-rule.ts';
-import { familiarUnitOf } from '../../../../core/telemetry/familiar-unit.ts';
+import { familiarUnitOf } from '../../../../core/telemetry/value-unit.ts';
 import { converterBetween } from '../../../../core/telemetry/unit-conversion.ts';
 import { BOOLEAN_LIMIT } from '../../../../core/detection/rules/plan-limits.ts';
 import { getAtPath, isRecord, withValueAtPath, type RuleDraft } from '../definition.ts';
@@ -74,7 +74,7 @@ function suggestName(draft: RuleDraft, metric: string): string {
 
 /** The unit that devices send a metric in, as far as it is known: `cm`, although the values are stored in `m`. */
 export function suggestUnit({ name, unit, sent_unit: sentUnit }: ScopeMetric): string | undefined {
-  return unit === null ? undefined : (sentUnit ?? familiarUnitOf(unit, 1, name));
+  return unit === null ? undefined : (sentUnit ?? familiarUnitOf(unit, name));
 }
 
 /** @param known undefined if no device has sent the metric */

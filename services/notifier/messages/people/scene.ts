@@ -1,6 +1,6 @@
 /** What the describers of all rule kinds start from, and how they write times, names and numbers. */
 import type { Alert } from '../../../../contracts/api/alerts.ts';
-import { familiarUnitOf } from '../../../../core/telemetry/familiar-unit.ts';
+import { familiarUnitOf } from '../../../../core/telemetry/value-unit.ts';
 import { converterBetween } from '../../../../core/telemetry/unit-conversion.ts';
 import { capitaliseClause } from '../../../../core/text/capitalise-clause.ts';
 import { metricPhraseOf } from '../../../../core/text/metric-title.ts';
@@ -74,7 +74,7 @@ export function displayOf(
   { alert, context }: Scene,
   metric = alert.excursion?.metric,
 ) {
-  const shown = unit && familiarUnitOf(unit, Math.abs(typical), metric ?? '');
+  const shown = unit && familiarUnitOf(unit, metric ?? '', Math.abs(typical));
   const converter = unit !== null && shown !== null ? converterBetween(unit, shown) : undefined;
   return {
     convert: (value: number): number => converter?.convert(value) ?? value,

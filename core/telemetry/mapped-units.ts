@@ -1,0 +1,24 @@
+import { parseSourceUnit } from './source-units.ts';
+
+interface SensorValue {
+  readonly metric: string;
+  readonly field?: string | undefined;
+  readonly stated_unit?: string | undefined;
+}
+
+type Mapping = Readonly<Record<string, readonly [metric: string, unit: string | null]>>;
+
+/** The unit that a sensor states for each of its metrics, by the name that the mapping gives it. The mapping's unit wins. */
+export function statedUnitsOf(values: readonly SensorValue[], fields: Mapping | null): ReadonlyMap<string, string> {
+  const mapping = new Map(Object.entries(fields ?? {}));
+  const units = new Map<string, string>();
+  for (const { metric, field = metric, stated_unit: unit } of values) {
+    if (unit !== undefined) units.set((mapping.get(field) ?? mapping.get(metric))?.[0] ?? metric, unit);
+  }
+  for (const [metric, spelling] of mapping.values()) {
+    const unit = parseSourceUnit(spelling ?? '')?.stated;
+    if (unit !== undefined) units.set(metric, unit);
+  }
+  // People read a ratio as a percentage or in ppm.
+  return new Map([...units].filter(([, unit]) => unit !== '/'));
+}
