@@ -181,7 +181,7 @@ export class RuleCoverageAnalyser {
     const live = checkStationAvailability(rule, network, states, nowMs).map((each): Finding =>
       isNew ? { ...each, level: 'setup' } : each,
     );
-    const units = triggers.flatMap((each) => checkImpliedUnit(each, this.#coverage.devicesOf(each.id).usable, states));
+    const units = triggers.flatMap((each) => checkImpliedUnit(each, this.#coverage.devicesOf(each.id).usable));
     return [...live, ...units, ...zones, ...findings];
   }
 

@@ -50,6 +50,8 @@ export interface ShownExcursion {
   readonly perS: number;
   /** Converts and rounds another number of the excursion, such as a later reading. */
   readonly show: (value: number) => number;
+  /** The same for another limit. */
+  readonly showLimit: (limit: number) => number;
 }
 
 export const toCondition = (condition: string | null | undefined): Condition | undefined =>
@@ -83,5 +85,6 @@ export function showExcursion(excursion: ExcursionNumbers, displayUnit: string |
     readingUnit: display.unit,
     perS,
     show,
+    showLimit,
   };
 }

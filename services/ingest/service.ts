@@ -1,5 +1,4 @@
 import type { Registry } from 'prom-client';
-import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import type { SecurityEvent } from '../../contracts/redis/security-event.ts';
 import { createSignatureVerifier } from '../../platform/crypto/create-verifier.ts';
 import { AdminServer } from '../../platform/http/admin-server.ts';

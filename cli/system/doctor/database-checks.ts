@@ -13,7 +13,6 @@ import { closePostgresPool, openPostgresPool } from '../../../platform/postgres/
 import { explainCertificateError, explainFailure, errorMessageOf } from '../../explain-failure.ts';
 import { checkArchive, checkChunkStorage, checkStorage } from './storage-check.ts';
 import { formatCountWithVerb } from '../../output/counted.ts';
-import { withRedis } from '../../stores/with-stores.ts';
 import { checkUnconfirmedChannels } from './health-check.ts';
 import { checkClockOffset } from './clock-check.ts';
 import { isProblem, okFinding, problemFinding, warningFinding, type DoctorFinding } from './doctor-finding.ts';
@@ -27,9 +26,8 @@ export interface DatabaseCheckResult {
   readonly readVersion: (() => Promise<string | undefined>) | undefined;
   /**
    * Checks rules and zones. Undefined if a migration or PostGIS is missing.
-   * @param redisUrl undefined if Redis is unreachable
    */
-  readonly checkRules: ((redisUrl: string | undefined) => Promise<readonly DoctorFinding[]>) | undefined;
+  readonly checkRules: (() => Promise<readonly DoctorFinding[]>) | undefined;
   /** The connection pool, if all migrations of this version are applied. */
   readonly usable: Pool | undefined;
   readonly close: () => Promise<void>;
@@ -76,7 +74,7 @@ export async function checkDatabase(
       readVersion: isMigrated ? () => readVersion(database) : undefined,
       checkRules: [postgis, ...findings].some(isProblem)
         ? undefined
-        : async (redisUrl) => [...(await checkRules(database, redisUrl)), ...(await checkZones(database))],
+        : async () => [...(await checkRules(database)), ...(await checkZones(database))],
       usable: findings.some(isProblem) ? undefined : database,
       close,
     };
@@ -202,7 +200,7 @@ async function readVersion(database: Pool): Promise<string | undefined> {
 }
 
 /** Warns about enabled rules that cannot fire or are likely to be misconfigured. */
-async function checkRules(database: Pool, redisUrl: string | undefined): Promise<readonly DoctorFinding[]> {
+async function checkRules(database: Pool): Promise<readonly DoctorFinding[]> {
   const { rows } = await database.query<{ id: string; definition: object }>(
     `SELECT id, definition || jsonb_build_object('version', version, 'enabled', enabled) AS definition
      FROM current_rules WHERE enabled ORDER BY id`,
@@ -217,9 +215,7 @@ async function checkRules(database: Pool, redisUrl: string | undefined): Promise
     if (!parsed.success) warn(id, 'this version cannot read it, and does not evaluate it');
     else rules.push(parsed.data);
   }
-  const inspections = await (redisUrl === undefined
-    ? lintRules(rules, { database }, null)
-    : withRedis(redisUrl, (redis) => lintRules(rules, { database, redis }, null)));
+  const inspections = await lintRules(rules, { database }, null);
   for (const rule of rules) {
     for (const { member, detail } of ruleValidationErrors(rule)) warn(rule.id, `${member}: ${detail}`);
     const { errors: misfits = [], warnings: doubts = [] } = inspections.get(rule.id) ?? {};

@@ -170,7 +170,7 @@ async function checkStores({ databaseUrl, redisUrl, running }: StoreUrls): Promi
             return version === undefined ? [] : [checkProjection(projected, version)];
           });
     const reachableRedisUrl = redis.projected === undefined ? undefined : redisUrl;
-    const rules = (await database.checkRules?.(reachableRedisUrl)) ?? [];
+    const rules = (await database.checkRules?.()) ?? [];
     const health = reachableRedisUrl === undefined ? [] : await checkHealth(database.usable, reachableRedisUrl);
     // The notifier may see a disk that this machine does not. If both do, it is reported once.
     const isDiskReported = database.findings.some(({ check, level }) => check === 'storage' && level !== 'ok');

@@ -39,11 +39,12 @@ export function describeEarlierPeak(
   { earlierPeak }: NotificationDetails,
   context: Context,
   precision?: TimePrecision,
+  format = (value: number, unit: string | null) => formatValue(value, unit, context.language, digitsOfReading(value)),
 ): string | undefined {
   if (earlierPeak === undefined) return undefined;
   const { language, nowMs } = context;
   const { atMs, reading } = earlierPeak;
-  const value = reading && formatValue(reading.value, reading.unit, language, digitsOfReading(reading.value));
+  const value = reading && format(reading.value, reading.unit);
   return ALERT_TEXTS[language].earlierPeak(
     NOTIFICATION_TEXTS[language].severities[earlierPeak.severity],
     formatTimestamp(atMs, context, nowMs, precision),

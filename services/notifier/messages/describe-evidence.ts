@@ -1,6 +1,7 @@
 /** Sentences on what a device measured. */
 import { isBeyond } from '../../../core/alerts/limit-side.ts';
 import { isRuleKind, kindHas } from '../../../core/detection/rules/rule-kinds.ts';
+import { COMPUTED_DIGITS } from '../../../core/text/shown-numbers.ts';
 import { ALERT_TEXTS } from './alert-texts.ts';
 import { describeBoolean, isBooleanExcursion } from './describe-boolean.ts';
 import { describeCourse, describeEndGap } from './describe-course.ts';
@@ -8,7 +9,6 @@ import { describeFormula } from './describe-formula.ts';
 import { hasRecovered, isFollowUpReason } from './describe-state.ts';
 import {
   ALL_DIGITS,
-  COMPUTED_DIGITS,
   digitsOfReading,
   formatDuration,
   formatTimestamp,

@@ -1,4 +1,5 @@
 import type { Language } from './texts.ts';
+import { COMPUTED_DIGITS } from '../../../core/text/shown-numbers.ts';
 
 export { formatDuration } from '../../../core/time/format-duration.ts';
 
@@ -85,8 +86,6 @@ export const joinNonEmpty = (parts: readonly (string | undefined)[], separator: 
 export const READING_DIGITS = 7;
 /** Significant digits that show any number exactly. */
 export const ALL_DIGITS = 17;
-/** Significant digits for rates, scores and other computed values. */
-export const COMPUTED_DIGITS = 3;
 
 const CONVERTED_DECIMALS = 2;
 

@@ -14,6 +14,7 @@ export interface DeviceAlertEvidence {
   readonly metrics: {
     readonly units: ReadonlyMap<string, string | null>;
     readonly labels: ReadonlyMap<string, string> | undefined;
+    readonly displayUnits?: ReadonlyMap<string, string> | undefined;
   };
   readonly evidence: Evidence;
   readonly reading: Alert['strongest'];

@@ -122,14 +122,14 @@ function findMeasurement(
   if (device === null) return undefined;
   const { parsedRule: rule, zoneNames } = sources;
   const { zone } = evidence;
-  const { calibrations = [], metrics, labels } = sources.devices.get(alert.subject) ?? {};
+  const { calibrations = [], metrics, labels, display_units: displayUnits } = sources.devices.get(alert.subject) ?? {};
   const hasProbes =
     alert.ruleKind === 'threshold' && [...(metrics?.values() ?? [])].filter((unit) => unit === 'Cel').length > 1;
   return {
     ruleKind: alert.ruleKind,
     device: device.name,
     probe: hasProbes && strongest?.unit === 'Cel' ? evidence.readings.at(-1)?.metric : undefined,
-    metrics: { units: metrics ?? new Map(), labels },
+    metrics: { units: metrics ?? new Map(), labels, displayUnits },
     evidence,
     reading: strongest,
     result: findResult(alert, snapshot, sources.devices.get(alert.subject)),

@@ -48,7 +48,9 @@ export function toFleetDevice(device: SimulatedDevice): FleetDevice {
           ['lon', 'lon'],
         ];
   });
-  return { ...device, zones: zonesAt(device.position), metrics: new Map(metrics) };
+  const gauges = device.habit === 'volts' ? [] : device.quantities.filter(isGauge);
+  const stated = gauges.flatMap((name) => (GAUGES[name].scale === 1 ? [] : [[name, GAUGES[name].sent] as const]));
+  return { ...device, zones: zonesAt(device.position), metrics: new Map(metrics), stated_units: new Map(stated) };
 }
 
 export class SimulatedFleet {
@@ -77,12 +79,10 @@ export class SimulatedFleet {
   get states(): DeviceStates {
     const { devices } = this.#installation;
     const sensors = devices.map(({ id }) => [id, this.#replay.sensors.of(id).state] as const);
-    const gauges = devices.flatMap(({ quantities, habit }) => (habit === 'volts' ? [] : quantities.filter(isGauge)));
     const stored = {
       fleet: new FleetPresence(this.#contacts, NOW_MS),
       problems: new Map(sensors.map(([id, { problems }]) => [id, problems])),
       switches: new Map(sensors.flatMap(([id, { switches }]) => (switches ? [[id, switches]] : []))),
-      sentUnits: new Map(gauges.flatMap((name) => (GAUGES[name].scale === 1 ? [] : [[name, [GAUGES[name].sent]]]))),
       storedOffsetsMs: new Map(devices.map(({ id }) => [id, 0])),
       quorums: new Map(),
       maintenance: new Map(),

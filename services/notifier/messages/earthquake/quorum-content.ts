@@ -3,6 +3,7 @@ import type { Alert } from '../../../../contracts/api/alerts.ts';
 import type { Position } from '../../../../core/geo/position.ts';
 import type { WarningPurpose } from '../../../../core/place-warning/earthquake.ts';
 import { localiseTownName } from '../../../../core/places/town-names.ts';
+import { COMPUTED_DIGITS } from '../../../../core/text/shown-numbers.ts';
 import {
   describeStart,
   draftAlertContent,
@@ -12,7 +13,7 @@ import {
 } from '../alert-content.ts';
 import { ALERT_TEXTS } from '../alert-texts.ts';
 import { isAllClearEnd, nameAlert, type AlertNaming } from '../describe-state.ts';
-import { COMPUTED_DIGITS, formatValue, joinNonEmpty, stripControlCharacters } from '../format.ts';
+import { formatValue, joinNonEmpty, stripControlCharacters } from '../format.ts';
 import type { AlertContentContext, NotificationDetails } from '../notification-details.ts';
 import { isFullAlert, type RecipientAlert } from '../recipient-alert.ts';
 import { NOTIFICATION_TEXTS, type Language } from '../texts.ts';

@@ -1,20 +1,21 @@
 /** Chooses the describer for a rule's kind, and has the short ones. */
 import { isRuleKind } from '../../../../core/detection/rules/rule-kinds.ts';
-import { ratePeriodOf } from '../../../../core/text/unit-symbol.ts';
+import { COMPUTED_DIGITS } from '../../../../core/text/shown-numbers.ts';
 import { ALERT_TEXTS } from '../alert-texts.ts';
 import { isBooleanExcursion } from '../describe-boolean.ts';
 import { silentSinceMsOf } from '../describe-evidence.ts';
-import { COMPUTED_DIGITS, digitsOfReading, formatDuration, formatValue, READING_DIGITS } from '../format.ts';
-import { describeThreshold, sideOf } from './describe-level.ts';
+import { formatDuration, formatValue, READING_DIGITS } from '../format.ts';
+import { describeThreshold } from './describe-level.ts';
 import { describeResult } from './describe-result.ts';
 import { describeSwitch } from './describe-switch.ts';
 import {
   dateIfOld,
   describePeriod,
-  displayOf,
   formatMinute,
+  formatReading,
   measuredMsOf,
   nameMetric,
+  showNumbers,
   withMetricName,
   type Description,
   type Scene,
@@ -45,20 +46,10 @@ export function describeCondition(headline: string, scene: Scene): Description |
 }
 
 function describeRate(scene: Scene): Description | undefined {
-  const { alert, facts, measurement, texts } = scene;
-  const { excursion } = alert;
-  const { measure: rate, limit: current } = measurement.evidence;
-  const side = sideOf(excursion?.condition ?? measurement.when);
-  const limit = excursion?.threshold ?? current;
-  if (rate === undefined || limit === undefined || side === undefined) return undefined;
-  const display = displayOf(
-    excursion?.unit ?? measurement.reading?.unit ?? null,
-    measurement.reading?.value ?? 0,
-    scene,
-  );
-  const { seconds, symbol } = ratePeriodOf(excursion?.window_s);
-  const format = (value: number): string =>
-    display.format(display.scale(value) * seconds, COMPUTED_DIGITS, `/${symbol}`);
+  const { facts, measurement, texts } = scene;
+  const { side, limit, peak, show, format } = showNumbers('rate', scene);
+  if (measurement.evidence.measure === undefined || limit === undefined || side === undefined) return undefined;
+  const rate = show(measurement.evidence.measure);
   const isTooFast = side === 'beyond' || (side === 'above' ? limit > 0 : limit < 0);
   const condition = isTooFast ? texts.changing(format(Math.abs(limit))) : texts.changingSlowly(side, format(limit));
   const period = describePeriod(condition, scene);
@@ -69,7 +60,7 @@ function describeRate(scene: Scene): Description | undefined {
       sentences: [period],
     };
   }
-  const worst = excursion?.peak?.value ?? rate;
+  const worst = peak ?? rate;
   const reached = texts.reached(format(isTooFast ? Math.abs(worst) : worst));
   return { statement: texts.backToNormal, sentences: [period, reached] };
 }
@@ -86,9 +77,7 @@ function describeDeviation(scene: Scene): Description | undefined {
     texts.score(number(score, COMPUTED_DIGITS), number(limit, READING_DIGITS)),
   ];
   if (facts.end !== undefined) return { statement: withMetricName(texts.backToNormal, scene), sentences };
-  const display = displayOf(reading.unit, reading.value, scene);
-  const shown = display.convert(reading.value);
-  const value = dateIfOld(display.format(shown, digitsOfReading(shown)), measuredMsOf(measurement), scene);
+  const value = dateIfOld(formatReading(reading.value, reading.unit, metric, scene), measuredMsOf(measurement), scene);
   return { statement: `${texts.unusual(nameMetric(metric, scene))}, ${value}`, sentences };
 }
 
@@ -112,11 +101,9 @@ function describeSilence(scene: Scene): Description | undefined {
 }
 
 function describeLastValues(scene: Scene): string | undefined {
-  const values = (scene.facts.lastValues ?? []).map(({ metric, unit, value }) => {
-    const display = displayOf(unit, value, scene, metric);
-    const shown = display.convert(value);
-    return `${nameMetric(metric, scene)} ${display.format(shown, digitsOfReading(shown))}`;
-  });
+  const values = (scene.facts.lastValues ?? []).map(
+    ({ metric, unit, value }) => `${nameMetric(metric, scene)} ${formatReading(value, unit, metric, scene)}`,
+  );
   return values.length === 0 ? undefined : scene.texts.lastReported(values);
 }
 

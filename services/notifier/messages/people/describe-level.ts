@@ -1,14 +1,13 @@
 /** A number that is beyond its limit: a reading, or a formula's result. */
 import { isBeyond, type Condition } from '../../../../core/alerts/limit-side.ts';
-import { converterBetween } from '../../../../core/telemetry/unit-conversion.ts';
+import { displayIn } from '../../../../core/telemetry/value-unit.ts';
 import { ALERT_TEXTS } from '../alert-texts.ts';
 import { hasRecovered, isFollowUpReason } from '../describe-state.ts';
-import { ALL_DIGITS, digitsOfReading, READING_DIGITS } from '../format.ts';
 import {
   dateIfOld,
   describePeriod,
-  displayOf,
   measuredMsOf,
+  showNumbers,
   withMetricName,
   type Description,
   type Scene,
@@ -18,6 +17,8 @@ export interface Level {
   readonly side: Condition;
   /** The limit whose crossing began the alert. */
   readonly limit: number;
+  /** The limit of the alert's present severity. */
+  readonly severityLimit: number;
   /** The newest value while the alert is active; afterwards, that at its peak severity. */
   readonly value: number;
   readonly peak: number | undefined;
@@ -25,20 +26,16 @@ export interface Level {
   readonly formatLimit: (limit: number) => string;
 }
 
-export const sideOf = (condition: string | null | undefined): Condition | undefined =>
-  condition === 'above' || condition === 'below' || condition === 'beyond' ? condition : undefined;
-
 /** `Above 8 °C since 07:24.`, or `It was low for 1 h 10 min, with a minimum of 14 %. It fell below 20 % at 05:05.` */
 export function describeLevel(level: Level, scene: Scene): readonly (string | undefined)[] {
-  const { side, limit, value, peak, format, formatLimit } = level;
-  const { facts, measurement, texts, began, duration } = scene;
+  const { side, limit, severityLimit, value, peak, format, formatLimit } = level;
+  const { facts, texts, began, duration } = scene;
   const crossing = texts.crossed(side, formatLimit(limit), began);
   if (facts.end === undefined) {
-    const { limit: current = limit } = measurement.evidence;
     return [
       // A repeated alert can be between its threshold and its recovery threshold.
       isBeyond(side, value, limit) ? describePeriod(texts.sides[side](formatLimit(limit)), scene) : crossing,
-      current === limit ? undefined : texts.severityLimit(formatLimit(current)),
+      severityLimit === limit ? undefined : texts.severityLimit(formatLimit(severityLimit)),
     ];
   }
   const extreme = peak === undefined ? texts.orWorse(side, format(value)) : format(peak);
@@ -52,33 +49,22 @@ export const isBackToNormal = ({ facts: { end } }: Scene): boolean =>
 
 export function describeThreshold(scene: Scene): Description | undefined {
   const { alert, facts, measurement, context, texts } = scene;
-  const { excursion, strongest } = alert;
+  const { strongest } = alert;
   const { reading, latest, storedPeak, evidence } = measurement;
-  const side = sideOf(excursion?.condition ?? measurement.when);
-  const limit = excursion?.threshold ?? evidence.limit;
+  const { side, limit, peak, show, showLimit, format, ruleUnit } = showNumbers('value', scene);
   if (reading === null || side === undefined || limit === undefined) return undefined;
-  const unit = excursion?.unit ?? reading.unit;
-  const display = displayOf(unit, Math.max(Math.abs(limit), Math.abs(reading.value)), scene);
   // An edit can change the rule's unit.
-  const inUnit = (each: typeof reading): number =>
-    converterBetween(each.unit ?? '', unit ?? '')?.convert(each.value) ?? each.value;
-  const formatLimit = (value: number): string => display.format(display.convert(value), READING_DIGITS);
-  const format = (value: number): string => {
-    const shown = display.convert(value);
-    const rounded = display.format(shown, digitsOfReading(shown, display.convert(limit)));
-    // Rounding must not produce "207 V, below 207 V".
-    return rounded === formatLimit(limit) && value !== limit ? display.format(shown, ALL_DIGITS) : rounded;
-  };
+  const inRuleUnit = (value: number, unit: string | null): number => displayIn(unit, ruleUnit).convert(value);
+  const showReading = ({ value, unit }: typeof reading): number => show(inRuleUnit(value, unit));
+  const severityLimit = evidence.limit === undefined ? limit : showLimit(inRuleUnit(evidence.limit, reading.unit));
   // A first message is outdated too if it was held back, as for the next shift. A rise keeps the value that caused it.
   const isRepeated = facts.end === undefined && isFollowUpReason(context.reason);
   const isHeldBack = facts.end === undefined && context.reason === 'raised' && latest !== undefined;
   const showsLatest = isRepeated || isHeldBack;
-  const { value, atMs } = (showsLatest ? latest : undefined) ?? {
-    value: inUnit(reading),
-    atMs: measuredMsOf(measurement),
-  };
-  const peak = excursion?.peak?.value;
-  const sentences = describeLevel({ side, limit, value, peak, format, formatLimit }, scene);
+  const newest = showsLatest ? latest : undefined;
+  const value = newest === undefined ? showReading(reading) : show(newest.value);
+  const atMs = newest?.atMs ?? measuredMsOf(measurement);
+  const sentences = describeLevel({ side, limit, severityLimit, value, peak, format, formatLimit: format }, scene);
   const shared = ALERT_TEXTS[context.language];
   if (facts.end === undefined) {
     // Without stored readings, the peak dates from the last transition and may have been exceeded since.
@@ -88,7 +74,7 @@ export function describeThreshold(scene: Scene): Description | undefined {
       sentences: [...sentences, hasPeak ? shared.extremeSoFar(format(peak), side === 'below') : undefined],
     };
   }
-  const lastValue = facts.end.isCleared && strongest !== null ? inUnit(strongest) : undefined;
+  const lastValue = facts.end.isCleared && strongest !== null ? showReading(strongest) : undefined;
   const last = lastValue === undefined ? undefined : format(lastValue);
   // Only a wider limit lets a value recover on the wrong side of the limit that raised the alert.
   const isLimitWidened = lastValue !== undefined && isBackToNormal(scene) && isBeyond(side, lastValue, limit);

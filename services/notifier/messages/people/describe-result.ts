@@ -8,11 +8,12 @@ import {
   FORMULA_WORDS,
   type FormulaStyle,
 } from '../../../../core/text/formula-words.ts';
+import { toCondition } from '../../../../core/text/shown-numbers.ts';
 import { valueSymbol } from '../../../../core/text/unit-symbol.ts';
 import { ALERT_TEXTS } from '../alert-texts.ts';
 import { isFollowUpReason } from '../describe-state.ts';
 import { ALL_DIGITS, formatValue, joinNonEmpty } from '../format.ts';
-import { describeLevel, isBackToNormal, sideOf } from './describe-level.ts';
+import { describeLevel, isBackToNormal } from './describe-level.ts';
 import { wordSwitch } from './describe-switch.ts';
 import { dateIfOld, measuredMsOf, nameMetric, type Description, type Scene } from './scene.ts';
 
@@ -34,7 +35,7 @@ function describeInputs({ inputs }: FormulaResult, atMs: number, scene: Scene): 
 
 function describeCourse(result: FormulaResult, scene: Scene): readonly (string | undefined)[] {
   const { alert, facts, measurement, context, texts, began, duration } = scene;
-  const side = sideOf(alert.formula?.condition ?? measurement.when);
+  const side = toCondition(alert.formula?.condition ?? measurement.when);
   const limit = alert.formula?.threshold ?? result.limit;
   const { value, unit } = result;
   if (typeof value === 'boolean' || side === undefined || limit === null) {
@@ -45,7 +46,11 @@ function describeCourse(result: FormulaResult, scene: Scene): readonly (string |
   const style = styleOf(scene);
   const format = (each: number): string => formatFormulaValue({ ...result, limit, value: each }, style);
   const formatLimit = (each: number): string => formatWithLabel(each, unit, style);
-  return describeLevel({ side, limit, value, peak: alert.formula?.peak?.value, format, formatLimit }, scene);
+  const { limit: severityLimit = limit } = measurement.evidence;
+  return describeLevel(
+    { side, limit, severityLimit, value, peak: alert.formula?.peak?.value, format, formatLimit },
+    scene,
+  );
 }
 
 export function describeResult(headline: string, scene: Scene): Description | undefined {

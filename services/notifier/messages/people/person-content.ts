@@ -27,7 +27,7 @@ import type { AlertContentContext, NotificationDetails } from '../notification-d
 import { describeCondition } from './describe-condition.ts';
 import { hasRedundantHeadline, labelAlert } from './label-alert.ts';
 import { PERSON_TEXTS } from './person-texts.ts';
-import { formatMinute, type Description } from './scene.ts';
+import { formatMinute, formatReading, metricOf, type Description, type Scene } from './scene.ts';
 
 export function buildPersonContent(
   alert: Alert,
@@ -50,7 +50,7 @@ export function buildPersonContent(
   const course = description ?? describeTimes(began, duration, facts, context);
   const evidenceText = joinSentences([...course.sentences, ...describeCaveats(alert, facts, context)]);
   const draft = draftAlertContent(alert, facts, context, { ...naming, name, evidenceText });
-  const remark = writeRemark(alert, facts, context);
+  const remark = writeRemark(alert, facts, context, scene);
   const story = [evidenceText, course.details && stripControlCharacters(course.details)];
   const isRemarkFirst = end !== undefined && !isAllClear && outcome !== 'past';
   const lines = isRemarkFirst ? [remark, ...story] : [...story, remark];
@@ -130,7 +130,12 @@ function describeCaveats(alert: Alert, { end, measurement }: NotificationDetails
 
 const toWholeMinutes = (ms: number): number => (ms < MINUTE_MS ? ms : Math.round(ms / MINUTE_MS) * MINUTE_MS);
 
-function writeRemark(alert: Alert, facts: NotificationDetails, context: AlertContentContext): string | undefined {
+function writeRemark(
+  alert: Alert,
+  facts: NotificationDetails,
+  context: AlertContentContext,
+  scene: Scene | undefined,
+): string | undefined {
   const { reason, language, lateByMs, detectionDelayMs = 0 } = context;
   const delays = { ...context, lateByMs: toWholeMinutes(lateByMs), detectionDelayMs: toWholeMinutes(detectionDelayMs) };
   const isRise = reason === 'worsened' && facts.end === undefined && facts.earlierPeak === undefined;
@@ -141,7 +146,12 @@ function writeRemark(alert: Alert, facts: NotificationDetails, context: AlertCon
     describeAcknowledgement(alert, facts, context),
     reason === 'raised' ? describeLateDetection(delays) : undefined,
     describeLateMessage(delays),
-    describeEarlierPeak(facts, context, 'minute'),
+    describeEarlierPeak(
+      facts,
+      context,
+      'minute',
+      scene && ((value, unit) => formatReading(value, unit, metricOf(scene), scene)),
+    ),
     facts.hiddenDevice && ALERT_TEXTS[language].hiddenDevice,
   ]);
 }

@@ -1,12 +1,12 @@
 /** What the describers of all rule kinds start from, and how they write times, names and numbers. */
 import type { Alert } from '../../../../contracts/api/alerts.ts';
-import { familiarUnitOf } from '../../../../core/telemetry/value-unit.ts';
-import { converterBetween } from '../../../../core/telemetry/unit-conversion.ts';
+import { displayIn, displayUnitOf } from '../../../../core/telemetry/value-unit.ts';
 import { capitaliseClause } from '../../../../core/text/capitalise-clause.ts';
 import { metricPhraseOf } from '../../../../core/text/metric-title.ts';
+import { roundReading, showExcursion } from '../../../../core/text/shown-numbers.ts';
 import { valueSymbol } from '../../../../core/text/unit-symbol.ts';
 import { MINUTE_MS } from '../../../../core/time/units.ts';
-import { formatTimestamp, formatValue } from '../format.ts';
+import { ALL_DIGITS, formatTimestamp, formatValue } from '../format.ts';
 import type { AlertContentContext, DeviceAlertEvidence, NotificationDetails } from '../notification-details.ts';
 import type { PERSON_TEXTS } from './person-texts.ts';
 
@@ -51,12 +51,15 @@ export function describePeriod(statement: string, { facts, texts, began, duratio
 export const nameMetric = (metric: string, { measurement, context }: Scene): string =>
   measurement.metrics.labels?.get(metric) ?? metricPhraseOf(metric, context.language);
 
+export const metricOf = ({ alert, measurement }: Scene): string | undefined =>
+  alert.excursion?.metric ?? measurement.evidence.readings.at(-1)?.metric;
+
 const isTemperature = (unit: string | null | undefined): boolean => unit === 'Cel' || unit === 'degF';
 
 /** Puts the metric's name first, unless the unit says it all: for a device's only value, or its only temperature. */
 export function withMetricName(statement: string, scene: Scene): string {
   const { units, labels } = scene.measurement.metrics;
-  const metric = scene.alert.excursion?.metric ?? scene.measurement.evidence.readings.at(-1)?.metric;
+  const metric = metricOf(scene);
   if (metric === undefined) return statement;
   const unit = units.get(metric) ?? null;
   const rivals = [...units.values()].filter((each) => !isTemperature(unit) || isTemperature(each));
@@ -64,22 +67,34 @@ export function withMetricName(statement: string, scene: Scene): string {
   return isEvident ? statement : `${nameMetric(metric, scene)} ${statement}`;
 }
 
-/**
- * The unit that the console shows, such as hPa for Pa.
- * @param typical chooses one unit for all the values of a message
- */
-export function displayOf(
-  unit: string | null,
-  typical: number,
-  { alert, context }: Scene,
-  metric = alert.excursion?.metric,
-) {
-  const shown = unit && familiarUnitOf(unit, metric ?? '', Math.abs(typical));
-  const converter = unit !== null && shown !== null ? converterBetween(unit, shown) : undefined;
-  return {
-    convert: (value: number): number => converter?.convert(value) ?? value,
-    scale: (change: number): number => converter?.scale(change) ?? change,
-    format: (value: number, digits: number, per = ''): string =>
-      formatValue(value, `${valueSymbol(shown)}${per}`, context.language, digits),
+/** A projection by release 0.7.0 has no display units, and nobody has chosen one under that release. */
+function findDisplayUnit(metric = '', { measurement: { metrics } }: Scene): string | null {
+  return metrics.displayUnits?.get(metric) ?? displayUnitOf({ name: metric, unit: metrics.units.get(metric) ?? null });
+}
+
+/** Formats a number that is already converted and rounded. */
+export const formatShown = (value: number, unit: string | null, { context }: Scene): string =>
+  formatValue(value, valueSymbol(unit), context.language, ALL_DIGITS);
+
+/** Formats one of a metric's values, given in `unit`, as Home shows it. */
+export function formatReading(value: number, unit: string | null, metric: string | undefined, scene: Scene): string {
+  const display = displayIn(unit, findDisplayUnit(metric, scene));
+  return formatShown(roundReading(display.convert(value), display.unit), display.unit, scene);
+}
+
+/** The numbers of the alert's excursion. The evidence stands in for one that is not recorded. */
+export function showNumbers(measure: 'value' | 'rate', scene: Scene) {
+  const { excursion } = scene.alert;
+  const { evidence, reading, when } = scene.measurement;
+  const numbers = {
+    measure,
+    unit: excursion?.unit ?? reading?.unit ?? null,
+    condition: excursion?.condition ?? when ?? null,
+    threshold: excursion?.threshold ?? evidence.limit ?? null,
+    value: null,
+    peak: excursion?.peak ?? null,
+    window_s: excursion?.window_s,
   };
+  const shown = showExcursion(numbers, findDisplayUnit(metricOf(scene), scene));
+  return { ...shown, ruleUnit: numbers.unit, format: (value: number) => formatShown(value, shown.unit, scene) };
 }

@@ -59,7 +59,6 @@ function assess(fleet: Readonly<Record<string, TestDevice>>, changes = {}, live:
     skipped: new Map(),
     overdue: new Map(),
     switches: new Map(),
-    sentUnits: new Map(),
     lowBatteries: new Set(),
     reportIntervalS: () => undefined,
     readingsPerReport: () => 2,

@@ -57,7 +57,6 @@ function check({
     skipped: new Map(),
     overdue: new Map(),
     switches: new Map(),
-    sentUnits: new Map(),
     lowBatteries: new Set(),
     ...changes,
   };

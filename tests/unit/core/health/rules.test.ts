@@ -72,7 +72,6 @@ const STATES: DeviceStates = {
   skipped: new Map(),
   overdue: new Map(),
   switches: new Map(),
-  sentUnits: new Map(),
   lowBatteries: new Set<string>(),
   reportIntervalS: () => undefined,
   readingsPerReport: () => 1,

@@ -61,7 +61,6 @@ function assess(
     skipped: new Map(),
     overdue: new Map(),
     switches: new Map(),
-    sentUnits: new Map(),
     lowBatteries: new Set<string>(),
     reportIntervalS: () => undefined,
     readingsPerReport: () => 1,

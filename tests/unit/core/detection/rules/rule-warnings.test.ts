@@ -16,10 +16,9 @@ const KNOWN: KnownRuleReferences = {
     ['shaking', true],
     ['too-warm', false],
   ]),
-  sentUnits: new Map(),
 };
 
-const inCelsius: MetricInScope = { metric: 'temperature', unit: 'Cel', devices: 1, example: 'boiler-1' };
+const inCelsius: MetricInScope = { metric: 'temperature', unit: 'Cel', stated: [], devices: 1, example: 'boiler-1' };
 
 function rule(changes: Record<string, unknown> = {}): Rule {
   return ruleSchema.parse({
@@ -133,19 +132,18 @@ test('a metric without a unit is taken for what the rule says, which is told', (
 });
 
 test('limits without a unit are doubted where devices send another one than is stored', () => {
-  const known = { ...KNOWN, sentUnits: new Map([['pressure', ['hPa']]]) };
-  const inPascal = { metric: 'pressure', unit: 'Pa', devices: 1, example: 'boiler-1' };
+  const inPascal = { metric: 'pressure', unit: 'Pa', stated: ['hPa'], devices: 1, example: 'boiler-1' };
   const scope = { metrics: ['pressure'] };
-  assert.deepEqual(checkRuleAgainstRegistry(rule({ scope }), [inPascal], known).warnings, [
+  assert.deepEqual(checkRuleAgainstRegistry(rule({ scope }), [inPascal], KNOWN).warnings, [
     'pressure is sent in hPa, and without a unit the limits are in Pa: give it "unit": "hPa"',
   ]);
   const ratio = { kind: 'deviation', measure: 'z_score', long_s: 60, noise_floor: 1 };
   assert.deepEqual(
-    checkRuleAgainstRegistry(rule({ scope, ...ratio }), [inPascal], known).warnings,
+    checkRuleAgainstRegistry(rule({ scope, ...ratio }), [inPascal], KNOWN).warnings,
     [],
     'its limits have no unit',
   );
-  assert.deepEqual(checkRuleAgainstRegistry(rule({ scope }), [{ ...inPascal, unit: null }], known).warnings, []);
+  assert.deepEqual(checkRuleAgainstRegistry(rule({ scope }), [{ ...inPascal, unit: null }], KNOWN).warnings, []);
   const silent = ruleSchema.parse({
     kind: 'absence',
     id: 'rule',
@@ -155,7 +153,7 @@ test('limits without a unit are doubted where devices send another one than is s
     scope,
     absent_s: 60,
   });
-  assert.deepEqual(checkRuleAgainstRegistry(silent, [inPascal], known).warnings, []);
+  assert.deepEqual(checkRuleAgainstRegistry(silent, [inPascal], KNOWN).warnings, []);
 });
 
 test('a rule without limits fits any unit, and a mute for all names no device', () => {
@@ -173,32 +171,29 @@ test('a rule without limits fits any unit, and a mute for all names no device', 
 });
 
 test('the unit that is suggested fits the metric, also where some devices name none', () => {
-  const known = { ...KNOWN, sentUnits: new Map([['temperature', ['hPa', 'degF']]]) };
-  const { warnings: doubts } = checkRuleAgainstRegistry(rule(), [{ ...inCelsius, unit: null }, inCelsius], known);
+  const stating = { ...inCelsius, stated: ['hPa', 'Cel', 'degF'] };
+  const { warnings: doubts } = checkRuleAgainstRegistry(rule(), [{ ...inCelsius, unit: null }, stating], KNOWN);
   assert.match(doubts.join(), /limits are in Cel: give it "unit": "degF"/);
 });
 
 test("a formula's inputs are checked one by one, and the unit of its result is not", () => {
-  const check = (formula: string, inputs: object, known = KNOWN) =>
+  const check = (formula: string, inputs: object) =>
     checkRuleAgainstRegistry(
       rule({ kind: 'formula', scope: {}, unit: 'litres', formula, inputs }),
       [inCelsius, inPascal],
-      known,
+      KNOWN,
     );
-  const inPascal = { ...inCelsius, metric: 'pressure', unit: 'Pa' };
+  const inPascal = { ...inCelsius, metric: 'pressure', unit: 'Pa', stated: ['hPa'] };
   const t = { metric: 'temperature' };
   assert.deepEqual(check('t', { t }), { errors: [], warnings: [] });
   assert.deepEqual(check('t', { t: { ...t, unit: 'hPa' } }).errors, [
     'inputs.t.unit: the rule skips boiler-1: it sends temperature in Cel, which cannot be converted to hPa. To watch it, use one of these units: Cel, K, degF',
   ]);
   const inputs = { t: { ...t, unit: 'degF' }, h: { metric: 'humidity' }, p: { metric: 'pressure' }, spare: t };
-  assert.deepEqual(
-    check('p + dew_point(t, h)', inputs, { ...KNOWN, sentUnits: new Map([['pressure', ['hPa']]]) }).warnings,
-    [
-      'inputs.p.unit: pressure is sent in hPa, and without a unit the formula gets it in Pa: give it "unit": "hPa"',
-      'no device has sent the metric humidity yet',
-      'the formula does not read the input spare: use it, or remove it',
-      'dew_point needs a temperature in Cel first, but the input t is in degF: give the input "unit": "Cel"',
-    ],
-  );
+  assert.deepEqual(check('p + dew_point(t, h)', inputs).warnings, [
+    'inputs.p.unit: pressure is sent in hPa, and without a unit the formula gets it in Pa: give it "unit": "hPa"',
+    'no device has sent the metric humidity yet',
+    'the formula does not read the input spare: use it, or remove it',
+    'dew_point needs a temperature in Cel first, but the input t is in degF: give the input "unit": "Cel"',
+  ]);
 });
