@@ -65,7 +65,10 @@ export async function calibrateDevice(device: string, metric: string, options: C
       printNotice(
         `the raw reading ${raw} ${unit}${reading === undefined ? ` of ${probe?.time}` : ''} would now read ${addOffset(raw, change)}; rules use the offset from the probe's next message`,
       );
-    printWarnings(warnings);
+    const shown = probe?.display_unit ?? stored;
+    const isInDoubt = options.unit === undefined && shown !== stored;
+    const doubt = `these numbers were taken as ${stored}, but ${metric} is shown in ${shown}: if you meant that, run the command again with --unit ${shown}`;
+    printWarnings(isInDoubt ? [doubt, ...warnings] : warnings);
   });
 }
 

@@ -17,6 +17,7 @@ import { localOperator } from '../../operator.ts';
 import { printResult, type OutputOptions } from '../../output/print.ts';
 import { formatTable } from '../../output/table.ts';
 import { withRedis, withCommandStores, type CommandStores } from '../../stores/with-stores.ts';
+import { readingCells } from '../../output/show-reading.ts';
 
 const rounded = (value: number): number => Number(value.toPrecision(3));
 
@@ -162,10 +163,9 @@ function format(device: DeviceRecord, learnedUs: number | undefined): readonly s
     ...device.keys.map((key) => ['device key', key.id, keyStatus(key), key.not_after ?? '', key.created_at]),
     ...device.api_keys.map((key) => ['API key', key.id, keyStatus(key), key.not_after ?? '', key.created_at]),
   ];
-  const metrics = device.metrics.map(({ metric, label, hidden, unit, time, value }) => [
+  const metrics = device.metrics.map(({ metric, label, hidden, unit, display_unit: displayUnit, time, value }) => [
     [metric, label && `"${label}"`, hidden && '(hidden)'].filter(Boolean).join(' '),
-    value === null ? '' : String(value),
-    unit ?? '',
+    ...readingCells(value, unit, displayUnit),
     time ?? '',
   ]);
   const merges = (device.merges ?? []).map((merge) => [merge.metric, merge.merged_into, merge.merged_at]);

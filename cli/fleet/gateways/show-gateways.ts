@@ -1,13 +1,14 @@
 import { isPlainSender, type Gateway } from '../../../contracts/api/gateways.ts';
 import type { HeardSensor } from '../../../contracts/protocol/gateway.ts';
 import { listGateways, loadGatewayDetails } from '../../../control/fleet/gateways/list-gateways.ts';
-import { displayIn, familiarUnitOf } from '../../../core/telemetry/value-unit.ts';
+import { familiarUnitOf } from '../../../core/telemetry/value-unit.ts';
 import { escapeControlChars } from '../../../core/text/printable.ts';
 import { localOperator } from '../../operator.ts';
 import { printResult, type OutputOptions } from '../../output/print.ts';
 import { formatTable } from '../../output/table.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
 import { withGatewayStores } from './with-gateway-stores.ts';
+import { readingCells } from '../../output/show-reading.ts';
 
 export async function runListGateways(options: OutputOptions): Promise<void> {
   const gateways = unwrapOutcome(await withGatewayStores((stores) => listGateways(stores, localOperator())));
@@ -55,8 +56,8 @@ const formatStation = (station: HeardSensor['station']): string[] =>
 const formatValues = (values: HeardSensor['values']): string[] =>
   values.map(({ metric, value, unit, stated_unit: stated, unit_source: source }) => {
     if (typeof value !== 'number' || unit === null) return `${metric}=${value}`;
-    const { unit: shown, convert } = displayIn(unit, stated ?? familiarUnitOf(unit, metric, Math.abs(value)));
-    return `${metric}=${Number(convert(value).toPrecision(10))} ${shown === '/100' ? '%' : shown}${source === 'guess' ? ' (unit guessed)' : ''}`;
+    const cells = readingCells(value, unit, stated ?? familiarUnitOf(unit, metric, Math.abs(value)));
+    return `${metric}=${cells.join(' ')}${source === 'guess' ? ' (unit guessed)' : ''}`;
   });
 
 /** Inputs and problems. An offline gateway's last report says nothing about its inputs now. */

@@ -1,4 +1,5 @@
 import { listReadings, type StoredReading } from '../../../control/fleet/readings/list-readings.ts';
+import { loadDisplayUnits } from '../../../control/fleet/metrics/value-units.ts';
 import { formatTimestamptz } from '../../../platform/postgres/readings/series-query.ts';
 import { CommandFailure, UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
@@ -9,6 +10,7 @@ import { printNotice, printResult, type OutputOptions } from '../../output/print
 import { withCommandStores } from '../../stores/with-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
 import { parseLimit } from '../../options/parse-limit.ts';
+import { readingCells } from '../../output/show-reading.ts';
 
 const MAX_LIMIT = 100_000;
 const HEADERS = ['time', 'metric', 'value', 'unit', 'received_at', 'late'];
@@ -29,12 +31,15 @@ export async function printReadings(device: string, options: ReadingOptions): Pr
   if (fromUs !== undefined && toUs !== undefined && fromUs >= toUs)
     throw new UsageFailure('--to must be later than --from');
   const query = { device, metrics: options.metric, fromUs, toUs, limit };
-  const listed = await withCommandStores((stores) => listReadings(stores, localOperator(), query));
+  const [listed, findUnit] = await withCommandStores((stores) =>
+    Promise.all([listReadings(stores, localOperator(), query), loadDisplayUnits(stores.database, [device])]),
+  );
   if (!listed.ok && listed.error.code === 'not-found') {
     throw new CommandFailure(`${listed.error.detail}: see "telltale devices list"`, { code: 'not-found' });
   }
   const readings = unwrapOutcome(listed);
-  printResult(options, { device, readings }, options.csv === true ? csv(readings) : table(readings));
+  const lines = options.csv === true ? csv(readings) : table(readings, (metric) => findUnit(device, metric));
+  printResult(options, { device, readings }, lines);
   const [oldest] = readings;
   if (readings.length < limit || oldest === undefined) return;
   // Other metrics may have readings at the oldest time too, so the next page includes that time.
@@ -55,13 +60,20 @@ function cells({ time, metric, value, sum, unit, received_at: receivedAt, late }
   return [time, metric, value ?? sum, unit, receivedAt, late] as const;
 }
 
-function table(readings: readonly StoredReading[]): readonly string[] {
+function table(
+  readings: readonly StoredReading[],
+  findUnit: (metric: string) => string | undefined,
+): readonly string[] {
   if (readings.length === 0) return ['no matching readings'];
   const rows = readings.map((reading) => [
     reading.time.replace(/0{1,6}Z$/, 'Z').replace('.Z', 'Z'),
     reading.metric,
-    String(reading.value ?? reading.sum),
-    reading.unit ?? '',
+    // A sum is in another unit than the values.
+    ...readingCells(
+      reading.value ?? reading.sum,
+      reading.unit,
+      reading.value === null ? undefined : findUnit(reading.metric),
+    ),
     [reading.late && 'late', reading.void && 'deleted'].filter(Boolean).join(', '),
   ]);
   return formatTable(['time', 'metric', 'value', 'unit', ''], rows);

@@ -61,6 +61,7 @@ export interface DeviceRecord extends DeviceListEntry {
     readonly metric: string;
     readonly label?: string;
     readonly hidden?: true;
+    readonly display_unit?: string;
     readonly unit: string | null;
     /** Time of the metric's latest reading. */
     readonly time: string | null;

@@ -1,5 +1,5 @@
 import { fahrenheitToCelsius } from '../../number-text.ts';
-import { converterBetween, suggestUnit } from '../../unit-conversion.ts';
+import { conversionOf, converterBetween, suggestUnit } from '../../unit-conversion.ts';
 import { findUnitIgnoringCase, isCaseVariantOf } from '../../units.ts';
 
 /** Common unit spellings, in lower case, and their SenML names. */
@@ -37,7 +37,7 @@ const SPELLINGS: ReadonlyMap<string, string> = new Map([
   ['μg/m³', 'ug/m3'],
   ['ug/m³', 'ug/m3'],
 ]);
-/** For each unit that only limits and rules accept, the nearest one of SenML. */
+/** For each unit that only limits and rules accept, the nearest one of SenML, unless that is its primary unit. */
 const UNITS_TO_SEND: ReadonlyMap<string, string> = new Map([
   ['kPa', 'hPa'],
   ['mbar', 'hPa'],
@@ -51,7 +51,7 @@ const UNITS_TO_SEND: ReadonlyMap<string, string> = new Map([
   ['l/h', 'l/s'],
   ['m3/h', 'l/s'],
 ]);
-/** Units of common sensors that Telltale has nowhere else, in lower case. */
+/** Advice for units of common sensors, whatever their case. */
 const OTHER_CONVERSIONS: ReadonlyMap<string, string> = new Map([
   ['ms/cm', 'divide the value by 10, and write S/m'],
   ['us/cm', 'divide the value by 10000, and write S/m'],
@@ -89,8 +89,8 @@ function explainConversion(text: string): string | undefined {
   if (FAHRENHEIT.test(text)) return 'subtract 32 from the value, divide it by 1.8, and write Cel';
   const other = OTHER_CONVERSIONS.get(text.toLowerCase().replace(/^[µμ]/u, 'u'));
   if (other !== undefined) return other;
-  const unit = suggestUnit(text) ?? '';
-  const target = UNITS_TO_SEND.get(unit);
+  const unit = suggestUnit(text) ?? text;
+  const target = UNITS_TO_SEND.get(unit) ?? conversionOf(unit)?.unit;
   if (target === undefined) return undefined;
   const factor = converterBetween(unit, target)?.scale(1) ?? 1;
   const rounded = (value: number): number => Number(value.toPrecision(FACTOR_DIGITS));
