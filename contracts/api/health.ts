@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { timestampSchema } from './common.ts';
+import { limitInputSchema } from './limits.ts';
 import { systemProblemSchema } from './platform.ts';
 
 /**
@@ -25,6 +26,10 @@ export const healthFindingSchema = z.object({
   since: timestampSchema.nullable(),
   /** For `rule-muted`: when the mute ends. */
   until: timestampSchema.optional(),
+  /** For a limit: the ways to end the finding. `input` is the body for `PUT /v1/limits`, and `limit` its numbers as text. */
+  repairs: z
+    .array(z.object({ action: z.enum(['meant', 'keep', 'refit']), limit: z.string(), input: limitInputSchema }))
+    .optional(),
   /** The finding in the format of `GET /v1/troubles`, for the kinds that carry data. */
   details: systemProblemSchema.optional(),
 });

@@ -38,6 +38,11 @@ const limitFieldsSchema = z.strictObject({
   state: stateSchema.optional().describe('Alert while an on/off value is in this state.'),
   exempt: z.literal(true).optional().describe('Replace the limits further up, and watch nothing.'),
   unit: unitSchema.optional().describe('Defaults to that of the replaced limit, or else to the one that devices send.'),
+  margin: z
+    .number()
+    .min(0)
+    .nullish()
+    .describe("How far the value must come back for the alert to end, in the limit's unit. Null restores the default."),
   duration_s: z
     .number()
     .min(0)
@@ -64,9 +69,9 @@ function contradictionsOf(input: LimitInput): readonly (readonly [keyof LimitInp
   return [
     ['metric', !has('metric', 'offline'), 'is missing: name the value to watch, such as humidity, or use offline'],
     ...without(['device'], 'site'),
-    ...without(['metric', 'above', 'below', 'state', 'unit', 'override_rules'], 'offline'),
-    ...without(['above', 'below', 'state', 'unit', 'duration_s'], 'exempt'),
-    ...without(['above', 'below', 'unit'], 'state'),
+    ...without(['metric', 'above', 'below', 'state', 'unit', 'margin', 'override_rules'], 'offline'),
+    ...without(['above', 'below', 'state', 'unit', 'margin', 'duration_s'], 'exempt'),
+    ...without(['above', 'below', 'unit', 'margin'], 'state'),
     ['above', !has('above', 'below', 'state', 'exempt', 'offline'), 'is missing: give above, below or both, or state'],
     ['below', below >= above, `must be less than above (${above}): they name what alerts, so below is the lower limit`],
     ['exempt', has('exempt') && !has('site', 'device'), 'needs a site or a device. For all devices, remove the limit'],
@@ -90,6 +95,9 @@ export const limitSchema = z.object({
   offline: z.boolean(),
   above: z.number().nullable(),
   below: z.number().nullable(),
+  recovers_below: z.number().optional().describe('An alert of `above` ends at or below this value.'),
+  recovers_above: z.number().optional().describe('An alert of `below` ends at or above this value.'),
+  margin: z.number().optional().describe('Present if somebody has set it.'),
   state: stateSchema.nullable(),
   exempt: z.boolean(),
   unit: z.string().nullable(),

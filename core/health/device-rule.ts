@@ -7,6 +7,7 @@ import type { DeviceStates } from './device-states.ts';
 import { truncateDeviceList, type Finding, type FleetDevice } from './finding.ts';
 import { checkFormulaFaults, checkUnsentInputs } from './formula-rule.ts';
 import { checkDroppedValues, describeLockedOut, findOfflineCauses, isRefusedByIngest } from './gateway-devices.ts';
+import { checkLimitHistory } from './limit-findings.ts';
 import { checkImpliedUnit, checkUsableReadings, isMutedSingly } from './rule-input.ts';
 import {
   areAllUnreported,
@@ -99,7 +100,7 @@ export function checkDeviceRuleHealth(rule: DeviceRule, input: DeviceRuleHealthI
     ...checkDroppedValues(metricsOfRule(rule), watched, states),
   );
   if (isAbsence || isTotal) return configured;
-  const checks = [checkReadings, checkFormulaFaults, checkUsableReadings, checkImpliedUnit];
+  const checks = [checkReadings, checkFormulaFaults, checkUsableReadings, checkImpliedUnit, checkLimitHistory];
   return [...checks.flatMap((check) => check(rule, watched, states)), ...configured];
 }
 

@@ -1,11 +1,17 @@
 import type { FormulaOutcome } from '../detection/formula/outcome.ts';
 import type { FormulaRule, QuorumRule } from '../detection/rules/rule.ts';
 import type { ReadingSkipReason } from '../sensor-health/skipped-readings.ts';
+import type { Misfit } from './limit-fit.ts';
+
+/** By limit and device. `misfits` is absent until the history is loaded. */
+export type LimitMisfits = ReadonlyMap<string, ReadonlyMap<string, { readonly misfits?: readonly Misfit[] }>>;
 
 /** The detection states that keep a rule from alerting for a device. */
 export interface RuleStates {
   /** By rule: the devices whose alert was cancelled while its condition still holds. */
   readonly suppressed: ReadonlyMap<string, ReadonlySet<string>>;
+  /** The active alerts, as `<rule>|<device>`. */
+  readonly active?: ReadonlySet<string>;
   /** Whether an absence rule times the device's silence, or a worker is about to start that timer. */
   countsSilence(rule: string, device: string): boolean;
 }
@@ -71,6 +77,7 @@ export interface DeviceStates {
   readonly rejected?: ReadonlyMap<string, readonly ContentRejection[]>;
   readonly rules?: RuleStates | undefined;
   readonly formulaFaults?: FormulaFaults | undefined;
+  readonly limitMisfits?: LimitMisfits | undefined;
   /** By device: metrics that it has stopped sending while it still sends others. */
   readonly overdue: ReadonlyMap<string, readonly { readonly metric: string; readonly isPeriodic: boolean }[]>;
   /** By device: the metrics whose last value was a boolean. Read only for `RuleCoverageAnalyser.possibleSwitches`. */

@@ -1,5 +1,6 @@
 import type { CapStatus } from '../alerts/alert.ts';
 import type { FormulaInput } from '../detection/formula/program.ts';
+import type { LimitRequest } from '../detection/rules/plan-limits.ts';
 import type { ImpliedUnit } from '../detection/rules/rule-warnings.ts';
 import type { Position } from '../geo/position.ts';
 import type { KeyValidity } from '../identity/key-validity.ts';
@@ -57,6 +58,21 @@ export interface LockedOutDevices extends TruncatedDeviceList {
 export interface UnknownInputs extends TruncatedDeviceList {
   /** Each input of the formula that is unknown, with the devices for which it is. */
   readonly inputs: readonly (FormulaInput & TruncatedDeviceList)[];
+}
+
+export interface LimitRepair {
+  readonly action: 'meant' | 'keep' | 'refit';
+  /** With its unit. */
+  readonly limit: string;
+  readonly input: LimitRequest;
+}
+
+/** The numbers are those of one side and one device, with its display unit. See `Misfit`. */
+interface LimitMisfit extends TruncatedDeviceList {
+  readonly limit: string;
+  readonly recovery: string;
+  readonly value: string | undefined;
+  readonly repairs: readonly LimitRepair[];
 }
 
 export interface QuorumVoteCount {
@@ -165,6 +181,9 @@ export interface DetectionFindingParams {
   'devices-in-maintenance': TruncatedDeviceList;
   'devices-disabled': TruncatedDeviceList;
   'limit-unreachable': TruncatedDeviceList & { readonly limit: number };
+  'limit-wrong-unit': LimitMisfit;
+  'limit-far': LimitMisfit;
+  'limit-cannot-end': LimitMisfit;
   'formula-input-unsent': UnknownInputs;
   /** The device has sent the metric, but detection holds no value of it. */
   'formula-input-missing': UnknownInputs;

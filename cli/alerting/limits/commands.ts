@@ -29,6 +29,10 @@ export function addLimitCommands(program: Command): void {
     .option('--exempt', 'replace the limit further up, and watch nothing')
     .option('--unit <unit>', 'such as Cel, degF, % or ppm; by default the one in which the value is shown')
     .option(
+      '--margin <number>',
+      'how far the value must come back for the alert to end; "default" restores the default',
+    )
+    .option(
       '--for <duration>',
       'the delay, such as 30s or 10m; by default that of the replaced limit, or none (offline: 5m)',
     )

@@ -29,3 +29,10 @@ export function describeCondition({
   if (above !== null) sides.push(`above ${above}`);
   return `${sides.join(' or ')}${unit === null ? '' : ` ${unit}`}${delay}`;
 }
+
+/** Such as `; an alert ends at 7.5 Cel or less`. Empty unless the limit compares numbers. */
+export function describeEnd({ recovers_above: lowest, recovers_below: highest, unit }: Limit): string {
+  const suffix = unit === null ? '' : ` ${unit}`;
+  if (highest === undefined) return lowest === undefined ? '' : `; an alert ends at ${lowest}${suffix} or more`;
+  return `; an alert ends ${lowest === undefined ? `at ${highest}${suffix} or less` : `between ${lowest} and ${highest}${suffix}`}`;
+}

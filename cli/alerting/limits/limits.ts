@@ -15,7 +15,7 @@ import { printConfirmation, printNotice, printResult, type OutputOptions } from 
 import { formatTable } from '../../output/table.ts';
 import { waitForProjection, withCommandStores, withDatabaseAndOptionalRedis } from '../../stores/with-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
-import { describeCondition, describeTarget } from './describe-limit.ts';
+import { describeCondition, describeEnd, describeTarget } from './describe-limit.ts';
 
 const OPTION_NAMES = { metric: 'the metric', duration_s: '--for' };
 const DECIMAL_NUMBER = /^[-+]?(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?$/i;
@@ -29,7 +29,7 @@ interface TargetOptions extends OutputOptions, LimitTarget {
 interface SetOptions
   extends
     TargetOptions,
-    Partial<Record<'above' | 'below' | 'state' | 'unit' | 'for' | 'severity' | 'headline', string>> {
+    Partial<Record<'above' | 'below' | 'state' | 'unit' | 'margin' | 'for' | 'severity' | 'headline', string>> {
   readonly exempt?: true;
   readonly overrideRules?: true;
 }
@@ -56,6 +56,7 @@ export async function setLimit(metric: string | undefined, options: SetOptions):
     headline,
     above: parseNumber('--above', options.above),
     below: parseNumber('--below', options.below),
+    margin: options.margin === 'default' ? null : parseNumber('--margin', options.margin),
     duration_s: options.for === undefined ? undefined : parseDurationMs(options.for) / 1000,
     override_rules: options.overrideRules,
   };
@@ -74,7 +75,7 @@ export async function setLimit(metric: string | undefined, options: SetOptions):
   printConfirmation(
     options,
     saved,
-    `${limit.metric ?? OFFLINE_SWITCH}, ${describeTarget(limit)}: ${effect}${replaced}`,
+    `${limit.metric ?? OFFLINE_SWITCH}, ${describeTarget(limit)}: ${effect}${replaced}${describeEnd(limit)}`,
   );
   for (const warning of warnings) printNotice(`warning: ${warning}`);
 }

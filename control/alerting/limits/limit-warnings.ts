@@ -1,13 +1,11 @@
-import type { HealthLanguage } from '../../../core/health/describe-finding.ts';
+import { ruleNamesOf, type HealthLanguage } from '../../../core/health/describe-finding.ts';
 import type { Actor } from '../../actor.ts';
 import { coversZonesSql } from '../../zone-scope.ts';
-import { findRuleWarnings } from '../../system/health/save-warnings.ts';
+import { findRuleWarnings, toWarning } from '../../system/health/save-warnings.ts';
 import { isExemption } from '../../../core/detection/rules/exceptions.ts';
 import { mutesAt } from '../../../core/detection/rules/active-hours.ts';
 import { lintRules } from '../rules/lint-rules.ts';
 import type { LimitPlan, LimitStores, UnwatchedSide } from './plan-limit.ts';
-
-const PERCENT_UNITS: ReadonlySet<string | undefined> = new Set(['%', '%RH', '/100']);
 
 const TEXTS = {
   en: {
@@ -17,7 +15,6 @@ const TEXTS = {
       `A route of other zones names the rule “${title}”, so it will not deliver the alerts of this limit. Fix: ask a global admin to add the rule ${id} to it`,
     unwatched: ({ side, limit }: UnwatchedSide) =>
       `Values ${side} ${limit} no longer alert there, because a limit replaces both sides of the earlier one. Fix: give both sides`,
-    unreachable: (limit: number) => `A percentage is seldom above 100, so the limit of ${limit} may never alert`,
     otherUnit: (unit: string, shown: string) =>
       `The limit is in ${unit}, but the value is shown in ${shown}. Fix: give the unit that you mean`,
     stopUnnoticed: (metric: string) =>
@@ -33,8 +30,6 @@ const TEXTS = {
       `Una ruta de otras zonas nombra la regla «${title}», así que no entregará las alertas de este límite. Solución: pida a un administrador global que le añada la regla ${id}`,
     unwatched: ({ side, limit }: UnwatchedSide) =>
       `Los valores por ${side === 'above' ? 'encima' : 'debajo'} de ${limit} ya no avisan ahí, porque un límite sustituye ambos lados del anterior. Solución: indique los dos lados`,
-    unreachable: (limit: number) =>
-      `Un porcentaje rara vez supera 100, así que puede que el límite de ${limit} nunca avise`,
     otherUnit: (unit: string, shown: string) =>
       `El límite está en ${unit}, pero el valor se muestra en ${shown}. Solución: indique la unidad que desea`,
     stopUnnoticed: (metric: string) =>
@@ -49,7 +44,7 @@ const TEXTS = {
 export async function findLimitWarnings(
   stores: LimitStores,
   actor: Actor,
-  { rule, replaces, contradicting, unwatchedSides, detectsSilence, shownIn }: LimitPlan,
+  { rule, findings, replaces, contradicting, unwatchedSides, detectsSilence, shownIn }: LimitPlan,
   language: HealthLanguage = 'en',
 ): Promise<string[]> {
   const t = TEXTS[language];
@@ -57,8 +52,9 @@ export async function findLimitWarnings(
   const isThreshold = rule.kind === 'threshold';
   if (isExemption(rule))
     return [...stillAlerting, ...(isThreshold && detectsSilence ? rule.scope.metrics.map(t.stopUnnoticed) : [])];
-  const isUnreachable = isThreshold && rule.when === 'above' && rule.limit > 100 && PERCENT_UNITS.has(rule.unit);
-  const own = [...unwatchedSides.map(t.unwatched), ...(isUnreachable ? [t.unreachable(rule.limit)] : [])];
+  const subject = { type: 'rule', id: rule.id } as const;
+  const unfit = findings.map((finding) => toWarning({ ...finding, subject }, ruleNamesOf([rule]), language));
+  const own = [...unwatchedSides.map(t.unwatched), ...unfit];
   if (isThreshold && shownIn !== undefined) own.push(t.otherUnit(rule.unit ?? '', shownIn));
   const { rows: routes } = await stores.database.query<{ name: string | null; rule: string }>(
     `SELECT CASE WHEN ${coversZonesSql('$1', 'reach')} THEN coalesce(definition->>'name', id) END AS name, named.rule

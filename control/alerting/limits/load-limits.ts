@@ -3,7 +3,7 @@ import type { PoolClient } from 'pg';
 import type { Limit } from '../../../contracts/api/limits.ts';
 import { mutesAt } from '../../../core/detection/rules/active-hours.ts';
 import { isExemption, type LimitLike, type ScopedDevice } from '../../../core/detection/rules/exceptions.ts';
-import { stateOf } from '../../../core/detection/rules/plan-limits.ts';
+import { fixedMarginOf, stateOf } from '../../../core/detection/rules/plan-limits.ts';
 import { ruleLimits } from '../../../core/detection/rules/rule-limits.ts';
 import { ANY_METRIC } from '../../../core/detection/rules/rule-parts.ts';
 import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
@@ -85,6 +85,9 @@ export function toLimit(rule: LimitLike, listed?: { readonly metric: string; rea
     offline: metric === ANY_METRIC,
     above: bounds?.upper?.limit ?? null,
     below: bounds?.lower?.limit ?? null,
+    ...(bounds?.upper && { recovers_below: bounds.upper.clearLimit }),
+    ...(bounds?.lower && { recovers_above: bounds.lower.clearLimit }),
+    ...(watching?.fixed_margin === true && { margin: fixedMarginOf(watching, watching.unit) }),
     state: state ?? null,
     exempt: isExemption(rule),
     unit: watching?.unit ?? null,

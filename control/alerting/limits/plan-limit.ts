@@ -18,6 +18,7 @@ import {
 } from '../../../core/detection/rules/plan-limits.ts';
 import { ANY_METRIC } from '../../../core/detection/rules/rule-parts.ts';
 import type { ThresholdRule } from '../../../core/detection/rules/rule.ts';
+import type { Finding } from '../../../core/health/finding.ts';
 import { successResult } from '../../../core/result.ts';
 import { slugifyName } from '../../../core/text/slugify-name.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
@@ -27,6 +28,7 @@ import type { DatabaseStore } from '../../stores.ts';
 import { parseRuleInput } from '../rules/parse-rules.ts';
 import { checkOverrides } from './check-limit-rule.ts';
 import { chooseUnit, type LimitUnit, type UnitHints } from './choose-unit.ts';
+import { fitToHistory } from './fit-to-history.ts';
 import { findScopeOf, isLimitLike, loadRulesSelecting, toLimit, type Queryable } from './load-limits.ts';
 import { detectsSilence, rulesWatching } from './watching-rules.ts';
 
@@ -40,6 +42,8 @@ export interface UnwatchedSide {
 
 export interface LimitPlan extends Pick<LimitUnit, 'shownIn'> {
   readonly rule: LimitRule;
+  /** How it does not fit the history of its value. */
+  readonly findings: readonly Finding[];
   readonly change: 'created' | 'changed' | 'none';
   readonly detectsSilence: boolean;
   /** The limit further up, and the overridden rules. */
@@ -107,15 +111,18 @@ export async function loadLimitPlan(
       overrides: [...new Set([...(own?.overrides ?? []), ...overridden.map(({ id }) => id)])],
     },
   );
+  if ('or_below' in definition && definition.or_below.clear_limit >= definition.clear_limit)
+    return fieldErrorOutcome('margin', 'must be less than half the range, or no alert could end: give a smaller one');
   const parsed = parseRuleInput(asStored(definition));
   if (!parsed.ok) return parsed;
-  const rule = parsed.value;
-  if (!isLimit(rule)) throw new Error(`the planned rule ${rule.id} is not a limit`);
+  if (!isLimit(parsed.value)) throw new Error(`the planned rule ${parsed.value.id} is not a limit`);
+  const { rule, findings } = await fitToHistory(database, parsed.value, input.margin === undefined ? own : undefined);
   const error = await checkOverrides(database, actor, rule, own);
   if (error !== undefined) return { ok: false, error };
   const above = chain.filter((each) => isLimit(each)).slice(0, 1);
   return successResult({
     rule,
+    findings,
     change: changeOf(own, rule),
     shownIn: unit.value.shownIn,
     detectsSilence: detectsSilence(

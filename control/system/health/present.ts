@@ -31,6 +31,7 @@ export function toHealthResponse(
       ...(deviceNamesIn(finding).length > 0 && { device_names: [...deviceNamesIn(finding)] }),
       since: toTimestamp(finding.sinceMs),
       ...(finding.code === 'rule-muted' && { until: new Date(finding.facts.until).toISOString() }),
+      ...('repairs' in finding.facts && { repairs: [...finding.facts.repairs] }),
       details: toLegacyProblem(finding),
     })),
     finding_count: findings.length,

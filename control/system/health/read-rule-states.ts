@@ -21,7 +21,8 @@ export async function readRuleStates(
 ): Promise<RuleStates> {
   const rules = model.alerting.filter((rule) => rule.kind !== 'quorum');
   const ids = new Set(rules.map(({ id }) => id));
-  const cancelled = [...(await alerts.readStatuses()).cancelled].filter((key) => ids.has(parseRuleStateKey(key).rule));
+  const statuses = await alerts.readStatuses();
+  const cancelled = [...statuses.cancelled].filter((key) => ids.has(parseRuleStateKey(key).rule));
   // A worker starts the timer of every device whose last contact it knows, though its checkpoint shows that only later.
   const hasContact = (device: string): boolean => devices.lastSeenMs(device) !== undefined;
   const unseen = rules
@@ -43,6 +44,7 @@ export async function readRuleStates(
   const unread = new Set(unseen.slice(MAX_STATES));
   return {
     suppressed,
+    active: statuses.active,
     countsSilence: (rule, device) => {
       if (hasContact(device)) return true;
       const state = states.get(keyOf(rule, device));

@@ -41,7 +41,7 @@ const NAME_CODES: ReadonlySet<FindingCode> = new Set([
 
 const fixLabel = (language?: HealthLanguage): string => (language === 'es' ? 'Solución' : 'Fix');
 
-function toWarning(finding: Finding, ruleNames: RuleNames, language?: HealthLanguage): string {
+export function toWarning(finding: Finding, ruleNames: RuleNames, language?: HealthLanguage): string {
   const { title, cause, fix } = describeFinding(finding, language, ruleNames);
   return `${title}: ${cause}. ${fixLabel(language)}: ${fix}`;
 }
@@ -69,7 +69,8 @@ export async function findRuleWarnings(
   const model = await analyseAsIfSaved({ database }, snapshot.model, saved);
   const switches = await readBooleanMetricNames(redis, model.possibleSwitches).catch(() => new Map<string, string[]>());
   const formulaFaults = await new FormulaFaultReader(redis).read(model, ids).catch(() => undefined);
-  const states = snapshot.states && { ...snapshot.states, switches, formulaFaults };
+  // The snapshot's misfits are those of the limits before the change.
+  const states = snapshot.states && { ...snapshot.states, switches, formulaFaults, limitMisfits: undefined };
   const ruleNames = ruleNamesOf(coverageAnalyserForZones(model, zones).registry.rules);
   for (const { rule, findings } of assessRuleHealthInZones({ ...snapshot, model, states }, zones)) {
     const triggers = rule.kind === 'quorum' ? rule.triggers : [];

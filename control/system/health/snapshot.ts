@@ -27,6 +27,7 @@ import { loadDatabaseHealthInputs, type DatabaseHealthInputs, type UnsentReport 
 import { readDeviceStates } from './read-device-states.ts';
 import { FormulaFaultReader } from './read-formula-faults.ts';
 import { readGatewayHealth, type StationDelays } from './read-gateways.ts';
+import { LimitMisfitReader } from './read-limit-misfits.ts';
 import { readMachineLayout } from './read-machines.ts';
 import {
   readInstallationState,
@@ -84,6 +85,7 @@ export class HealthSnapshotReader {
   readonly #readers: PipelineReaders;
   readonly #alerts: AlertLog;
   readonly #formulas: FormulaFaultReader;
+  readonly #misfits = new LimitMisfitReader();
   readonly #stations = new TtlCache<StationDelays>(STATIONS_MAX_AGE_MS);
   /** At most one query is in flight, so that queries do not pile up on a hanging database. */
   #query: Promise<DatabaseHealthInputs | undefined> | undefined;
@@ -110,8 +112,10 @@ export class HealthSnapshotReader {
       stretchable(STORE_TIMEOUT_MS),
       this.#readRedis(stored).catch(() => undefined),
     );
-    const { pipeline, probe, states, model = this.#model, rows = stored?.routing } = live ?? {};
+    const { pipeline, probe, model = this.#model, rows = stored?.routing } = live ?? {};
     this.#model = model;
+    const limitMisfits = await this.#misfits.read(stored && this.#stores.database, model);
+    const states = live && { ...live.states, limitMisfits };
     const nowMs = Date.now();
     const isDatabaseUp = stored !== undefined;
     const load = (loadavg()[0] ?? 0) / availableParallelism();

@@ -17,6 +17,8 @@ export interface LimitRequest {
   readonly state?: 'on' | 'off' | undefined;
   readonly exempt?: boolean | undefined;
   readonly unit?: string | undefined;
+  /** Null asks for the default, and undefined for that of the replaced limit, if somebody set it. */
+  readonly margin?: number | null | undefined;
   readonly duration_s?: number | undefined;
   readonly severity?: Severity | undefined;
   readonly headline?: string | undefined;
@@ -25,8 +27,22 @@ export interface LimitRequest {
 /** Rules evaluate true and false as 1 and 0. */
 export const BOOLEAN_LIMIT = 0.5;
 const HYSTERESIS = { celsius: 0.5, ofLimit: 0.02, ofRange: 0.25 };
+const DISTANCE_DIGITS = 10;
 const DEFAULT_OFFLINE_S = 300;
 const DEFAULT_REPEAT_S = 3600;
+
+/** Rounded, so that 70 less 68.6 is 1.4. */
+export const distanceBetween = (a: number, b: number): number => Number(Math.abs(a - b).toPrecision(DISTANCE_DIGITS));
+
+/** @param step the margin, with the sign of the way back */
+export const clearLimitOf = (limit: number, step: number): number =>
+  step === 0 ? limit : Number((limit + step).toPrecision(15));
+
+/** The margin that somebody has set, in `unit`. Undefined if the limit has the default. */
+export function fixedMarginOf(rule: Settings, unit: string | undefined): number | undefined {
+  if (rule?.fixed_margin !== true) return undefined;
+  return converterBetween(rule.unit ?? '', unit ?? '')?.scale(distanceBetween(rule.limit ?? 0, rule.clear_limit ?? 0));
+}
 
 export function levelOf({ site, device }: Pick<LimitRequest, 'site' | 'device'>): LimitLevel {
   if (device !== undefined) return 'device';
@@ -94,7 +110,8 @@ function absenceFieldsOf(request: LimitRequest, own: Settings, replaced: Setting
 }
 
 function thresholdFieldsOf(request: LimitRequest, own: Settings, before: Settings) {
-  const condition = conditionOf(request);
+  const margin = request.margin === undefined ? fixedMarginOf(before, request.unit) : (request.margin ?? undefined);
+  const condition = conditionOf(request, margin);
   const hasSameLevels = own?.when === condition.when && own.unit === request.unit;
   return {
     kind: 'threshold',
@@ -104,16 +121,17 @@ function thresholdFieldsOf(request: LimitRequest, own: Settings, before: Setting
     flapping: before?.flapping,
     lateness_s: before?.lateness_s,
     ...condition,
+    ...(margin !== undefined && (request.above ?? request.below) !== undefined && { fixed_margin: true }),
     ...(hasSameLevels && request.exempt !== true && { levels: own.levels }),
   };
 }
 
-function conditionOf({ above, below, state, unit }: LimitRequest) {
+function conditionOf({ above, below, state, unit }: LimitRequest, margin: number | undefined) {
   const inCelsius = unit === undefined ? undefined : converterBetween('Cel', unit)?.scale(HYSTERESIS.celsius);
   const range = (above ?? Infinity) - (below ?? -Infinity);
   const bound = (limit: number, inwards: 1 | -1) => {
     const hysteresis = Math.min(inCelsius ?? Math.abs(limit) * HYSTERESIS.ofLimit, range * HYSTERESIS.ofRange);
-    return { limit, clear_limit: hysteresis === 0 ? limit : Number((limit + inwards * hysteresis).toPrecision(15)) };
+    return { limit, clear_limit: clearLimitOf(limit, inwards * (margin ?? hysteresis)) };
   };
   if (above !== undefined)
     return { when: 'above', ...bound(above, -1), ...(below !== undefined && { or_below: bound(below, 1) }) };

@@ -26,6 +26,8 @@ const thresholdRuleSchema = withThresholdChecks(
     ...thresholdFields,
     ...rangeFields,
     ...limitFields,
+    /** Somebody has set the distance to `clear_limit`, so it stays when the limit is set again. */
+    fixed_margin: z.boolean().optional(),
   }),
 ).superRefine(checkLimitFields);
 export type ThresholdRule = z.infer<typeof thresholdRuleSchema>;

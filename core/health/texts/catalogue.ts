@@ -1,4 +1,4 @@
-import type { FindingParamsByCode, FindingCode, LockedOutDevices } from '../finding.ts';
+import type { FindingParamsByCode, FindingCode, LimitRepair, LockedOutDevices } from '../finding.ts';
 
 /** Clauses without a capital letter or full stop, as `doctor` prints them. */
 export type FindingExplanation = readonly [title: string, cause: string, fix: string];
@@ -29,6 +29,11 @@ export const formatMegabytes = (bytes: number): string =>
 
 export const formatResumeCommand = (adoption: LockedOutDevices['adoption']): string =>
   `telltale gateways adopt ${adoption?.gateway ?? '<gateway>'} ${adoption?.sensor ?? '<sensor>'} --resume`;
+
+export function formatRepairCommand({ input: { metric, ...options } }: LimitRepair): string {
+  const given = Object.entries(options).filter(([, value]) => value !== undefined);
+  return `telltale limits set ${metric} ${given.map(([name, value]) => `--${name} ${value ?? 'default'}`).join(' ')}`;
+}
 
 /** Whether ingest refuses the readings for a reason that new keys do not remove. */
 export const isThrottled = ({ adoption }: LockedOutDevices): boolean =>

@@ -13,6 +13,7 @@ import type {
 } from '../finding.ts';
 import {
   formatMegabytes,
+  formatRepairCommand,
   formatResumeCommand,
   formatSeconds,
   formatUtcMinute,
@@ -546,6 +547,23 @@ export const englishFindingTexts: FindingTranslations = {
     fires(context),
     `readings of ${names(facts)} are true (1) or false (0), and neither passes the limit ${facts.limit}`,
     'choose the operator "is true" or "is false" in the rule, or set "limit" and "clear_limit" to 0.5',
+  ],
+  'limit-wrong-unit': (facts, { subject }) => [
+    `the limit ${subject} may be in the wrong unit`,
+    `it is ${facts.limit}, and the usual value is ${facts.value} (${names(facts)})`,
+    facts.repairs.map((each) => `if you meant ${each.limit}, run "${formatRepairCommand(each)}"`).join('; '),
+  ],
+  'limit-far': ({ limit, value, ...devices }, { subject }) => [
+    `the limit ${subject} is far from any reading`,
+    value === undefined
+      ? `values of this kind do not cross ${limit}`
+      : `it is ${limit}, and the nearest recent reading is ${value} (${names(devices)})`,
+    'check its number and unit, and if one is wrong, correct it with "telltale limits set"',
+  ],
+  'limit-cannot-end': ({ recovery, value, repairs, ...devices }, { subject }) => [
+    `an alert of the limit ${subject} may never end, which would hide the next one`,
+    `it ends only at ${recovery}, ${value === undefined ? 'which is impossible' : `and the usual value is ${value} (${names(devices)})`}`,
+    `save the limit again with a narrower margin: "${repairs.map(formatRepairCommand).join()}"`,
   ],
   'formula-input-unsent': ({ inputs }, context) => [
     fires(context),

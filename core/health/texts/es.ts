@@ -13,6 +13,7 @@ import type {
 } from '../finding.ts';
 import {
   formatMegabytes,
+  formatRepairCommand,
   formatResumeCommand,
   formatSeconds,
   formatUtcMinute,
@@ -550,6 +551,23 @@ export const spanishFindingTexts: FindingTranslations = {
     fires(context),
     `las lecturas de ${names(facts)} son verdadero (1) o falso (0), y ninguna rebasa el límite ${facts.limit}`,
     'elija en la regla el operador "es verdadero" o "es falso", o ponga "limit" y "clear_limit" en 0.5',
+  ],
+  'limit-wrong-unit': (facts, { subject }) => [
+    `el límite ${subject} puede estar en otra unidad`,
+    `es ${facts.limit}, y el valor habitual es ${facts.value} (${names(facts)})`,
+    facts.repairs.map((each) => `si quería decir ${each.limit}, ejecute "${formatRepairCommand(each)}"`).join('; '),
+  ],
+  'limit-far': ({ limit, value, ...devices }, { subject }) => [
+    `el límite ${subject} está lejos de todas las lecturas`,
+    value === undefined
+      ? `los valores de este tipo no cruzan ${limit}`
+      : `es ${limit}, y la lectura reciente más cercana es ${value} (${names(devices)})`,
+    'revise su número y su unidad, y si hay un error, corríjalo con "telltale limits set"',
+  ],
+  'limit-cannot-end': ({ recovery, value, repairs, ...devices }, { subject }) => [
+    `una alerta del límite ${subject} podría no terminar nunca, y ocultaría la siguiente`,
+    `solo termina en ${recovery}, ${value === undefined ? 'lo cual es imposible' : `y el valor habitual es ${value} (${names(devices)})`}`,
+    `guarde el límite de nuevo con un margen menor: "${repairs.map(formatRepairCommand).join()}"`,
   ],
   'formula-input-unsent': ({ inputs }, context) => [
     fires(context),

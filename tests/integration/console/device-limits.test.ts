@@ -315,7 +315,7 @@ test('the value panel backtests a dragged limit, names who is notified, and remo
 
   await type(page, 'Alert me when', '120');
   await page.keyboard.press('Enter');
-  await shows(page, /seldom above 100.* Limit saved\. Read the warnings above/, 'dialog');
+  await shows(page, /do not cross 120 %.* Limit saved\. Read the warnings above/, 'dialog');
   await press(page, 'Remove limit…');
   await shows(page, /The setting for Cellar applies instead: above 81 %\. (?!The current)/, 'dialog');
   await press(page, 'Remove limit');

@@ -10,18 +10,25 @@ import { loadActiveRules } from '../../../control/alerting/rules/active-rules.ts
 import { applyRules } from '../../../control/alerting/rules/apply-rules.ts';
 import { deleteRule } from '../../../control/alerting/rules/delete-rule.ts';
 import { muteRule } from '../../../control/alerting/rules/mute-rule.ts';
+import { parseRuleInput } from '../../../control/alerting/rules/parse-rules.ts';
 import { setRuleEnabled } from '../../../control/alerting/rules/save-rule.ts';
+import { recordCalibration } from '../../../control/fleet/calibrations/record-calibration.ts';
 import { updateDevice } from '../../../control/fleet/devices/change-device.ts';
 import { loadRuleTargets } from '../../../control/fleet/devices/metric-watch.ts';
 import { loadLimitHistory } from '../../../control/fleet/records/limit-history.ts';
 import { saveSite } from '../../../control/fleet/zones/save-site.ts';
 import { parseInput } from '../../../control/outcome.ts';
+import { HealthMonitor } from '../../../control/system/health/monitor.ts';
+import { toHealthResponse } from '../../../control/system/health/present.ts';
+import { buildHealthReport } from '../../../control/system/health/report.ts';
 import { ruleSchema } from '../../../core/detection/rules/rule.ts';
+import { HOUR_MS } from '../../../core/time/units.ts';
 import { metricName, numberReading } from '../../../testbed/readings/packs.ts';
 import { ADMIN, actorWith, refusalOf, resultOf, valueOf } from '../../../testbed/registry/control.ts';
 import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
 import { planRollbackTo } from '../../support/compat/rollback-plan.ts';
 import { readTransitions } from '../../support/detecting.ts';
+import { eventually } from '../../support/eventually.ts';
 import { ObservedRegion } from '../../support/observed-region.ts';
 import { runTelltale } from '../../support/command-line.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
@@ -199,6 +206,9 @@ test('the commands set, list and remove limits, warn of a route that misses one,
     saved,
     /humidity, site barn: alerts when below -5 or above 90 %RH for 20s; there it replaces the rule limit-humidity /,
   );
+  assert.match(saved, /; an alert ends between -4.9 and 88.2 %RH$/m);
+  assert.match(await telltale('limits set humidity --above 70 --margin 5'), /an alert ends at 65 %RH or less/);
+  assert.match(await telltale('limits set humidity --above 70 --margin default'), /ends at 68.6 %RH or less/);
   assert.match(saved, /route “Damp” .* add the rule limit-humidity-barn/);
   assert.match(await telltale('limits list --device north-1'), /humidity +site barn +below -5 or above 90 %RH for 20s/);
   await set({ offline: true });
@@ -250,4 +260,115 @@ test('a rollback names the active alerts of a limit, and its remedy keeps them',
   ]);
   assert.doesNotMatch(await blockers(), /limit-humidity-barn/);
   assert.match(await blockers(), /^rule limit-offline, a disabled offline switch: delete it/m);
+});
+
+async function openGrid(stores: WorkerStores) {
+  const { region, attempt, set } = await openSites(stores);
+  const monitor = new HealthMonitor(stores);
+  return {
+    region,
+    attempt,
+    set,
+    send: async (device: string, metric: string, unit: string, ...values: number[]) => {
+      await region.project();
+      for (const value of values)
+        await region.send({ device, readings: [numberReading(metric, Date.now() * 1000, value, unit)] });
+    },
+    kindsOf: async (device: string) =>
+      (await readTransitions(stores.redis)).flatMap(({ transition }) =>
+        transition.subject === device ? transition.kind : [],
+      ),
+    findings: async (viewer = ADMIN) => {
+      await region.project();
+      const snapshot = await monitor.invalidate().snapshot();
+      // No worker holds a lease here, and health does not judge devices during such an outage.
+      const states = snapshot.states ?? snapshot.lastStates;
+      const report = await buildHealthReport(stores, { ...snapshot, states }, viewer);
+      return toHealthResponse(report, 'en').findings.filter(({ code }) => code.startsWith('limit-'));
+    },
+  };
+}
+
+test('an alert ends at the usual value, and at a bound of the quantity if there is no history', async () => {
+  await using stores = await openWorkerStores();
+  const { set, send, kindsOf, findings } = await openGrid(stores);
+  await send('north-1', 'frequency', 'Hz', 50);
+  await send('nowhere-1', 'frequency', 'Hz', 49.6);
+  await set({ metric: 'frequency', device: 'nowhere-1', exempt: true });
+  const saved = await set({ metric: 'frequency', below: 49.5 });
+  assert.deepEqual([saved.limit.recovers_above, saved.warnings], [49.75, []]);
+  await send('north-1', 'frequency', 'Hz', 49, 50.05, 47);
+  assert.deepEqual(await kindsOf('north-1'), ['raised', 'cleared', 'raised']);
+  assert.equal((await set({ metric: 'frequency', below: 49.5 })).change, 'none');
+
+  await set({ metric: 'charge', below: 99, unit: '%' });
+  await send('south-1', 'charge', '%', 80, 100);
+  assert.deepEqual(await kindsOf('south-1'), ['raised', 'cleared']);
+  assert.deepEqual(await findings(), []);
+});
+
+test('health reports a limit that was set without history and cannot end, and its repair ends the alert', async () => {
+  await using stores = await openWorkerStores();
+  const { set, send, kindsOf, findings } = await openGrid(stores);
+  await set({ metric: 'frequency', below: 49.5, unit: 'Hz' });
+  await send('south-1', 'frequency', 'Hz', 50);
+  await send('north-1', 'frequency', 'Hz', 49);
+  assert.deepEqual(await findings(actorWith({ role: 'viewer', zones: ['barn'] })), []);
+  assert.equal((await findings())[0]?.level, 'warning');
+  await send('north-1', 'frequency', 'Hz', 50.05, 47);
+  await eventually(async () => assert.equal((await findings())[0]?.level, 'problem'));
+  const [finding, ...others] = await findings();
+  assert.deepEqual([finding?.code, others], ['limit-cannot-end', []]);
+  assert.equal(finding?.cause, 'it ends only at 50.49 Hz, and the usual value is 50 Hz (south-1, north-1)');
+  assert.match(finding.fix, /"telltale limits set frequency --below 49.5 --unit Hz --margin default"/);
+  const [own] = await findings(actorWith({ role: 'viewer', zones: ['barn'] }));
+  assert.deepEqual(own?.device_names, ['north-1']);
+  assert.deepEqual(await kindsOf('north-1'), ['raised']);
+
+  assert.equal((await set({ metric: 'frequency', below: 49.5 })).limit.recovers_above, 49.75);
+  await send('north-1', 'frequency', 'Hz', 50.05);
+  assert.deepEqual(await kindsOf('north-1'), ['raised', 'cleared']);
+  assert.deepEqual(await findings(), []);
+});
+
+test('a margin that somebody has set survives edits, inheritance and an export, until it is reset', async () => {
+  await using stores = await openWorkerStores();
+  const { attempt, set, send } = await openGrid(stores);
+  await send('north-1', 'temperature', 'Cel', 4);
+  const marginOf = async (given: object) => {
+    const { limit } = await set({ metric: 'temperature', ...given });
+    return [limit.margin, limit.recovers_below];
+  };
+  assert.deepEqual(await marginOf({ above: 8, margin: 2 }), [2, 6]);
+  const exported = JSON.parse(JSON.stringify(await loadActiveRules(stores.database))) as object[];
+  resultOf(await applyRules(stores, ADMIN, [valueOf(parseRuleInput({ ...exported[0] }))]));
+  assert.deepEqual(await marginOf({ above: 9 }), [2, 7]);
+  assert.deepEqual(await marginOf({ site: 'barn', above: 50, unit: 'degF' }), [3.6, 46.4]);
+  const tooWide = await attempt({ metric: 'temperature', below: 3, above: 6 });
+  assert.equal(refusalOf(tooWide).errors?.[0]?.pointer, '/margin');
+  const stuck = await set({ metric: 'temperature', device: 'north-1', above: 5, unit: 'Cel' });
+  assert.match(stuck.warnings.join(), /may never end.* only at 3 °C, and the usual value is 4 °C \(north-1\)/);
+  assert.deepEqual(await marginOf({ above: 9, margin: null }), [undefined, 8.5]);
+});
+
+test('the history of a value is calibrated, omits deleted readings, and falls back on the latest reading', async () => {
+  await using stores = await openWorkerStores();
+  const { region, set } = await openGrid(stores);
+  const reading = (device: string, hoursAgo: number, value: number) => ({
+    device,
+    readings: [numberReading('temperature', (Date.now() - hoursAgo * HOUR_MS) * 1000, value, 'Cel')],
+  });
+  await region.send(reading('north-1', 5, 7), reading('south-1', 5, 7.6), reading('nowhere-1', 200, 7.2));
+  await region.send(reading('south-1', 2, 7.9));
+  const certificate = { certificate: 'C-1', calibrated_on: '2025-01-01', due_on: '2099-01-01' };
+  resultOf(await recordCalibration(stores, ADMIN, 'north-1', { metric: 'temperature', offset: 0.8, ...certificate }));
+  await stores.database.query(
+    `UPDATE calibrations SET in_force_from = in_force_from - interval '1 day';
+     INSERT INTO reading_voids (device_id, metric_id, from_at, to_at, reason, recorded_by)
+     SELECT device_id, metric_id, now() - interval '3 hours', now(), 'Cleaning', 'ana' FROM metrics WHERE device_id = 'south-1'`,
+  );
+  const ends = [];
+  for (const device of ['north-1', 'south-1', 'nowhere-1'])
+    ends.push((await set({ metric: 'temperature', device, above: 8 })).limit.recovers_below);
+  assert.deepEqual(ends, [7.9, 7.8, 7.6]);
 });
