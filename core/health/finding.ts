@@ -292,6 +292,7 @@ export interface GatewayFindingParams {
   'gateway-input-down':
     | { readonly address: string; readonly error: string | null; readonly isRefused?: boolean }
     | FeedOutage;
+  'gateway-outdated': { readonly version: string };
   'gateway-queue-full': { readonly percent: number };
   'gateway-dropping': { readonly readings: number };
   'metric-misnamed': CorrectableMetric;

@@ -7,6 +7,7 @@ import { checkMisreadings, type Misreading } from './misreadings.ts';
 export const GATEWAY_OFFLINE_AFTER_MS = 30_000;
 /** Applies once all its public stations are lost, so that their feed is not blamed for a stopped gateway. */
 const OFFLINE_WITH_STATIONS_AFTER_MS = 10_000;
+const RELEASE_WITHOUT_UNITS = /^0\.[0-7]\.\d+$/;
 const QUEUE_WARNING_SHARE = 0.8;
 /** How long a discarded reading stays a finding. */
 const DROPPING_FOR_MS = 3_600_000;
@@ -19,6 +20,7 @@ export interface GatewayHealth {
   readonly devices: readonly string[];
   /** Time of its last sync or, without one, of its enrolment. Unix milliseconds. */
   readonly lastSeenMs: number;
+  readonly version?: string | undefined;
   /** Undefined without a SeedLink input. */
   readonly feeds?: GatewayFeeds | undefined;
   /** The first broken input that is not a feed. */
@@ -63,7 +65,7 @@ export function checkGateways(gateways: readonly GatewayHealth[], context: Gatew
     const queue =
       outage?.code === 'gateway-offline' || gateway.isRevoked ? undefined : checkQueue(gateway, context.nowMs);
     const misread = outage?.code === 'gateway-offline' || gateway.isRevoked ? [] : checkMisreadings(gateway);
-    for (const finding of [outage, feed, queue, ...misread]) {
+    for (const finding of [outage, feed, queue, ...misread, isRunning ? checkVersion(gateway) : undefined]) {
       if (finding !== undefined) findings.push({ ...finding, subject: { type: 'gateway', id: gateway.id } });
     }
   }
@@ -103,6 +105,10 @@ function findOutage(gateway: GatewayHealth, { states, nowMs }: GatewayCheckConte
   if (lastSeenMs < nowMs - GATEWAY_OFFLINE_AFTER_MS) return undefined;
   if (ingestError !== null) return { code: 'gateway-not-delivering', level, facts: { sensors, error: ingestError } };
   return brokenInput && { code: 'gateway-input-down', level, facts: brokenInput };
+}
+
+function checkVersion({ version = '' }: GatewayHealth): Finding | undefined {
+  return RELEASE_WITHOUT_UNITS.test(version) ? { code: 'gateway-outdated', level: 'info', facts: { version } } : undefined;
 }
 
 function checkQueue({ dropped, queueShare }: GatewayHealth, nowMs: number): Finding | undefined {

@@ -61,6 +61,7 @@ export async function readGatewayHealth(
       isRevoked,
       devices,
       lastSeenMs,
+      version: status?.version,
       adopted: toGatewayDeviceStates({ id, adoptions }, reports.get(id), Date.now()),
       misreadings: reports.get(id)?.misreadings,
       feeds: feeds.get(id),

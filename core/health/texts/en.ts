@@ -652,6 +652,11 @@ export const englishFindingTexts: FindingTranslations = {
           "start the broker, or correct the address and login in the gateway's command",
         ];
   },
+  'gateway-outdated': ({ version }, { subject }) => [
+    `gateway ${subject} runs release ${version}`,
+    'it does not report the units that its sensors state, so their values may be shown in others',
+    'upgrade the gateway',
+  ],
   'gateway-queue-full': ({ percent }, { subject }) => [
     `the queue of gateway ${subject} is nearly full`,
     `${percent}% of it is used; readings are discarded once it is full`,

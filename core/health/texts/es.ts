@@ -656,6 +656,11 @@ export const spanishFindingTexts: FindingTranslations = {
           'inicie el bróker, o corrija la dirección y las credenciales en el comando de la pasarela',
         ];
   },
+  'gateway-outdated': ({ version }, { subject }) => [
+    `la pasarela ${subject} usa la versión ${version}`,
+    'no comunica las unidades que indican sus sensores, así que sus valores pueden mostrarse en otras',
+    'actualice la pasarela',
+  ],
   'gateway-queue-full': ({ percent }, { subject }) => [
     `la cola de la pasarela ${subject} está casi llena`,
     `está ocupada al ${percent} %; cuando se llene se descartarán lecturas`,

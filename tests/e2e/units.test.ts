@@ -1,0 +1,276 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { conditionOf, initialDraft } from '../../console/components/value/limit-draft.ts';
+import { formatReading } from '../../console/format/measures.ts';
+import { waitForProjection } from '../../cli/stores/with-stores.ts';
+import { send } from '../../testbed/protocol/raw-http.ts';
+import { SignedDevice } from '../../testbed/protocol/signed-device.ts';
+import { openDatabase } from '../../testbed/stack/clients.ts';
+import { publish } from '../../testbed/stack/gateway-site.ts';
+import { eventually } from '../support/eventually.ts';
+import { openGatewayPlatform } from '../support/gateway-platform.ts';
+import { HookReceiver, jsonOf } from '../support/hook-receiver.ts';
+import { startMosquitto } from '../support/mosquitto.ts';
+import { reseed, seededRandom } from '../support/seeded.ts';
+
+const SENSORS = 54;
+const PREFERENCES = [null, 'degF', 'Cel'] as const;
+const FORMATS = ['unit field', 'mapping', 'line protocol', 'discovery', 'signed'] as const;
+const LEVELS = ['device', 'site', 'all'] as const;
+const WAYS = ['api', 'form', 'command'] as const;
+
+interface Unit {
+  /** As limits spell it. */
+  readonly name: string;
+  readonly symbol: string;
+  /** As a sensor spells it. */
+  readonly spelling: string;
+  readonly isSenml: boolean;
+  /** From the quantity's first unit. The product's tables are not used, so that they are checked too. */
+  readonly from: (value: number) => number;
+}
+
+const unit = (name: string, symbol: string, spelling: string, isSenml: boolean, factor: number, offset = 0): Unit => ({
+  name,
+  symbol,
+  spelling,
+  isSenml,
+  from: (value) => value * factor + offset,
+});
+
+/** `usual`, `limit` and `step` are in the first unit. */
+const QUANTITIES = [
+  { usual: 4, limit: 8, step: 0.5, units: [unit('Cel', '°C', '°C', true, 1), unit('degF', '°F', '°F', false, 1.8, 32)] },
+  { usual: 600, limit: 1000, step: 50, units: [unit('ppm', 'ppm', 'ppm', true, 1), unit('ppb', 'ppb', 'ppb', true, 1000)] },
+  {
+    usual: 1.9,
+    limit: 10,
+    step: 0.5,
+    units: [
+      unit('l/min', 'l/min', 'L/min', false, 1),
+      unit('m3/h', 'm³/h', 'm³/h', false, 0.06),
+      unit('gal/min', 'gal/min', 'gal/min', false, 1 / 3.785411784),
+    ],
+  },
+  {
+    usual: 1013,
+    limit: 980,
+    step: 4,
+    units: [
+      unit('hPa', 'hPa', 'hPa', true, 1),
+      unit('inHg', 'inHg', 'inHg', false, 1 / 33.86389),
+      unit('psi', 'psi', 'psi', false, 1 / 68.94757293168),
+    ],
+  },
+  { usual: 400, limit: 2000, step: 100, units: [unit('W', 'W', 'W', true, 1), unit('kW', 'kW', 'kW', true, 0.001)] },
+  {
+    usual: 1400,
+    limit: 900,
+    step: 20,
+    units: [unit('uS/cm', 'µS/cm', 'µS/cm', false, 1), unit('mS/cm', 'mS/cm', 'mS/cm', false, 0.001)],
+  },
+];
+
+const pick = <T>(items: readonly T[]): T => items[Math.floor(seededRandom() * items.length)]!;
+const round = (value: number): number => Number(value.toPrecision(4));
+
+function drawSensor(index: number) {
+  // Every other sensor is a thermometer, because only they follow the preference.
+  const quantity = index % 2 === 0 ? QUANTITIES[0]! : pick(QUANTITIES.slice(1));
+  const stated = pick(quantity.units);
+  return {
+    id: `sensor-${index}`,
+    metric: `value_${index}`,
+    quantity,
+    stated,
+    format: pick(FORMATS.filter((format) => format !== 'signed' || stated.isSenml)),
+    chosen: seededRandom() < 0.3 ? pick(quantity.units) : undefined,
+    preference: PREFERENCES[Math.floor((index * PREFERENCES.length) / SENSORS)],
+    level: pick(LEVELS),
+    way: pick(WAYS),
+    /** The unit of a wide limit for all devices that is there before. */
+    inherited: seededRandom() < 0.3 ? pick(quantity.units) : undefined,
+    signer: new SignedDevice(`sensor-${index}`),
+  };
+}
+type Sensor = ReturnType<typeof drawSensor>;
+
+function expectedUnitOf({ chosen, preference, quantity, stated }: Sensor): Unit {
+  return chosen ?? quantity.units.find(({ name }) => name === preference) ?? stated;
+}
+
+const sideOf = ({ quantity }: Sensor) => (quantity.limit > quantity.usual ? 'above' : 'below');
+
+test('a limit alerts exactly when the number shown passes the number typed, and the message agrees with Home', async () => {
+  reseed('units');
+  const sensors = Array.from({ length: SENSORS }, (_, index) => drawSensor(index));
+  await using broker = await startMosquitto();
+  await using phone = await new HookReceiver().start();
+  await using program = await new HookReceiver().start();
+  await using world = await openGatewayPlatform(['--mqtt', broker.url]);
+  const { platform, admin, site, telltale, post } = world;
+  await using database = openDatabase(platform.stores.databaseUrl);
+  const projected = async (): Promise<void> => {
+    const { rows } = await database.query<{ version: string }>('SELECT version::text FROM registry_state');
+    await waitForProjection(platform.stores.redisUrl, rows[0]!.version);
+  };
+  const channel = { kind: 'webhook', rate_per_minute: 10_000 };
+  await admin.call('POST', '/channels', { ...channel, id: 'phone', name: 'Phone', preset: 'ntfy', url: `${phone.url}/t` });
+  await admin.call('POST', '/channels', { ...channel, id: 'program', name: 'Program', url: program.url });
+  const route = { id: 'all', channels: ['phone', 'program'], every_channel: true, storm: { after: 1000, within_s: 1 } };
+  await admin.call('POST', '/routes', route);
+  await admin.call('PUT', '/sites/shop', { name: 'Shop' });
+
+  /** @param value in the quantity's first unit */
+  const report = async ({ id, metric, format, stated, signer }: Sensor, value: number): Promise<void> => {
+    const sent = round(stated.from(value));
+    if (format === 'signed') {
+      const pack = signer.pack([{ n: metric, u: stated.name, v: sent, t: Date.now() / 1000 }]);
+      assert.equal((await send(Number(new URL(platform.ingestUrl).port), pack)).status, 202);
+    } else if (format === 'discovery') await publish(broker.url, [[`state/${id}`, String(sent)]]);
+    else if (format === 'line protocol') await post('/write', `${metric},device=${id},unit=${stated.spelling} value=${sent}`);
+    else {
+      const unitField = format === 'unit field' && { [`${metric}_unit`]: stated.spelling };
+      await post(`/sensors/${id}`, JSON.stringify({ [metric]: sent, ...unitField }));
+    }
+  };
+  const signed = sensors.filter(({ format }) => format === 'signed');
+  const heard = sensors.filter(({ format }) => format !== 'signed');
+  await platform.register((registry) =>
+    registry.registerDevices(signed.map(({ signer }) => ({ ...signer.registration(), site: 'Shop' }))),
+  );
+  const announcements = heard
+    .filter(({ format }) => format === 'discovery')
+    .map(({ id, metric, stated }) => {
+      const entity = { state_topic: `state/${id}`, unit_of_measurement: stated.spelling, device: { identifiers: [id] } };
+      return [`homeassistant/sensor/${id}/${metric}/config`, entity] as const;
+    });
+  await publish(broker.url, announcements);
+  for (const sensor of sensors) await report(sensor, sensor.quantity.usual);
+  await site.adopt(
+    heard.map(({ id, metric, format, stated }) => ({
+      sensor: id,
+      site: 'Shop',
+      ...(format === 'mapping' && { fields: { [metric]: [metric, stated.name] } }),
+    })),
+    () => Promise.resolve(),
+  );
+
+  const loadValues = async () => {
+    const { items } = await admin.call('GET', '/overview/sensors?all_metrics=true&limit=100');
+    return new Map(items.map(({ id, metrics }) => [id, metrics[0]]));
+  };
+  const textOnHome = ({ value, unit: stored, display_unit: shown }): string =>
+    formatReading(value, stored, shown, 'en').replace('\u00a0', ' ');
+  /** Sends a value for each sensor, and returns what Home has once it shows them. */
+  const reportAll = async (group: readonly Sensor[], valueOf: (sensor: Sensor) => number) => {
+    const before = await loadValues();
+    for (const sensor of group) await report(sensor, valueOf(sensor));
+    return await eventually(async () => {
+      const values = await loadValues();
+      for (const { id } of group) assert.notEqual(values.get(id).at, before.get(id).at, id);
+      return values;
+    });
+  };
+  await eventually(async () => {
+    const values = await loadValues();
+    for (const { id } of sensors) assert.equal(typeof values.get(id)?.value, 'number', id);
+  });
+
+  /** Saves the number that the person reads off Home, and gives the unit only if asked. Returns whether it was. */
+  const save = async (sensor: Sensor, value, typed: number): Promise<boolean> => {
+    const { id, metric, level, way } = sensor;
+    const side = sideOf(sensor);
+    const shown = expectedUnitOf(sensor).name;
+    const target = { device: { device: id }, site: { site: 'shop' }, all: {} }[level];
+    if (way === 'command') {
+      const words = ['limits', 'set', metric, `--${side}`, String(typed)];
+      words.push(...Object.entries(target).flatMap(([option, name]) => [`--${option}`, name]));
+      const first = await telltale(...words);
+      if (first.code === 0) return false;
+      assert.match(first.stderr, /--unit is needed/, id);
+      assert.equal((await telltale(...words, '--unit', shown)).code, 0);
+      return true;
+    }
+    if (way === 'form') {
+      const alerting = await admin.call('GET', `/devices/${id}/metrics/${metric}/alerting`);
+      const probe = { metric, unit: value.unit, displayUnit: value.display_unit, value: value.value };
+      const condition = conditionOf({ ...initialDraft(probe, alerting), [side]: String(typed) });
+      await admin.call('PUT', '/limits', { metric, ...target, ...condition });
+      return false;
+    }
+    const { warnings } = await admin.call('PUT', '/limits', { metric, ...target, [side]: typed });
+    if (!warnings.some((warning) => warning.includes('give the unit that you mean'))) return false;
+    await admin.call('PUT', '/limits', { metric, ...target, [side]: typed, unit: shown });
+    return true;
+  };
+
+  const typedBy = (sensor: Sensor): number => round(expectedUnitOf(sensor).from(sensor.quantity.limit));
+  const stepBeyond = (steps: number) => (sensor: Sensor) =>
+    sensor.quantity.limit + steps * (sideOf(sensor) === 'above' ? 1 : -1) * sensor.quantity.step;
+  const raisedFor = ({ id }: Sensor) =>
+    program.posts.filter(({ body }) => body.includes(`"${id}"`) && body.includes('alert.raised'));
+  for (const preference of PREFERENCES) {
+    const group = sensors.filter((sensor) => sensor.preference === preference);
+    assert.equal((await telltale('public-page', 'set', '--temperature-unit', preference ?? '')).code, 0);
+    for (const sensor of group) {
+      const { id, metric, chosen, inherited } = sensor;
+      if (chosen) await admin.call('PATCH', `/devices/${id}/metrics/${metric}`, { display_unit: chosen.name });
+      const wide = inherited && { [sideOf(sensor)]: round(inherited.from(stepBeyond(20)(sensor))), unit: inherited.name };
+      if (wide) await admin.call('PUT', '/limits', { metric, ...wide });
+    }
+    const usual = await loadValues();
+    for (const sensor of group) {
+      const shown = expectedUnitOf(sensor);
+      assert.equal(usual.get(sensor.id).display_unit, shown.name, JSON.stringify(sensor));
+      // Only the API's warning and the command's question make anybody give the unit, and only where there is doubt.
+      const isInDoubt = sensor.way !== 'form' && (sensor.inherited ?? sensor.stated) !== shown;
+      // The API saves first and warns then, so its wrong limit must find nothing to alert on.
+      if (isInDoubt && sensor.way === 'api') {
+        const body = { metric: sensor.metric, device: sensor.id, [sideOf(sensor)]: typedBy(sensor) };
+        const { warnings } = await admin.call('POST', '/limits/checks', body);
+        assert.match(warnings.join(), /give the unit that you mean/, JSON.stringify(sensor));
+        sensor.way = 'command';
+      }
+      assert.equal(await save(sensor, usual.get(sensor.id), typedBy(sensor)), isInDoubt, JSON.stringify(sensor));
+    }
+    await projected();
+    const within = await reportAll(group, stepBeyond(-1));
+    const beyond = await reportAll(group, stepBeyond(1));
+    for (const sensor of group) {
+      const home = textOnHome(beyond.get(sensor.id));
+      const { symbol } = expectedUnitOf(sensor);
+      const passes = (text: string): boolean =>
+        Number.parseFloat(text.replaceAll(',', '')) > typedBy(sensor) === (sideOf(sensor) === 'above');
+      assert.deepEqual([passes(textOnHome(within.get(sensor.id))), passes(home)], [false, true], home);
+      const message = await eventually(() => {
+        const texts = phone.posts.map((each) => `${jsonOf(each)['title']}\n${jsonOf(each)['message']}`);
+        assert.equal(raisedFor(sensor).length, 1, JSON.stringify(sensor));
+        return texts.find((text) => text.includes(`${sensor.id},`)) ?? assert.fail(texts.join('\n'));
+      });
+      assert.ok(home.endsWith(` ${symbol}`), home);
+      assert.ok(message.includes(` ${home}\n`), `${message} has not ${home}`);
+      assert.ok(message.includes(` ${typedBy(sensor).toLocaleString('en', { maximumFractionDigits: 9 })} ${symbol} since`), message);
+    }
+  }
+
+  // Showing every value in another unit changes nothing that a program has or gets.
+  const ruleOf = async () => await admin.call('GET', '/rules?limit=200');
+  const rules = await ruleOf();
+  await telltale('public-page', 'set', '--temperature-unit', 'degF');
+  for (const { id, metric, quantity } of sensors)
+    await admin.call('PATCH', `/devices/${id}/metrics/${metric}`, { display_unit: quantity.units.at(-1)!.name });
+  await projected();
+  assert.deepEqual(await ruleOf(), rules);
+  await reportAll(sensors, ({ quantity }) => quantity.usual);
+  for (const sensor of sensors) {
+    const bodies = await eventually(() => {
+      const own = program.posts.map(({ body }) => body.toString()).filter((body) => body.includes(`"${sensor.id}"`));
+      assert.equal(own.length, 2);
+      return own;
+    });
+    const [whenRaised, whenCleared] = bodies.map((body) => [...new Set(body.match(/"\w*unit":"[^"]*"/g))].sort());
+    assert.deepEqual(whenCleared, whenRaised);
+    assert.doesNotMatch(bodies.join(), /display_unit/);
+  }
+});
