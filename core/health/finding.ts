@@ -64,7 +64,7 @@ export interface LimitRepair {
   readonly action: 'meant' | 'keep' | 'refit';
   /** With its unit. */
   readonly limit: string;
-  readonly input: LimitRequest;
+  readonly input: Omit<LimitRequest, 'exempt'>;
 }
 
 /** The numbers are those of one side and one device, with its display unit. See `Misfit`. */
