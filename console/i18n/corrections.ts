@@ -42,6 +42,8 @@ const en = {
     `${count} ${isOne ? 'reading' : 'readings'}${extremes} will disappear from charts, current values and the figures of reports.`,
   period: (from: string, to: string) => `${from} to ${to}`,
   metricDisappears: 'The metric disappears from this page until the device sends it again.',
+  omitsLater:
+    'Charts and reports also omit new readings until the end of this minute. Rules and current values use them.',
   willStay:
     'Alerts and exports keep the readings. Reports list the deletion, with its highest and lowest value. You can undo it.',
   alertsStay: (count: number) =>
@@ -98,6 +100,8 @@ const es: typeof en = {
     `${count} ${isOne ? 'lectura' : 'lecturas'}${extremes} ${isOne ? 'desaparecerá' : 'desaparecerán'} de los gráficos, los valores actuales y las cifras de los informes.`,
   period: (from, to) => `De ${from} a ${to}`,
   metricDisappears: 'La métrica desaparece de esta página hasta que el dispositivo la envíe de nuevo.',
+  omitsLater:
+    'Los gráficos y los informes también omiten las lecturas nuevas hasta el final de este minuto. Las reglas y los valores actuales las usan.',
   willStay:
     'Las alertas y las exportaciones conservan las lecturas. Los informes indican la eliminación, con su valor máximo y mínimo. Se puede deshacer.',
   alertsStay: (count) =>

@@ -6,6 +6,18 @@ export interface Period {
   readonly toUs: number;
 }
 
+export interface VoidPeriod extends Period {
+  /** Its end for rules and current values. Charts and reports, which use whole minutes, omit readings up to `toUs`. */
+  readonly cutoffUs: number;
+}
+
+/** The series as rules and current values see it: no void hides a reading that was taken after the deletion. */
+export function withVoidsCutOff<Series extends { readonly voids?: readonly VoidPeriod[] | undefined }>(
+  series: Series,
+): Series {
+  return { ...series, voids: series.voids?.map((each) => ({ ...each, toUs: each.cutoffUs })) };
+}
+
 /** The first of the periods that contains the time. */
 export const findVoidAt = <Void extends Period>(voids: readonly Void[] | undefined, timeUs: number): Void | undefined =>
   voids?.find(({ fromUs, toUs }) => fromUs <= timeUs && timeUs < toUs);

@@ -131,6 +131,7 @@ class Gateway {
       credentialOf: (device) => adoptions.credentialOf(device),
       isAdopted: (device) => adoptions.mayBeAdopted(device),
       canVote: (metric) => adoptions.canVote(metric),
+      isDeleted: (state) => adoptions.isDeleted(state),
       isCatchingUp: () => this.#broker?.isCatchingUp ?? false,
       onSent: (readings) => metrics.sent.inc(readings),
       onDiscard: (reason, readings, message) => {

@@ -10,11 +10,15 @@ import { readRules } from '../../cli/rules-file.ts';
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { readStationDelays } from '../../control/fleet/gateways/gateway-reports.ts';
 import { revokeGateway, setGatewayTrust } from '../../control/fleet/gateways/change-gateways.ts';
+import { PresenceReader } from '../../control/fleet/devices/presence.ts';
+import { listLatestReadings } from '../../control/fleet/readings/list-latest-readings.ts';
+import { addVoid } from '../../control/fleet/voids/change-voids.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { closePostgresPool, openPostgresPool } from '../../platform/postgres/open-postgres.ts';
 import { makeRecords } from '../../testbed/seismic/make-records.ts';
 import { SeedLinkServer } from '../../testbed/seismic/seedlink-server.ts';
 import { ADMIN, valueOf } from '../../testbed/registry/control.ts';
+import { runTelltale } from '../support/command-line.ts';
 import { standBefore } from '../support/cut-off-server.ts';
 import { endWithTests } from '../support/end-with-tests.ts';
 import { eventually } from '../support/eventually.ts';
@@ -466,3 +470,69 @@ describe('gateways on one platform', { concurrency: true }, () => {
     await raises('landslide', 'pole-');
   });
 });
+
+for (const restarts of [false, true]) {
+  test(`deleted readings raise nothing and hide no later one${restarts ? ', across restarts' : ''}`, async () => {
+    const id = restarts ? 'attic' : 'pantry';
+    const tested = `${id}-tested`;
+    const wet = `${id}-wet`;
+    const retested = `${id}-retested`;
+    const { stores } = context;
+    const deviceStores = { ...stores, contacts: new PresenceReader(redis) };
+    const path = join(platform.folder, `${id}.json`);
+    await writeFile(
+      path,
+      JSON.stringify([{ topic: 'site/+', fields: { pipe: ['pipe', 'Cel'], leak: ['leak', null] } }]),
+    );
+    await using broker = await startMosquitto();
+    await using site = await GatewaySite.open(context, id, ['--mqtt', broker.url, '--mappings', path]);
+    const send = (sensor: string, payload: object) => publish(broker.url, [[`site/${sensor}`, payload]]);
+    const stored = (device: string, metric: string, values: readonly unknown[]) =>
+      eventually(async () => assert.deepEqual(await storedValues(device, metric), values));
+    const telltale = async (...args: string[]) => {
+      const run = await runTelltale(args, platform.settingsOf('api'));
+      assert.equal(run.code, 0, run.stderr);
+      return run;
+    };
+    const restart = async () => {
+      if (!restarts) return;
+      await Promise.all([platform.kill9('worker'), site.running.stop(10_000)]);
+      await Promise.all([platform.start('worker'), site.start()]);
+    };
+    const currentOf = async (device: string) => {
+      const latest = valueOf(await listLatestReadings(deviceStores, ADMIN, { device: [device], limit: 10 }));
+      return latest.items.map(({ metric, value }) => `${metric} ${String(value)}`);
+    };
+    await telltale('sites', 'add', id);
+    const sensors = [tested, wet, retested].map((sensor) => ({ sensor, site: id }));
+    await site.adopt(sensors, async () => {
+      await send(tested, { pipe: 21 });
+      await send(wet, { leak: true });
+      await send(retested, { leak: false });
+    });
+    await send(tested, { pipe: 97, leak: true });
+    await stored(tested, 'leak', [true]);
+    const now = new Date().toISOString();
+    const from = new Date(Date.now() - 60_000).toISOString();
+    await telltale('voids', 'add', tested, 'pipe', '--from', from, '--to', now, '--reason', 'Test');
+    await telltale('metrics', 'delete', tested, 'leak', '--reason', 'Test');
+    await restart();
+
+    await telltale('limits', 'set', 'pipe', '--site', id, '--above', '30');
+    await telltale('limits', 'set', 'leak', '--site', id, '--state', 'on');
+    // The gateway restates all its alarms at once.
+    await eventually(async () => assert.ok((await storedValues(wet, 'leak')).length > 1, 'not restated'));
+    const alerted = () => alerts.raised.flatMap(({ devices }) => devices).filter((each) => each.startsWith(id));
+    assert.deepEqual(alerted(), [wet]);
+    assert.deepEqual(await storedValues(tested, 'leak'), [true]);
+    assert.deepEqual(await currentOf(tested), []);
+
+    valueOf(
+      await addVoid(stores, ADMIN, retested, { metric: 'leak', from, to: '2099-01-01T00:00:00Z', reason: 'Test' }),
+    );
+    await send(retested, { leak: true });
+    await eventually(() => assert.deepEqual(alerted(), [wet, retested]));
+    await restart();
+    await eventually(async () => assert.deepEqual(await currentOf(retested), ['leak true']));
+  });
+}

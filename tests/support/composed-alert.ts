@@ -21,6 +21,7 @@ import type { SendJobDelivery } from '../../services/notifier/send-job.ts';
 import { SOUTH } from '../../testbed/alerts/quorums.ts';
 import { PUEBLA_ZONE } from './earthquakes.ts';
 import type { ProbeOffset } from '../../core/records/calibration.ts';
+import type { VoidedRange } from '../../core/records/voids.ts';
 
 const keyRing = KeyRing.parse(KeyRing.createKey('test'));
 const SUBSCRIBER = '00000000-0000-4000-8000-000000000001';
@@ -71,6 +72,7 @@ export interface Setting {
   readonly units?: [string, string | null][];
   readonly labels?: Readonly<Record<string, string>>;
   readonly calibrations?: readonly ProbeOffset[];
+  readonly voided?: readonly VoidedRange[] | undefined;
   /** Makes the recipient a public subscriber. */
   readonly home?: Position;
   readonly named?: readonly NamedPlace[];
@@ -105,6 +107,7 @@ export async function compose(alert: TrackedAlert, setting: Setting) {
         metrics: new Map(metrics),
         labels: new Map(Object.entries(setting.labels ?? {})),
         calibrations: setting.calibrations,
+        voided: setting.voided,
       },
     ] as const;
   const subscriber = {

@@ -63,6 +63,7 @@ export function VoidDialog({ title, submitLabel, bounds, children, onClose, ...p
           </p>
         )}
         {check && check.watched_by.length > 0 && <p class="flagged">{t.limitsStay}</p>}
+        {check && Date.parse(check.to) > Date.now() && <p>{t.omitsLater}</p>}
         {merged.length > 0 && <p>{t.mergedStay(merged.join(', '))}</p>}
         {check && !isEmpty && (
           <p>

@@ -2,6 +2,7 @@ import type { CapStatus } from '../../../core/alerts/alert.ts';
 import type { ReplayDevice } from '../../../core/detection/engine/detection-replay.ts';
 import { parseZoneAreas } from '../../../core/detection/engine/rule-index.ts';
 import type { ZoneArea } from '../../../core/geo/zone-area.ts';
+import { withVoidsCutOff } from '../../../core/records/voids.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import type { NamedSeries, SeriesAs } from '../../../platform/postgres/readings/read-series.ts';
@@ -80,7 +81,7 @@ export async function listHistorySeries(
        AND ($3::text[] IS NULL OR EXISTS (SELECT 1 FROM devices d WHERE d.id = m.device_id AND ${deviceVisibleSql('$3')}))`,
     [metrics, positions, zones, devices ?? null],
   );
-  return await loadSeriesAs(database, rows, 'kept');
+  return (await loadSeriesAs(database, rows, 'kept')).map(withVoidsCutOff);
 }
 
 /** Streams the readings of a period (see period-history.ts) as the packs they arrived in, in arrival order. */

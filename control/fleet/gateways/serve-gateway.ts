@@ -13,7 +13,7 @@ import type { DatabaseStore, Stores } from '../../stores.ts';
 import { VOIDED_RANGES_SQL } from '../voids/list-voids.ts';
 import { saveDescriptions } from '../metrics/value-units.ts';
 import { saveGatewayReport } from './gateway-reports.ts';
-import { readRuleRevisions } from './rule-revisions.ts';
+import { listDeletedAlarms, readRuleRevisions } from './rule-revisions.ts';
 import { gatewayAuditSubject, hashGatewaySecret } from './stored-gateway.ts';
 import { listVotingMetrics } from './voting-metrics.ts';
 
@@ -100,12 +100,13 @@ export async function syncGateway(
     `SELECT coalesce(max(d.registry_version), 0)::float8 AS revision FROM ${OWN_DEVICES}`,
     [gateway],
   );
+  const withheld = await listDeletedAlarms(database, gateway, request.status.version);
   const reply = {
     gateway,
     revision: versions.rows[0]?.revision ?? 0,
     send_inventory: sendInventory,
     voting_metrics: await listVotingMetrics(database),
-    rule_revisions: await readRuleRevisions({ database, redis }),
+    rule_revisions: await readRuleRevisions({ database, redis }, withheld),
   };
   if (reply.revision === request.revision) return reply;
   const { rows: adopted } = await database.query<SyncedAdoption>(

@@ -54,7 +54,7 @@ async function readValues(
     const held = heldByDevice.get(series.device)?.find(({ metric }) => metric === series.name);
     const isUsable = held !== undefined && held.hasText !== true && (held.unit ?? null) === series.unit;
     const hasVoids = series.voids !== undefined;
-    // Detection knows nothing of voids.
+    // Detection may not have forgotten a deleted value yet.
     if (!isUsable || findVoidAt(series.voids, held.timeUs) !== undefined) unheld.push({ ...series, hasVoids });
     else if (isCurrent(series, held.timeUs)) current.push({ series, value: held.value });
   }

@@ -1,6 +1,6 @@
 import type { Calibration } from '../../../contracts/api/calibrations.ts';
 import { groupBy } from '../../../core/group-by.ts';
-import type { Period } from '../../../core/records/voids.ts';
+import type { VoidPeriod } from '../../../core/records/voids.ts';
 import { loadWindows, type WindowRequest } from '../../../platform/postgres/readings/load-windows.ts';
 import {
   unixMicrosecondsSql,
@@ -11,14 +11,15 @@ import {
 } from '../../../platform/postgres/readings/series-query.ts';
 import { SERIES_CALIBRATIONS_SQL } from '../calibrations/list-calibrations.ts';
 import type { ConfiguredSeries } from '../metrics/metric-settings.ts';
+import { VOID_CUTOFF_SQL } from '../voids/list-voids.ts';
 
 type KnownSeries = SeriesKey &
   Partial<Pick<InView<ConfiguredSeries>, 'isCalibrated' | 'hasVoids' | 'offsets' | 'voids'>>;
 
 const VOIDS_SQL = `
   SELECT device_id AS device, metric_id AS "metricId", ${unixMicrosecondsSql('from_at')} AS "fromUs",
-    ${unixMicrosecondsSql('to_at')} AS "toUs"
-  FROM reading_voids WHERE device_id = ANY($1) ORDER BY from_at`;
+    ${unixMicrosecondsSql('to_at')} AS "toUs", ${unixMicrosecondsSql(VOID_CUTOFF_SQL)} AS "cutoffUs"
+  FROM reading_voids v WHERE device_id = ANY($1) ORDER BY from_at`;
 
 const keyOf = ({ device, metricId }: SeriesKey): string => `${metricId} ${device}`;
 const lacksOffsets = ({ isCalibrated, offsets }: KnownSeries) => isCalibrated !== false && offsets === undefined;
@@ -52,8 +53,8 @@ async function loadOffsets(database: Queryable, series: readonly KnownSeries[]) 
 }
 
 async function loadVoids(database: Queryable, series: readonly KnownSeries[]) {
-  const found = await queryBySeries<Period>(database, VOIDS_SQL, series.filter(lacksVoids));
-  return (each: KnownSeries) => each.voids ?? found.get(keyOf(each))?.map(({ fromUs, toUs }) => ({ fromUs, toUs }));
+  const found = await queryBySeries<VoidPeriod>(database, VOIDS_SQL, series.filter(lacksVoids));
+  return (each: KnownSeries) => each.voids ?? found.get(keyOf(each));
 }
 
 async function queryBySeries<Row>(database: Queryable, sql: string, series: readonly SeriesKey[]) {

@@ -1,9 +1,9 @@
 import type { Pool } from 'pg';
 import type { VoidCheck, VoidSelection } from '../../../contracts/api/voids.ts';
-import { widenPeriod, type Period } from '../../../core/records/voids.ts';
+import { widenPeriod, withVoidsCutOff, type Period } from '../../../core/records/voids.ts';
 import { successResult } from '../../../core/result.ts';
 import { HOUR_US, MINUTE_US } from '../../../core/time/units.ts';
-import { listSeries, type NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
+import { listSeries, readSeries, type NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
 import { formatTimestamptz } from '../../../platform/postgres/readings/series-query.ts';
 import { summarisePeriod } from '../../../platform/postgres/readings/summarise-period.ts';
 import { checkRole, deviceVisibleSql, type Actor } from '../../actor.ts';
@@ -14,6 +14,7 @@ import { listWatchingRules } from '../metrics/watching-rules.ts';
 import { loadRetentionLimits, type RecordStores } from '../records/retention-limits.ts';
 import { boundsOfPeriod } from './list-voids.ts';
 
+const MAX_COUNTED = 10_000;
 const BOTH_BOUNDS = 'is missing: give both bounds, or neither to delete the whole metric';
 
 export interface PlannedVoid {
@@ -49,17 +50,25 @@ export async function planVoid(
   const { minutes: minutesFromMs } = await loadRetentionLimits(stores, [device]);
   const period = widenToRetained(asked.value, minutesFromMs * 1000);
   const hidden = await summarisePeriod(database, series.value, period);
+  // Statistics omit the whole minute of an earlier deletion, although the current value may be from later in it.
+  if (hidden.readings === 0 && series.value.voids !== undefined)
+    hidden.readings = (
+      await readSeries(database, [withVoidsCutOff(series.value)], { ...period, limit: MAX_COUNTED })
+    ).flat().length;
   const alerts = await countAlerts(database, device, period);
   const warnings: string[] = [];
   if (hidden.readings === 0) warnings.push('no readings are shown in this time: check the times and their offset');
   if (alerts.active > 0) warnings.push(`${device} has an active alert, and deleting readings does not end an alert`);
+  const bounds = boundsOfPeriod(period);
+  if (period.toUs > Date.now() * 1000)
+    warnings.push(`charts and reports also omit new readings until ${bounds.to}; rules and current values use them`);
   const { name, unit } = series.value;
   const rules = selection.from === undefined ? await listWatchingRules(database, device, name) : [];
   for (const id of rules)
     warnings.push(
       `the rule ${id} goes on watching ${name}: if it is no longer sent, remove its limits, or it counts as a silent probe`,
     );
-  const check = { ...boundsOfPeriod(period), unit, ...hidden, alerts: alerts.all, watched_by: rules, warnings };
+  const check = { ...bounds, unit, ...hidden, alerts: alerts.all, watched_by: rules, warnings };
   return successResult({ series: series.value, period, check });
 }
 
@@ -76,7 +85,7 @@ async function findSeries(database: Pool, actor: Actor, device: string, name: st
   return errorOutcome('metric-unknown', `${device} has no metric ${name}: it has ${names || 'none yet'}`);
 }
 
-/** A void ends with the current minute at the latest, so that it cannot hide what has yet to happen. */
+/** A void ends with the current minute at the latest, because statistics omit whole minutes. */
 function parsePeriod({ from, to }: VoidSelection): Outcome<Period> {
   const latestUs = (Math.floor((Date.now() * 1000) / MINUTE_US) + 1) * MINUTE_US;
   if (from === undefined && to === undefined) return successResult({ fromUs: -Infinity, toUs: latestUs });

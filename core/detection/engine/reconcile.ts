@@ -19,6 +19,7 @@ import { hasTimers, type RuleWithTimers } from '../evaluation/timers.ts';
 import { isIdle } from '../kinds/formula.ts';
 import { ownProperty } from '../state/hysteresis.ts';
 import { compareHeldValues, type ComparisonContext } from '../evaluation/compare-held-values.ts';
+import { forgetDeletedReadings } from './deleted-readings.ts';
 import { endWatches } from './end-watches.ts';
 import { forgetReplacedHardware } from './replaced-hardware.ts';
 import type { HeldValue, SeriesStore } from '../series/series-store.ts';
@@ -39,6 +40,7 @@ export function reconcile(
   const { device } = target;
   // The database's clock dates a replacement, so the log's is only consulted about a backlog.
   forgetReplacedHardware(tracker, series, target, rules, isBehind ? nowUs : Infinity);
+  forgetDeletedReadings(tracker, series, target, rules);
   series.forgetWaveforms(device, rules.formulaInputs);
   const staleAfterUs = () => deviceStaleAfterUs(sensor, rules.reportIntervalUsOf(device));
   const offline = reconcileOfflineSwitches({ tracker, target, rules, nowUs }, staleAfterUs);

@@ -258,7 +258,7 @@ export function fireDueTimers(
   }
 }
 
-const EMPTY_ALERT_STATE: AlertLifecycleState = {
+export const EMPTY_ALERT_STATE: AlertLifecycleState = {
   held: undefined,
   pausedUs: undefined,
   levels: undefined,

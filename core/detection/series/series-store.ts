@@ -1,4 +1,5 @@
 import type { Position } from '../../geo/position.ts';
+import { isVoided, type VoidedRange } from '../../records/voids.ts';
 import { isDelayedEnvelope, isLateReading, type EnvelopeTimes } from '../../telemetry/reading.ts';
 import { isAheadUs } from '../../time/clock-step.ts';
 import type { ReadingColumns } from '../state/reading-columns.ts';
@@ -139,6 +140,18 @@ export class SeriesStore {
     const values = series?.values.filter(({ metric }) => isHeldMetric(metric) || formulaInputs.has(metric));
     if (series === undefined || values === undefined || values.length === series.values.length) return;
     this.#byDevice.set(device, { ...series, values });
+    this.#changed.add(device);
+  }
+
+  /** Drops the deleted values, and the runs that depend on a deleted reading. */
+  forgetVoided(device: string, voided: readonly VoidedRange[]): void {
+    const series = this.#byDevice.get(device);
+    if (series === undefined) return;
+    const values = series.values.filter(({ metric, timeUs }) => !isVoided(voided, metric, timeUs));
+    const runs = series.runs.filter(({ metric, sinceUs, peak }) =>
+      [sinceUs, peak?.timeUs, this.valueOf(device, metric)?.timeUs].every((atUs) => !isVoided(voided, metric, atUs)),
+    );
+    this.#byDevice.set(device, { values, runs });
     this.#changed.add(device);
   }
 

@@ -7,13 +7,17 @@ export function withoutRetainedReadings<State extends HysteresisState>(state: St
   return { ...state, metrics: mapMetrics(state, (metric) => ({ ...metric, lasting: undefined })) };
 }
 
-/** Ends the runs of the condition and of its levels, and drops the retained readings. */
-export function withoutRuns<State extends HysteresisState & AlertLifecycleState>(state: State): State {
-  return { ...withoutOwnRuns(state), levels: state.levels?.map(withoutOwnRuns) };
+/** Ends the runs of the condition and of its levels, and drops the retained readings, of all measures or of some. */
+export function withoutRuns<State extends HysteresisState & AlertLifecycleState>(
+  state: State,
+  isEnded = (_name: string) => true,
+): State {
+  return { ...withoutOwnRuns(state, isEnded), levels: state.levels?.map((level) => withoutOwnRuns(level, isEnded)) };
 }
 
-function withoutOwnRuns<State extends HysteresisState>(state: State): State {
-  const metrics = mapMetrics(state, (metric) => {
+function withoutOwnRuns<State extends HysteresisState>(state: State, isEnded: (name: string) => boolean): State {
+  const metrics = mapMetrics(state, (metric, name) => {
+    if (!isEnded(name)) return metric;
     const { newestUs, isLower } = metric;
     return state.raised && hasBreachedThreshold(metric) ? { newestUs, isLower, alarmed: true } : { newestUs };
   });

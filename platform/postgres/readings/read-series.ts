@@ -1,3 +1,4 @@
+import { withVoidsCutOff } from '../../../core/records/voids.ts';
 import { DAY_US, HOUR_US } from '../../../core/time/units.ts';
 import {
   formatTimestamptz,
@@ -106,7 +107,7 @@ export async function readLatestReadings(
   const nowUs = Date.now() * 1000;
   const silent = await searchFrom(
     series.map((key, index) => {
-      const search = { ...key, ...intersectRanges(key, range), index };
+      const search = { ...withVoidsCutOff(key), ...intersectRanges(key, range), index };
       return [search, Math.floor((Math.min(search.toUs, nowUs) - DAY_US) / HOUR_US) * HOUR_US];
     }),
   );

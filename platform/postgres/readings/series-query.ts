@@ -10,7 +10,7 @@ import { MAX_BLOCK_SPAN } from '../archive-catalogue.ts';
 import { addArchivedSamples, type CataloguedBlock } from './archived-samples.ts';
 import { decodeChunkBlock, decodePackedBlocks, type SampleBlock } from './sample-blocks.ts';
 import type { OffsetPeriod } from '../../../core/records/calibration.ts';
-import { keptPeriods, type Period } from '../../../core/records/voids.ts';
+import { keptPeriods, type VoidPeriod } from '../../../core/records/voids.ts';
 
 export type Queryable = Pick<ClientBase, 'query'>;
 
@@ -46,7 +46,7 @@ export interface ViewedSeries<View extends SeriesView = SeriesView> extends Seri
   readonly [VIEW]: View;
   readonly offsets?: readonly OffsetPeriod[] | undefined;
   /** Ordered by their starts. */
-  readonly voids?: readonly Period[] | undefined;
+  readonly voids?: readonly VoidPeriod[] | undefined;
 }
 
 export type InView<Series, View extends SeriesView = SeriesView> = Omit<Series, typeof VIEW> & ViewedSeries<View>;

@@ -8,7 +8,9 @@ import {
   type SyncedAdoption,
 } from '../../../contracts/protocol/gateway.ts';
 import { createApiKey } from '../../../core/identity/api-key.ts';
+import { isVoided } from '../../../core/records/voids.ts';
 import { StateFile } from '../data-directory.ts';
+import type { BinaryState } from '../forward/binary-states.ts';
 import type { DeviceCredential } from '../forward/device-sender.ts';
 import type { DecoderSettings } from '../sources/decoder.ts';
 
@@ -114,6 +116,12 @@ export class Adoptions {
   /** While the list is unknown, no device's queued readings may be discarded. */
   mayBeAdopted(device: string): boolean {
     return !this.isKnown || this.#byDevice.has(device);
+  }
+
+  /** Whether the platform has deleted the newest reading of the state, or the one that it restates. */
+  isDeleted({ device, metric, timeUs, restatedUs = 0 }: BinaryState): boolean {
+    const voided = this.#byDevice.get(device)?.voided;
+    return isVoided(voided, metric, timeUs) || isVoided(voided, metric, Math.max(timeUs, restatedUs));
   }
 
   canVote(metric: string): boolean {

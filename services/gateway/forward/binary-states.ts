@@ -71,12 +71,12 @@ export class BinaryStates {
   }
 
   /** Returns a restatement of each missed value, once. */
-  takeRestatements(stampUs: () => number, mayRestate: (metric: string) => boolean): QueueEntry[] {
+  takeRestatements(stampUs: () => number, mayRestate: (state: BinaryState) => boolean): QueueEntry[] {
     const entries: QueueEntry[] = [];
     for (const state of this.#states.values()) {
       if (state.delivery !== 'missed') continue;
       state.delivery = 'delivered';
-      if (!mayRestate(state.metric)) continue;
+      if (!mayRestate(state)) continue;
       state.restatedUs = stampUs();
       entries.push({
         device: state.device,

@@ -2,7 +2,7 @@ import { LATE_READING_THRESHOLD_US } from '../../../core/telemetry/reading.ts';
 import type { DiskQueue, QueueRecord } from '../queue/disk-queue.ts';
 import { countReadings, newestTimeUs, type QueueEntry } from '../queue/entry.ts';
 import { BacklogLane } from './backlog-lane.ts';
-import type { BinaryStates } from './binary-states.ts';
+import type { BinaryState, BinaryStates } from './binary-states.ts';
 import { DeviceSender, type SenderContext } from './device-sender.ts';
 import { LiveLane, type LaneLimits } from './live-lane.ts';
 
@@ -26,6 +26,7 @@ export interface ForwarderOptions extends SenderContext {
   readonly binaryStates: BinaryStates;
   readonly isAdopted: (device: string) => boolean;
   readonly canVote: (metric: string) => boolean;
+  readonly isDeleted?: (state: BinaryState) => boolean;
   /** Whether a broker may still deliver newer values than the ones known. */
   readonly isCatchingUp: () => boolean;
   readonly orderedLimits?: LaneLimits;
@@ -161,14 +162,11 @@ export class Forwarder {
     (isLive ? this.#live : this.#ordered).add(record);
   }
 
-  /** Repeats missed binary values with the present time, except those that could then coincide in a quorum. */
+  /** Repeats missed binary values with the present time, except deleted ones and those that could then coincide in a quorum. */
   #restate(): void {
-    const { binaryStates, canVote, clock } = this.#options;
-    for (const entry of binaryStates.takeRestatements(
-      () => clock.stampUs(),
-      (metric) => !canVote(metric),
-    ))
-      this.submit(entry);
+    const { binaryStates, canVote, isDeleted, clock } = this.#options;
+    const mayRestate = (state: BinaryState) => !canVote(state.metric) && isDeleted?.(state) !== true;
+    for (const entry of binaryStates.takeRestatements(() => clock.stampUs(), mayRestate)) this.submit(entry);
   }
 
   #release(record: QueueRecord): void {

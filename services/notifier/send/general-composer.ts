@@ -1,3 +1,4 @@
+import { isVoided } from '../../../core/records/voids.ts';
 import { buildMachineContent } from '../messages/alert-content.ts';
 import { buildPersonContent } from '../messages/people/person-content.ts';
 import type { AlertComposer } from './alert-composer.ts';
@@ -16,7 +17,12 @@ export const generalComposer: AlertComposer = {
       lastValues: sources.lastValues,
     };
     const view = toZoneRestrictedAlert(alert, snapshot, sources, rights);
-    const build = context.isMachine === true ? buildMachineContent : buildPersonContent;
-    return { content: build(view, facts, context) };
+    if (context.isMachine === true) return { content: buildMachineContent(view, facts, context) };
+    // Rather than quote a deleted reading as the current value, the message gives the alert's title and start.
+    const { evidence, latest, latestResult } = facts.measurement ?? {};
+    const voided = sources.devices.get(alert.subject)?.voided;
+    const isDeleted = evidence?.readings.some(({ metric, time_us: timeUs }) => isVoided(voided, metric, timeUs));
+    if (isDeleted && (facts.end ?? latest ?? latestResult) === undefined) facts.measurement = undefined;
+    return { content: buildPersonContent(view, facts, context) };
   },
 };

@@ -353,19 +353,11 @@ function clockOf({ key, nonce, created_us: createdUs }: AdmittedPack): SenderClo
 }
 
 export function targetOf(record: DeviceRecord): RuleTargetDevice {
-  const {
-    id,
-    zones,
-    tags,
-    status,
-    metrics,
-    calibrations,
-    hardware_since_ms: sinceMs,
-    replaced_ms: replacedMs,
-  } = record;
+  const { id, zones, tags, status, metrics, calibrations, voided } = record;
+  const { hardware_since_ms: sinceMs, replaced_ms: replacedMs } = record;
   const hardwareSinceUs = sinceMs === undefined ? undefined : sinceMs * 1000;
   const replacedUs = replacedMs === undefined ? undefined : replacedMs * 1000;
-  return { device: id, zones, tags, status, metrics, calibrations, hardwareSinceUs, replacedUs };
+  return { device: id, zones, tags, status, metrics, calibrations, voided, hardwareSinceUs, replacedUs };
 }
 
 interface TransitionWithCause extends Pick<TransitionWithReadingIndex, 'rule' | 'transition'> {

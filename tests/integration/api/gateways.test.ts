@@ -8,9 +8,14 @@ import { listCalibrations } from '../../../control/fleet/calibrations/list-calib
 import { updateDevice } from '../../../control/fleet/devices/change-device.ts';
 import { independentVoters } from '../../../core/detection/quorum/trigger.ts';
 import { runTelltale } from '../../support/command-line.ts';
-import { GatewayClient, heardSensor } from '../../support/gateway-client.ts';
+import { eventually } from '../../support/eventually.ts';
+import { GatewayClient, HEALTHY_STATUS, heardSensor } from '../../support/gateway-client.ts';
+import { createReadingsStore } from '../../support/persisting.ts';
 import { startRegistryWorker } from '../../support/registry-worker.ts';
 import { openApi, operator, type RunningApi } from '../../support/running-api.ts';
+import { rowPack } from '../../../testbed/readings/waveforms.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
+import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
 import { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 
 let api: RunningApi;
@@ -311,4 +316,24 @@ test('an owner cannot pose as a gateway', async () => {
   }
   // An exported table repeats the owner of a gateway's device.
   assert.equal((await updateDevice(api.stores, operator, 'o1', { owner })).ok, true);
+});
+
+test('an older gateway is not asked to restate a metric while its newest alarm is deleted', async () => {
+  const { database } = api.stores;
+  const { gateway } = await setUp('laundry', 'sink');
+  const sendLeak = async () => {
+    const pack = rowPack({ device: 'sink', timesUs: [Date.now() * 1000], metrics: { leak: () => 1 } });
+    await createReadingsStore(database).store([{ ...pack, units: [null], value: [true] }]);
+  };
+  const restates = async (version: string) => {
+    const reply = gatewaySyncReplySchema.parse((await gateway.sync({ status: { ...HEALTHY_STATUS, version } })).body);
+    return reply.rule_revisions && 'leak' in reply.rule_revisions;
+  };
+  await sendLeak();
+  await new Registry(database).applyRules([thresholdRule({ id: 'leak', scope: { metrics: ['leak'] } })]);
+  await eventually(async () => assert.equal(await restates('0.7.0'), true));
+  await ask('POST', '/v1/devices/sink/voids', { metric: 'leak', reason: 'Test' });
+  assert.deepEqual([await restates('0.7.0'), await restates('0.8.0')], [false, true]);
+  await sendLeak();
+  assert.equal(await restates('0.7.0'), true);
 });

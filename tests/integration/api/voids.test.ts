@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { setTimeout as delay } from 'node:timers/promises';
 import { readingsResponseSchema } from '../../../contracts/api/devices.ts';
 import { reportSchema } from '../../../contracts/api/records.ts';
 import { addedVoidSchema, MAX_VOIDS_PER_SERIES } from '../../../contracts/api/voids.ts';
@@ -9,6 +10,8 @@ import { DAY_MS } from '../../../core/time/units.ts';
 import { publishRetentionSettings } from '../../../platform/redis/retention-report.ts';
 import { evenTimes, rowPack } from '../../../testbed/readings/waveforms.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
+import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import { planRollbackTo } from '../../support/compat/rollback-plan.ts';
 import { runTelltale } from '../../support/command-line.ts';
 import { CLOSED_DAY_US, packDays } from '../../support/packed-days.ts';
@@ -118,6 +121,34 @@ test('the commands delete a metric, which is then unlisted, and bring it back', 
   const id = /voids undo fridge-1 (\d+)/.exec(deleted.stderr)?.[1] ?? assert.fail(deleted.stderr);
   await telltale('voids', 'undo', 'fridge-1', id);
   assert.equal(await listed(), 1);
+});
+
+test('a reading that follows a deletion within its minute is the current value, and can be deleted too', async () => {
+  await new Registry(api.stores.database).registerDevices([deviceRegistration('probe')]);
+  const path = '/v1/devices/probe';
+  const store = async (value: number) => {
+    await delay(5);
+    const pack = rowPack({ device: 'probe', timesUs: [Date.now() * 1000], metrics: { level: () => value } });
+    await createReadingsStore(api.stores.database).store([pack]);
+    await delay(5);
+  };
+  const deleteAll = async () =>
+    addedVoidSchema.parse((await ask('POST', `${path}/voids`, { metric: 'level', reason: 'Test' })).body);
+  const views = ['/v1/readings/latest?device=probe', path, '/v1/overview/sensors?all_metrics=true&corrected=true'];
+  const showing = async (value: number) =>
+    await Promise.all(views.map(async (view) => JSON.stringify((await ask('GET', view)).body).includes(`:${value}`)));
+  if (Date.now() % 60_000 > 55_000) await delay(5000);
+
+  await store(97.25);
+  const { to, warnings } = await deleteAll();
+  assert.deepEqual(warnings, [
+    `charts and reports also omit new readings until ${to}; rules and current values use them`,
+  ]);
+  assert.deepEqual(await showing(97.25), [false, false, false]);
+  await store(35.75);
+  assert.deepEqual(await showing(35.75), [true, true, true]);
+  assert.equal((await deleteAll()).readings, 1);
+  assert.deepEqual(await showing(35.75), [false, false, false]);
 });
 
 test('neither a merge nor a corrected unit takes readings or voids out of the report', async () => {

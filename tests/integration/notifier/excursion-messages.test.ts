@@ -7,6 +7,7 @@ import { ExcursionLookup } from '../../../services/notifier/send/excursion-looku
 import { numberReading } from '../../../testbed/readings/packs.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
+import { readDevice } from '../../support/projecting.ts';
 import { compose as composeForPeople, FOR_PROGRAMS, track } from '../../support/composed-alert.ts';
 import { readTransitions } from '../../support/detecting.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -366,8 +367,11 @@ test("a reminder's latest value is not a deleted reading, but the all-clear's pe
     const readings = [numberReading('tray', timeUs, value, 'Cel')];
     return region.send({ device: 'tested-1', readings, receivedUs: timeUs });
   };
-  const messageOf = async (reason: 'reminder' | 'resolved') =>
-    await composeForPeople((await alertOf('tested-1')).tracked, { ...live(), rule: tray, reason });
+  const messageOf = async (reason: 'reminder' | 'resolved') => {
+    await region.project();
+    const voided = (await readDevice(stores, 'tested-1'))?.voided;
+    return await composeForPeople((await alertOf('tested-1')).tracked, { ...live(), rule: tray, reason, voided });
+  };
   await sendAt(500, 4.25);
   await sendAt(400, 10);
   await sendAt(300, 11.5);
@@ -377,7 +381,9 @@ test("a reminder's latest value is not a deleted reading, but the all-clear's pe
   assert.match((await messageOf('reminder')).mail.subject, /11\.5/);
   // A normal value from before the alert would contradict it.
   for (const agoS of [300, 400]) await deleteReading('tested-1', 'tray', agoS);
-  assert.match((await messageOf('reminder')).mail.subject, /: tray 10 at /);
+  const { mail, content } = await messageOf('reminder');
+  assert.equal(mail.subject, 'Reminder: Strong motion: tested-1, severe');
+  assert.match(content.text, /^Since /);
   await sendAt(10, 4);
   await eventually(async () => assert.match((await messageOf('resolved')).content.text, /999/));
 });
