@@ -1,8 +1,12 @@
+import type { UnitDisplay } from '../../core/telemetry/value-unit.ts';
+import { roundReading } from '../../core/text/shown-numbers.ts';
 import { unitSymbol, valueSymbol } from '../../core/text/unit-symbol.ts';
-import { displayUnitOf, type DisplayUnit } from './display-units.ts';
+import { displayUnitOf } from './display-units.ts';
 
 /** No-break space: keeps a number and its unit on one line. */
 export const NBSP = '\u00a0';
+
+const ALL_DIGITS = 15;
 
 export { unitSymbol };
 
@@ -50,16 +54,30 @@ export function formatReading(value: number, unit: string | null, locale: string
   return formatInUnit(value, displayUnitOf(unit, value, metric), locale);
 }
 
-/** Formats a stored value in a given display unit, so that related values share one. */
-export function formatInUnit(value: number, display: DisplayUnit, locale: string): string {
-  return formatDisplayValue(display.convert(value), display.unit, locale);
+/**
+ * Formats a stored value in its display unit.
+ * @param limit in the stored unit; rounding keeps the value on its side of it
+ */
+export function formatInUnit(value: number, { unit, convert }: UnitDisplay, locale: string, limit?: number): string {
+  return formatUnrounded(
+    roundReading(convert(value), unit, limit === undefined ? limit : convert(limit)),
+    unit,
+    locale,
+  );
 }
 
 /** Formats a value that is already in its display unit. */
-export function formatDisplayValue(value: number, unit: string | null, locale: string): string {
-  // A conversion between °C and °F adds digits that the sensor did not measure.
-  const isTemperature = unit === 'degF' || unit === 'Cel';
-  return withUnit(formatSignificant(isTemperature ? Number(value.toFixed(2)) : value, locale), unit);
+export const formatDisplayValue = (value: number, unit: string | null, locale: string): string =>
+  formatUnrounded(roundReading(value, unit), unit, locale);
+
+/** Formats a number that somebody typed, or that is rounded already. */
+export const formatUnrounded = (value: number, unit: string | null, locale: string): string =>
+  withUnit(formatSignificant(value, locale, ALL_DIGITS), unit);
+
+/** The options of a menu of units. Of those that share a symbol, the first is kept. */
+export function unitOptions(units: readonly string[], ratioLabel: string): (readonly [string, string])[] {
+  const options = units.map((unit) => [unit, unit === '/' ? ratioLabel : unitSymbol(unit) || unit] as const);
+  return options.filter(([, label], index) => options.findIndex(([, other]) => other === label) === index);
 }
 
 /** Formats a difference with its sign: `+0.5 °C`. It converts no units. */

@@ -8,6 +8,12 @@ const en = {
   close: 'Close',
   stale: 'Stale',
   notUpdating: 'Not updating',
+  unitMenu: {
+    label: 'Unit',
+    hint: 'The unit that everybody sees, also in messages',
+    default: 'Default',
+    ratio: 'ratio',
+  },
   extent: {
     day: (range: string) => `${range} in 24 h`,
     week: (range: string) => `${range} in 7 days`,
@@ -132,6 +138,12 @@ const es: typeof en = {
   close: 'Cerrar',
   stale: 'Desactualizado',
   notUpdating: 'Sin actualizar',
+  unitMenu: {
+    label: 'Unidad',
+    hint: 'La unidad que ven todos, también en los mensajes',
+    default: 'Predeterminada',
+    ratio: 'proporción',
+  },
   extent: {
     day: (range) => `${range} en 24 h`,
     week: (range) => `${range} en 7 días`,

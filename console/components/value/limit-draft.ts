@@ -5,6 +5,8 @@ import type { Severity } from '../../../core/alerts/alert.ts';
 import { sideOfBand } from '../../../core/detection/rules/allowed-band.ts';
 import { TEMPERATURE_RANGES } from '../../../core/detection/rules/rule-templates.ts';
 import { converterBetween, isKnownUnit } from '../../../core/telemetry/unit-conversion.ts';
+import { displayIn } from '../../../core/telemetry/value-unit.ts';
+import { roundReading } from '../../../core/text/shown-numbers.ts';
 import { formatDurationText, isAmbiguousNumber, parseDurationText } from '../../format/duration-text.ts';
 import { displayUnitOfProbe, isInOtherUnit, type Probe } from './probe.ts';
 
@@ -16,6 +18,8 @@ export interface LimitDraft {
   readonly below: string;
   /** Of `above` and `below`. */
   readonly unit: string | null;
+  /** What `above` and `below` were converted and rounded from. A side that is not edited is saved as it is here. */
+  readonly exact: Bounds;
   readonly state: Limit['state'];
   readonly delay: string;
   /** Undefined keeps that of the limit or rule that is replaced. */
@@ -27,12 +31,16 @@ export const PRESETS = ['fridge', 'freezer'] as const;
 type Preset = (typeof PRESETS)[number];
 const PRESET_DELAY_S = 600;
 const SHOWN_DIGITS = 10;
-const ROUND_DECIMALS = 2;
+const NO_BOUNDS: Bounds = { above: null, below: null, unit: null };
 
 export function convertTo(to: string | null, from: string | null, value: number): number {
   const converter = to === null || from === null ? undefined : converterBetween(from, to);
   return Number((converter?.convert(value) ?? value).toPrecision(SHOWN_DIGITS));
 }
+
+/** A bound as people read it. Only a converted one is rounded. */
+export const showBound = (to: string | null, from: string | null, bound: number): number =>
+  to === from ? bound : roundReading(convertTo(to, from, bound), to);
 
 /** Undefined for an empty field, and NaN for one that is not a number. */
 export function parseBound(text: string): number | undefined {
@@ -45,12 +53,35 @@ export function parseBound(text: string): number | undefined {
 type Bounds = Pick<Limit, 'unit' | 'below' | 'above'>;
 type Condition = Bounds & Pick<Limit, 'state' | 'duration_s'>;
 
-/** A limit whose numbers are not round in the usual unit, such as 10 °F in °C, is edited in its own. */
-function unitToEdit({ unit, below, above }: Bounds, usual: string | null): string | null {
-  if (unit === null || usual === null) return usual;
-  const ends = [below, above].flatMap((end) => (end === null ? [] : [convertTo(usual, unit, end)]));
-  return ends.every((end) => end === Number(end.toFixed(ROUND_DECIMALS))) ? usual : unit;
+function withBounds(draft: LimitDraft, exact: Bounds, unit: string | null): LimitDraft {
+  const textOf = (bound: number | null): string =>
+    bound === null || Number.isNaN(bound) ? '' : String(showBound(unit, exact.unit, bound));
+  return { ...draft, unit, exact, above: textOf(exact.above), below: textOf(exact.below) };
 }
+
+function convertBounds({ unit: from, above, below }: Bounds, unit: string | null): Bounds {
+  const { convert } = displayIn(from, unit);
+  return { unit, above: above === null ? null : convert(above), below: below === null ? null : convert(below) };
+}
+
+/** The numbers to save: in the draft's unit, unless neither was edited. */
+function boundsOf(draft: LimitDraft): Bounds {
+  const opened = withBounds(draft, draft.exact, draft.unit);
+  const edited = SIDES.filter((side) => parseBound(draft[side]) !== parseBound(opened[side]));
+  if (edited.length === 0) return draft.exact;
+  const bounds = convertBounds(draft.exact, draft.unit);
+  for (const side of edited) bounds[side] = parseBound(draft[side]) ?? null;
+  return bounds;
+}
+
+/** The display unit, if a limit can name it. */
+export function draftUnitOf(probe: Probe): string | null {
+  const { unit } = displayUnitOfProbe(probe);
+  return unit !== null && isKnownUnit(unit) ? unit : null;
+}
+
+/** The same limit, shown in another unit. */
+export const inUnit = (draft: LimitDraft, unit: string | null): LimitDraft => withBounds(draft, boundsOf(draft), unit);
 
 /** That of the limit in force, or else of an ordinary rule, which a device's own limit may replace. */
 function presentCondition(probe: Probe, { limit, other_rules: rules }: MetricAlerting): Condition | undefined {
@@ -67,18 +98,17 @@ export function initialDraft(probe: Probe, alerting: MetricAlerting): LimitDraft
     above: '',
     below: '',
     unit: null,
+    exact: NO_BOUNDS,
     state: null,
     delay: formatDurationText(present?.duration_s ?? 0),
     severity: undefined,
     isExempt: alerting.limit?.exempt === true && alerting.limit.limit_for === 'device',
   };
   if (typeof probe.value === 'boolean') return { ...empty, state: present?.state ?? null };
-  const shown = displayUnitOfProbe(probe).unit;
-  const usual = shown !== null && isKnownUnit(shown) ? shown : null;
-  if (present === undefined) return { ...empty, unit: usual };
-  const unit = alerting.limit?.exempt === false && !isInOtherUnit(present, probe) ? unitToEdit(present, usual) : usual;
-  const textOf = (bound: number | null): string => (bound === null ? '' : String(convertTo(unit, present.unit, bound)));
-  return { ...empty, unit, above: textOf(present.above), below: textOf(present.below) };
+  const unit = draftUnitOf(probe);
+  const bounds = present ?? NO_BOUNDS;
+  const keepsUnit = alerting.limit?.exempt === false && unit !== null && !isInOtherUnit(bounds, probe);
+  return withBounds(empty, keepsUnit ? bounds : convertBounds(bounds, unit), unit);
 }
 
 export function withPreset(draft: LimitDraft, preset: Preset): LimitDraft {
@@ -108,7 +138,8 @@ export function conditionOf(draft: LimitDraft): Partial<LimitInput> | undefined 
   if (draft.isExempt) return { exempt: true };
   const options = { duration_s: parseDurationText(draft.delay), severity: draft.severity };
   if (draft.state !== null) return { state: draft.state, ...options };
-  return { above: parseBound(draft.above), below: parseBound(draft.below), unit: draft.unit ?? undefined, ...options };
+  const { above, below, unit } = boundsOf(draft);
+  return { above: above ?? undefined, below: below ?? undefined, unit: unit ?? undefined, ...options };
 }
 
 export function isBeyondDraft({ value, unit }: Probe, draft: LimitDraft): boolean {

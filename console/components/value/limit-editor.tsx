@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact';
-import { useId, useState } from 'preact/hooks';
+import { useId, useLayoutEffect, useState } from 'preact/hooks';
 import { limitsApi } from '../../../contracts/api/endpoints/rules.ts';
 import type { LimitInput } from '../../../contracts/api/limits.ts';
 import type { MetricAlerting } from '../../../contracts/api/metric-alerting.ts';
@@ -14,7 +14,7 @@ import { Select } from '../form.tsx';
 import { useAction } from '../use-action.ts';
 import { BacktestNote, useWeekBacktest } from './backtest-note.tsx';
 import { ConditionFields } from './condition-fields.tsx';
-import { conditionOf, initialDraft, type LimitDraft } from './limit-draft.ts';
+import { conditionOf, draftUnitOf, initialDraft, inUnit, type LimitDraft } from './limit-draft.ts';
 import { describeEffect, describeFailure, LimitNotes } from './limit-notes.tsx';
 import { NotifiedList } from './notified-list.tsx';
 import { OtherRules } from './other-rules.tsx';
@@ -28,7 +28,6 @@ interface LimitEditorProps {
   readonly shown: ShownValue;
   readonly alerting: MetricAlerting;
   readonly corrections: ComponentChildren;
-  readonly onChanged: () => void;
   readonly close: () => void;
 }
 
@@ -39,15 +38,20 @@ function withDecimalMark(bound: string): string {
   return usesComma && !isAmbiguousNumber(withComma) ? withComma : bound;
 }
 
+const withDecimalMarks = (draft: LimitDraft): LimitDraft => ({
+  ...draft,
+  above: withDecimalMark(draft.above),
+  below: withDecimalMark(draft.below),
+});
+
 /** The panel's content for somebody who may set the limit. It shows what a draft would do before it is saved. */
-export function LimitEditor({ shown, alerting, corrections, onChanged, close }: LimitEditorProps) {
+export function LimitEditor({ shown, alerting, corrections, close }: LimitEditorProps) {
   const t = valueTexts.value;
-  const { device, probe } = shown;
+  const { device, probe, onChanged } = shown;
   const formId = useId();
-  const [draft, setDraft] = useState<LimitDraft>(() => {
-    const initial = initialDraft(probe, alerting);
-    return { ...initial, above: withDecimalMark(initial.above), below: withDecimalMark(initial.below) };
-  });
+  const [draft, setDraft] = useState(() => withDecimalMarks(initialDraft(probe, alerting)));
+  const unit = draftUnitOf(probe);
+  useLayoutEffect(() => setDraft((before) => withDecimalMarks(inUnit(before, unit))), [unit]);
   const [level, setLevel] = useState<LimitLevel>('device');
   const [saved, setSaved] = useState<{ readonly body: string; readonly warnings: readonly string[] }>();
   const change = (fields: Partial<LimitDraft>): void => setDraft((before) => ({ ...before, ...fields }));

@@ -2,12 +2,12 @@ import type { Device } from '../../../contracts/api/devices.ts';
 import type { Limit } from '../../../contracts/api/limits.ts';
 import { formatBoolean } from '../../format/booleans.ts';
 import { formatDurationText } from '../../format/duration-text.ts';
-import { formatDisplayValue, formatInUnit } from '../../format/measures.ts';
+import { formatInUnit, formatUnrounded } from '../../format/measures.ts';
 import { formatValue } from '../../format/values.ts';
 import { limitTexts } from '../../i18n/limits.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
 import { valueTexts } from '../../i18n/value.ts';
-import { convertTo } from './limit-draft.ts';
+import { showBound } from './limit-draft.ts';
 import { displayUnitOfProbe, isInOtherUnit, type Probe } from './probe.ts';
 
 /** @param value the probe's own, or one in its unit, such as a bound */
@@ -16,7 +16,7 @@ export function formatProbeValue(probe: Probe, value = probe.value): string {
   return formatInUnit(value, displayUnitOfProbe(probe), userLocale.value.locale);
 }
 
-/** `above 80 % for 30 min`, in the limit's unit. */
+/** `above 80 % for 30 min`, in the value's display unit. */
 export function describeLimit(limit: Limit, probe: Probe): string {
   const { metric, unit } = probe;
   const t = valueTexts.value;
@@ -24,7 +24,7 @@ export function describeLimit(limit: Limit, probe: Probe): string {
   if (limit.exempt) return t.exempt;
   const shown = isInOtherUnit(limit, probe) ? limit.unit : displayUnitOfProbe({ ...probe, limitUnit: limit.unit }).unit;
   const format = (bound: number): string =>
-    formatDisplayValue(convertTo(shown, limit.unit ?? unit, bound), shown, userLocale.value.locale);
+    formatUnrounded(showBound(shown, limit.unit ?? unit, bound), shown, userLocale.value.locale);
   const condition = [
     limit.state !== null && t.quoted(formatBoolean(limit.state === 'on', metric, texts.value)),
     limit.above !== null && conditions.above(format(limit.above)),

@@ -1,8 +1,7 @@
 import type { MetricAlerting } from '../../../contracts/api/metric-alerting.ts';
-import { formatReading } from '../../format/measures.ts';
-import { userLocale } from '../../i18n/texts.ts';
 import { valueTexts } from '../../i18n/value.ts';
 import { describeBand } from '../band-text.ts';
+import { formatProbeValue } from './limit-text.ts';
 import type { Probe } from './probe.ts';
 
 interface OtherRulesProps {
@@ -10,9 +9,9 @@ interface OtherRulesProps {
   readonly probe: Probe;
 }
 
-export function OtherRules({ rules, probe: { metric, unit, value } }: OtherRulesProps) {
+export function OtherRules({ rules, probe }: OtherRulesProps) {
   if (rules.length === 0) return null;
-  const format = (bound: number): string => formatReading(bound, unit, userLocale.value.locale, metric);
+  const format = (bound: number): string => formatProbeValue(probe, bound);
   return (
     <div class="value-rules">
       <h3>{valueTexts.value.otherRules}</h3>
@@ -20,7 +19,7 @@ export function OtherRules({ rules, probe: { metric, unit, value } }: OtherRules
         {rules.map(({ id, headline, band }) => (
           <li key={id}>
             <a href={`/rules/${encodeURIComponent(id)}`}>{headline}</a>{' '}
-            {typeof value === 'number' && <span class="soft">{describeBand(band, format)}</span>}
+            {typeof probe.value === 'number' && <span class="soft">{describeBand(band, format)}</span>}
           </li>
         ))}
       </ul>

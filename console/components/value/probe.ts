@@ -1,18 +1,19 @@
 import type { Limit } from '../../../contracts/api/limits.ts';
 import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
-import { displayUnitForLimit, type DisplayUnit } from '../../format/display-units.ts';
+import { displayIn, type UnitDisplay } from '../../../core/telemetry/value-unit.ts';
 
 /** The latest reading of a metric. */
 export interface Probe {
   readonly metric: string;
   readonly unit: string | null;
+  readonly display_unit?: string | undefined;
   readonly value: number | boolean | string;
-  /** The unit of the limit in force. */
+  /** The unit of the limit in force, which labels a value that is stored without one. */
   readonly limitUnit?: string | null | undefined;
 }
 
-export const displayUnitOfProbe = ({ metric, unit, value, limitUnit }: Probe): DisplayUnit =>
-  displayUnitForLimit(unit, limitUnit, Number(value), metric);
+export const displayUnitOfProbe = ({ unit, display_unit: displayUnit, limitUnit = null }: Probe): UnitDisplay =>
+  displayIn(unit ?? limitUnit, displayUnit);
 
 /** Whether the limit's unit is one of another quantity than the value's, so that it cannot alert. */
 export const isInOtherUnit = (limit: Pick<Limit, 'unit'>, { unit }: Pick<Probe, 'unit'>): boolean =>

@@ -11,4 +11,5 @@ export interface ShownValue {
   readonly isUnreachable: boolean;
   /** The history is loaded again when this changes. */
   readonly revision: number;
+  readonly onChanged: () => void;
 }

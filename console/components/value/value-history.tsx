@@ -18,6 +18,7 @@ import { LimitChart, type LimitChartProps } from './limit-chart.tsx';
 import { formatProbeValue } from './limit-text.ts';
 import { displayUnitOfProbe } from './probe.ts';
 import type { ShownValue } from './shown-value.ts';
+import { UnitMenu } from './unit-menu.tsx';
 
 const PERIODS = ['day', 'week', 'month'] as const;
 type Period = (typeof PERIODS)[number];
@@ -67,7 +68,7 @@ export function ValueHistory(props: Omit<LimitChartProps, 'lane' | 'range'>) {
   return (
     <>
       <div class="value-reading" data-stale={isOutdated || undefined}>
-        <b class={isText ? 'text' : undefined}>{formatProbeValue(probe)}</b>{' '}
+        <b class={isText ? 'text' : undefined}>{formatProbeValue(probe)}</b> <UnitMenu shown={shown} />
         <SegmentedControl
           label={texts.value.device.timeRange}
           value={period}

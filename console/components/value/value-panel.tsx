@@ -26,7 +26,7 @@ interface ValuePanelProps {
   readonly metric: string;
   /** Must unmount the panel. */
   readonly onClose: () => void;
-  /** Called after a saved limit or a correction. */
+  /** Called after a saved limit, a correction or a change of unit. */
   readonly onChange: () => void;
 }
 
@@ -63,11 +63,12 @@ export function ValuePanel({ deviceId, metric, onClose, onChange }: ValuePanelPr
     if (latest === undefined || latest.value === null) return null;
     const shown: ShownValue = {
       device: found,
-      probe: { metric, unit: latest.unit, value: latest.value, limitUnit: alerting.current()?.limit?.unit },
+      probe: { ...latest, metric, value: latest.value, limitUnit: alerting.current()?.limit?.unit },
       at: latest.at,
       isStale: latest.stale,
       isUnreachable: loaded.error.value !== undefined,
       revision,
+      onChanged,
     };
     const corrections = <MetricCorrections device={found} {...{ metric, onChanged }} />;
     const isEditable = mayChangeMetrics(found) && canHaveLimits(shown.probe);
@@ -75,7 +76,7 @@ export function ValuePanel({ deviceId, metric, onClose, onChange }: ValuePanelPr
       <AsyncContent from={alerting}>
         {(watching) =>
           isEditable ? (
-            <LimitEditor {...{ shown, corrections, onChanged, close }} alerting={watching} />
+            <LimitEditor {...{ shown, corrections, close }} alerting={watching} />
           ) : (
             <LimitSummary {...{ shown, corrections }} alerting={watching} />
           )

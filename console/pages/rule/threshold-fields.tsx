@@ -1,6 +1,6 @@
 import { compatibleUnits, isSameScale } from '../../../core/telemetry/unit-conversion.ts';
-import { SelectField, type SelectOption } from '../../components/form.tsx';
-import { unitSymbol } from '../../format/measures.ts';
+import { SelectField } from '../../components/form.tsx';
+import { unitOptions, unitSymbol } from '../../format/measures.ts';
 import { ruleFormTexts } from '../../i18n/rule-form/texts.ts';
 import { texts } from '../../i18n/texts.ts';
 import { isBooleanOperator, OPERATORS, withUnit, type Operator } from './condition.ts';
@@ -69,12 +69,7 @@ interface UnitSelectProps {
 export function UnitSelect({ unit = '', metricUnit, error, isSwitch = false, set }: UnitSelectProps) {
   const t = ruleFormTexts.value;
   const offered = metricUnit === undefined ? COMMON_UNITS : unitsFor(metricUnit);
-  const units = new Set([unit, ...(isSwitch ? [] : offered)]);
-  const labelOf = (each: string): string => (each === '/' ? t.ratio : unitSymbol(each) || each);
-  // Some units share a symbol. The rule's own unit comes first, and so is the one that is kept.
-  const options = [...units]
-    .filter((each, index, all) => each !== '' && all.findIndex((other) => labelOf(other) === labelOf(each)) === index)
-    .map((each): SelectOption => [each, labelOf(each)]);
+  const options = unitOptions([unit, ...(isSwitch ? [] : offered)].filter(Boolean), t.ratio);
   return (
     <div class="field">
       <SelectField

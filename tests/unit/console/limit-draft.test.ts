@@ -1,25 +1,45 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { conditionOf, initialDraft, problemOf, withPreset } from '../../../console/components/value/limit-draft.ts';
-import { setPreferredTemperatureUnit } from '../../../console/format/display-units.ts';
+import {
+  conditionOf,
+  initialDraft,
+  inUnit,
+  problemOf,
+  withPreset,
+  type LimitDraft,
+} from '../../../console/components/value/limit-draft.ts';
 import type { MetricAlerting } from '../../../contracts/api/metric-alerting.ts';
 
 const FREEZER = { metric: 'temperature', unit: 'Cel', value: -18 };
 const UNWATCHED: MetricAlerting = { limit: null, levels: [], other_rules: [], notified: null };
 
-test('a limit opens in its own unit, unless it is round in the usual one', () => {
-  const open = (above: number) => {
-    const limit = { exempt: false, duration_s: 0, unit: 'degF', below: null, above };
-    const draft = initialDraft(FREEZER, { ...UNWATCHED, limit } as MetricAlerting);
-    return `${draft.above} ${draft.unit}`;
-  };
-  assert.deepEqual([open(10), open(41)], ['10 degF', '5 Cel']);
+const IN_FAHRENHEIT = { exempt: false, duration_s: 0, unit: 'degF', below: -10, above: 10 };
+const openLimit = () => initialDraft(FREEZER, { ...UNWATCHED, limit: IN_FAHRENHEIT } as MetricAlerting);
+
+function savedBounds(draft: LimitDraft) {
+  const { below, above, unit } = conditionOf(draft) ?? {};
+  return [below, above, unit];
+}
+
+test('a limit opens in the display unit, and is saved as it was unless a number is edited', () => {
+  const draft = openLimit();
+  assert.deepEqual([draft.below, draft.above, draft.unit], ['-23.33', '-12.22', 'Cel']);
+  assert.deepEqual(savedBounds({ ...draft, above: '-12,22', delay: '5 min' }), [-10, 10, 'degF']);
 });
 
-test('a draft is in the unit that the user prefers, also after a preset', (t) => {
-  setPreferredTemperatureUnit('degF');
-  t.after(() => setPreferredTemperatureUnit(undefined));
-  const draft = withPreset(initialDraft(FREEZER, UNWATCHED), 'fridge');
+test('editing one side saves the display unit, and does not round the other side', () => {
+  assert.deepEqual(savedBounds({ ...openLimit(), above: '-15' }), [-23.333333333, -15, 'Cel']);
+  assert.deepEqual(savedBounds({ ...openLimit(), above: '' }), [-23.333333333, undefined, 'Cel']);
+});
+
+test('changing the unit converts a draft, and changing it back restores it', () => {
+  const converted = inUnit({ ...initialDraft(FREEZER, UNWATCHED), above: '-15.125' }, 'degF');
+  assert.deepEqual([converted.above, converted.below, converted.unit], ['4.78', '', 'degF']);
+  assert.equal(inUnit(converted, 'Cel').above, '-15.125');
+});
+
+test('a draft is in the display unit, also after a preset', () => {
+  const draft = withPreset(initialDraft({ ...FREEZER, display_unit: 'degF' }, UNWATCHED), 'fridge');
   assert.deepEqual(conditionOf(draft), {
     above: 46.4,
     below: 35.6,
