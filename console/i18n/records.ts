@@ -134,6 +134,7 @@ const en = {
   chart: (metric: string) => `${metric}, lowest to highest. Dashed: limits. Shaded: data gaps.`,
   monthly: 'Below each month, only the days with remarks are listed.',
   limitsChanged: 'The limits changed in this period. Each reading is compared with the limits of its time.',
+  exempt: 'Exempt from limits',
   assumed: 'No rule is on record for this time, so these are the limits of the next one.',
   withoutAlert: (time: string) =>
     `Out of range without an alert: ${time} (too brief, in maintenance, or no rule was active).`,
@@ -288,6 +289,7 @@ const es: typeof en = {
   chart: (metric) => `${metric}, de mínimo a máximo. Línea discontinua: límites. Sombreado: interrupciones.`,
   monthly: 'Bajo cada mes solo figuran los días con observaciones.',
   limitsChanged: 'Los límites cambiaron en este periodo. Cada lectura se compara con los límites de su momento.',
+  exempt: 'Exento de límites',
   assumed: 'No consta ninguna regla en este tiempo, por lo que se usan los límites de la siguiente.',
   withoutAlert: (time) => `Fuera de rango sin alerta: ${time} (demasiado breve, en mantenimiento o sin regla activa).`,
   upTo: (time) => `hasta ${time}`,

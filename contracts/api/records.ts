@@ -132,6 +132,8 @@ const reportDaySchema = z.object({
   ...summary,
   /** Only hourly statistics remain, and the day does not start on a whole UTC hour: its bounds are up to 45 min off. */
   approximate: z.boolean(),
+  /** Present if it differs from `out_of_range_s`: the figure in `digest`, which compares exempt time with the next limits. */
+  digest_out_of_range_s: z.number().optional(),
 });
 export type ReportDay = z.infer<typeof reportDaySchema>;
 
@@ -154,6 +156,8 @@ const reportMetricSchema = z.object({
   band: bandSchema.nullable(),
   /** The limits during the period, oldest first. `assumed`: no rule is on record, so the next rule's limits are used. */
   limits: z.array(bandSchema.extend({ from: timestampSchema, to: timestampSchema, assumed: z.boolean() })),
+  /** When the device or its site was exempt, and no other rule set limits. A minute that one touches is never out of range. */
+  exemptions: z.array(z.object({ from: timestampSchema, to: timestampSchema })).optional(),
   /** The part of `out_of_range_s` that is in none of the device's excursions. */
   out_of_range_without_alert_s: z.number(),
   /** Calibrations in force during the period, oldest first. One is `overdue` if it was used after its due date. */

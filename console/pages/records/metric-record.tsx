@@ -43,7 +43,7 @@ export function MetricRecord({ metric, device, report, clock, isColdStore }: Met
   const deviceName = device.name ?? device.id;
   const title = `${deviceName}: ${format.label}`;
   const { limits, calibrations, later_calibration: later, out_of_range_without_alert_s: unalertedS } = metric;
-  const { continued_as: successor } = metric;
+  const { continued_as: successor, exemptions = [] } = metric;
   const isMonthly = metric.days.length > MAX_DAILY_ROWS;
   const gapLimit = formatExactDuration(metric.gap_minutes * 60);
   const datesOf = (from: string, to: string | null) =>
@@ -57,6 +57,9 @@ export function MetricRecord({ metric, device, report, clock, isColdStore }: Met
       }),
     ...device.maintenance.map((each) => [t.maintenance, ...datesOf(each.starts_at, each.ends_at)] as const),
     ...device.mutes.map(({ from, to }) => [t.muted, ...datesOf(from, to)] as const),
+    ...exemptions.map(
+      ({ from, to }) => [t.exempt, ...datesOf(from, new Date(Date.parse(to) - 1).toISOString())] as const,
+    ),
     ...metric.voids.map(({ from, to }) => {
       const lastAt = new Date(Date.parse(to) - 1).toISOString();
       return [t.deletedReadings, ...datesOf(from ?? report.from, lastAt)] as const;
@@ -97,6 +100,11 @@ export function MetricRecord({ metric, device, report, clock, isColdStore }: Met
               {describeBand(each, format.limit)}: {t.range(clock.time(each.from), clock.time(each.to))}.{' '}
               {each.assumed && t.assumed}
             </UnbrokenDates>
+          </li>
+        ))}
+        {exemptions.map(({ from, to }) => (
+          <li key={from} class="flagged">
+            <UnbrokenDates>{`${t.exempt}: ${t.range(clock.time(from), clock.time(to))}.`}</UnbrokenDates>
           </li>
         ))}
         {isColdStore && calibrations.length === 0 && !later && <li>{t.noCalibration}</li>}

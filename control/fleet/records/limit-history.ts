@@ -1,8 +1,9 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Pool } from 'pg';
 import type { ReportMetric } from '../../../contracts/api/records.ts';
 import { RuleIndex, type RuleTargetDevice } from '../../../core/detection/engine/rule-index.ts';
-import { allowedBand, selectBandRules } from '../../../core/detection/rules/allowed-band.ts';
-import { withoutReplaced } from '../../../core/detection/rules/exceptions.ts';
+import { allowedBand, selectBandRules, type AllowedBand } from '../../../core/detection/rules/allowed-band.ts';
+import { withoutReplaced, isExemption, isLimit } from '../../../core/detection/rules/exceptions.ts';
 import { ruleSchema, type Rule, type ThresholdRule } from '../../../core/detection/rules/rule.ts';
 import { ignoringUnknownFields } from '../../../core/unknown-fields.ts';
 import type { NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
@@ -18,6 +19,11 @@ const VERSIONS_SINCE = `
   WHERE enabled AND kind = 'threshold' AND (replaced_at IS NULL OR replaced_at > $1)`;
 
 const AS_ORDINARY_RULE = { limit_for: undefined, exempt: undefined, overrides: undefined };
+
+/** An exempt period has the assumed limits, if there are any, only because the digests of reviews depend on them. */
+export type LimitPeriod = ReportMetric['limits'][number] & { readonly exempt: boolean };
+
+export const hasBounds = ({ min, max }: AllowedBand): boolean => (min ?? max) !== null;
 
 interface Period {
   readonly fromMs: number;
@@ -66,21 +72,28 @@ export async function loadLimitHistory(database: Pool, devices: readonly string[
       }),
     );
 
-  return (target: RuleTargetDevice, { name, unit }: NamedSeries): ReportMetric['limits'] => {
+  return (target: RuleTargetDevice, { name, unit }: NamedSeries): readonly LimitPeriod[] => {
     const versions = versionsOf(target, name);
     const changes = versions.flatMap(({ lifetime }) => lifetime).filter((ms) => ms > fromMs && ms < Infinity);
-    const limits: ReportMetric['limits'] = [];
-    let [band, endMs]: [ReportMetric['band'], number] = [null, toMs];
+    const limits: LimitPeriod[] = [];
+    let band: AllowedBand = { min: null, max: null };
+    let to = new Date(toMs).toISOString();
     // Newest first, so that a time without a rule takes the limits that followed it.
     for (const startMs of [...new Set([fromMs, ...changes])].sort((a, b) => b - a)) {
-      const current = versions.filter(({ lifetime: [from, to] }) => from <= startMs && startMs < to);
-      const own = allowedBand(selectBandRules(withoutReplaced(current.map(({ rule }) => rule))), unit);
+      const rules = versions.flatMap(({ rule, lifetime }) =>
+        lifetime[0] <= startMs && startMs < lifetime[1] ? rule : [],
+      );
+      const applying = withoutReplaced(rules);
+      const own = allowedBand(selectBandRules(applying), unit);
       band = own ?? band;
       if (startMs >= toMs) continue;
-      const [from, next, assumed] = [new Date(startMs).toISOString(), limits[0], own === null];
-      if (next?.min === band?.min && next?.max === band?.max && next?.assumed === assumed) next.from = from;
-      else if (band !== null) limits.unshift({ from, to: new Date(endMs).toISOString(), ...band, assumed });
-      endMs = startMs;
+      const from = new Date(startMs).toISOString();
+      const exempt = own === null && rules.some(isExemption) && !applying.some(isLimit);
+      const period = { from, to, ...band, assumed: own === null, exempt };
+      const [next] = limits;
+      if (next?.from === to && isDeepStrictEqual({ ...next, from, to }, period)) next.from = from;
+      else if (hasBounds(band) || exempt) limits.unshift(period);
+      to = from;
     }
     return limits;
   };

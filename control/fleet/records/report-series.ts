@@ -10,10 +10,11 @@ import type { ActiveRuleCache } from '../../alerting/rules/active-rules.ts';
 import { describeMetricWatch } from '../devices/metric-watch.ts';
 import { listConfiguredSeries, mergeOf, type ConfiguredSeries } from '../metrics/metric-settings.ts';
 import { DIAGNOSTIC } from '../overview/tile-metrics.ts';
-import { loadLimitHistory } from './limit-history.ts';
+import { loadLimitHistory, hasBounds, type LimitPeriod } from './limit-history.ts';
 import type { ReportPeriod } from './report-period.ts';
 
-export interface ReportSeries extends NamedSeries, Pick<ReportMetric, 'watched' | 'band' | 'limits' | 'continued_as'> {
+export interface ReportSeries extends NamedSeries, Pick<ReportMetric, 'watched' | 'band' | 'continued_as'> {
+  readonly limits: readonly LimitPeriod[];
   /** What it must have in the period to be listed. */
   readonly needs?: 'readings or voids' | 'deleted readings' | undefined;
 }
@@ -56,11 +57,14 @@ export async function selectReportSeries(
     const chosen = query.watched === true ? selectWatched(own) : own;
     for (const each of own) {
       const { continued_as: successor } = each;
-      const isBorrowing = successor !== undefined && each.limits.length === 0;
+      const isBorrowing = successor !== undefined && !each.limits.some(hasBounds);
       const limits = isBorrowing ? limitsOf(target, { ...each, name: successor.metric }) : each.limits;
       if (chosen.includes(each)) selected.push({ ...each, limits });
       // Otherwise a merge or a corrected unit would take an excursion out of the report.
-      else if (successor !== undefined && (limits.length > 0 || chosen.some(({ name }) => name === successor.metric)))
+      else if (
+        successor !== undefined &&
+        (limits.some(hasBounds) || chosen.some(({ name }) => name === successor.metric))
+      )
         selected.push({ ...each, limits, needs: 'readings or voids' });
       else if (voids.some(({ device, metric }) => device === each.device && metric === each.name))
         selected.push({ ...each, needs: 'deleted readings' });
@@ -81,6 +85,6 @@ function findSuccessor(series: ConfiguredSeries, all: readonly ConfiguredSeries[
 /** @param series of one device */
 function selectWatched(series: readonly ReportSeries[]): readonly ReportSeries[] {
   const measured = series.filter(({ name }) => !DIAGNOSTIC.test(name));
-  const watched = measured.filter((each) => each.watched || each.limits.length > 0);
+  const watched = measured.filter((each) => each.watched || each.limits.some(hasBounds));
   return watched.length > 0 ? watched : measured.filter(({ unit }) => kineticScaleOf(unit) !== undefined);
 }

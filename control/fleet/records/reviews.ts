@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { Pool } from 'pg';
-import type { NewReview, ReportDevice, ReportQuery } from '../../../contracts/api/records.ts';
+import type { NewReview, ReportDay, ReportDevice, ReportQuery } from '../../../contracts/api/records.ts';
 import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
@@ -36,11 +36,12 @@ export async function reviewReport(
 
 /** Stored reviews depend on what is hashed here: any change makes them all report changed figures. */
 export function digestFigures({ id, metrics, excursions }: Figures): string {
+  const outsideOf = (day: ReportDay) => day.digest_out_of_range_s ?? day.out_of_range_s;
   const figures = [
     id,
     metrics.map(({ metric, unit, days, gaps }) => [
       ...[metric, unit, gaps.map(({ from, to }) => [from, to])],
-      days.map((day) => [day.date, day.readings, day.min, day.max, day.mean, day.mkt, day.out_of_range_s]),
+      days.map((day) => [day.date, day.readings, day.min, day.max, day.mean, day.mkt, outsideOf(day)]),
     ]),
     excursions
       .filter((each) => each.not_in_digest !== true)

@@ -1,10 +1,11 @@
-import type { ReportDevice, ReportMetric } from '../../../contracts/api/records.ts';
+import type { ReportDay, ReportDevice, ReportMetric } from '../../../contracts/api/records.ts';
 import { sideOfBand } from '../../../core/detection/rules/allowed-band.ts';
 import { addOffset, type OffsetPeriod } from '../../../core/records/calibration.ts';
 import { probesOfExcursion } from '../../../core/records/excursion-mkt.ts';
 import { kineticScaleOf } from '../../../core/records/kinetic-temperature.ts';
 import type { LocalDay } from '../../../core/records/period.ts';
 import { MINUTE_MS } from '../../../core/time/units.ts';
+import { hasBounds, type LimitPeriod } from './limit-history.ts';
 
 const CHART_STEPS_MINUTES = [5, 15, 30, 60, 180, 360, 720];
 const MAX_CHART_STEPS = 400;
@@ -14,7 +15,8 @@ const MAX_CHART_STEPS = 400;
  */
 const MAX_UNDIVIDED_MINUTES = 15;
 
-export interface Probe extends Pick<ReportMetric, 'unit' | 'limits'>, Pick<ReportDevice, 'excursions'> {
+export interface Probe extends Pick<ReportMetric, 'unit'>, Pick<ReportDevice, 'excursions'> {
+  readonly limits: readonly LimitPeriod[];
   readonly name: string;
   readonly offsets: readonly OffsetPeriod[];
 }
@@ -48,6 +50,7 @@ export class SeriesTotals {
   readonly #days;
   readonly #offsets;
   readonly #limits;
+  readonly #exemptions;
   readonly #excursions;
   readonly #kinetic;
   readonly #period;
@@ -67,12 +70,16 @@ export class SeriesTotals {
       weightedRate: 0,
       outside: 0,
       hasLimits: false,
+      digestedS: null as number | null,
     }));
     this.#offsets = probe.offsets.map((each) => ({ ...each, ...spanOf(each.in_force_from, each.ended_at) }));
-    this.#limits = probe.limits.map((band) => ({
+    this.#limits = probe.limits.filter(hasBounds).map((band) => ({
       ...band,
       ...spanOf(band.from, Date.parse(band.to) < toMs ? band.to : null),
     }));
+    this.#exemptions = probe.limits
+      .filter(({ exempt }) => exempt)
+      .map(({ from, to }) => ({ ...spanOf(from, to), end: Math.ceil(Date.parse(to) / MINUTE_MS) }));
     this.#excursions = probe.excursions
       .filter((each) => each.measure === 'value' && probesOfExcursion(each).includes(probe.name))
       .map((each) => spanOf(each.started_at, each.ended_at ?? each.cancelled_at));
@@ -109,26 +116,30 @@ export class SeriesTotals {
       if (isDivided) this.#weighByDay(from, heldTo, mean);
       this.#plot(from, heldTo, low, high);
       const band = inForceAt(this.#limits, from) ?? null;
-      day.hasLimits ||= band !== null;
+      day.hasLimits ||= band?.exempt === false;
+      if (band !== null) day.digestedS ??= 0;
       if ((sideOfBand(low, band) ?? sideOfBand(high, band)) === undefined) continue;
       this.#countOutside(from, sideOfBand(this.#last, band) === undefined ? Math.min(start + minutes, heldTo) : heldTo);
     }
   }
 
   /** @param prefix of the dates to include: a day, a month, or empty for all */
-  summarise(prefix: string): Omit<ReportMetric['months'][number], 'month'> {
+  summarise(prefix: string): Omit<ReportDay, 'date' | 'coverage' | 'approximate'> {
     const one = this.#days.find(({ date }) => date === prefix);
     const days = one === undefined ? this.#days.filter(({ date }) => date.startsWith(prefix)) : [one];
     const sum = (field: 'readings' | 'weight' | 'weightedSum' | 'weightedRate' | 'outside'): number =>
       days.reduce((total, day) => total + day[field], 0);
     const finite = (value = NaN): number | null => (Number.isFinite(value) ? value : null);
+    const outsideS = sum('outside') > 0 || days.some(({ hasLimits }) => hasLimits) ? sum('outside') * 60 : null;
+    const digestedS = one?.digestedS ?? null;
     return {
       readings: sum('readings'),
       min: finite(Math.min(...days.map(({ min }) => min))),
       max: finite(Math.max(...days.map(({ max }) => max))),
       mean: finite(sum('weightedSum') / sum('weight')),
       mkt: finite(this.#kinetic?.temperatureAt(sum('weightedRate') / sum('weight'))),
-      out_of_range_s: sum('outside') > 0 || days.some(({ hasLimits }) => hasLimits) ? sum('outside') * 60 : null,
+      out_of_range_s: outsideS,
+      ...(digestedS !== null && digestedS !== outsideS && { digest_out_of_range_s: digestedS }),
     };
   }
 
@@ -165,6 +176,8 @@ export class SeriesTotals {
     for (let minute = start, index = this.#day; minute < end; minute += 1) {
       if (minute >= (this.#days[index]?.end ?? Infinity)) index += 1;
       const day = this.#days[index];
+      if (day !== undefined) day.digestedS = (day.digestedS ?? 0) + 60;
+      if (inForceAt(this.#exemptions, minute) !== undefined) continue;
       if (day !== undefined) day.outside += 1;
       if (!overlapping.some((each) => each.start <= minute && minute <= each.end)) this.minutesWithoutAlert += 1;
     }

@@ -160,6 +160,7 @@ function summariseDevice(
       mean,
       mkt: hasMkt ? mkt : null,
       limits,
+      exemptions: rest.exemptions,
       continuedAs: rest.continued_as,
       outOfRangeS: rest.out_of_range_s,
       excursions: alerts.filter((alert) => probesOfExcursion(alert).includes(metric) && alert.measure !== 'silence')

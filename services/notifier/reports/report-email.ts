@@ -144,10 +144,12 @@ function describeProbe(probe: Device['probes'][number], { language, time_zone: t
     t.mkt24h(formatLocalMinute(at, timeZone)),
     `${value(mkt, 3) ?? '–'}${coveredS < 86_400 ? t.covered(coveredS > 0 ? formatDuration(coveredS * 1000) : '0 min') : ''}`,
   ]);
-  const { continuedAs: successor } = probe;
+  const { continuedAs: successor, exemptions = [] } = probe;
+  const exemptMs = exemptions.reduce((sum, { from, to }) => sum + Date.parse(to) - Date.parse(from), 0);
   return [
     [t.continuedAs[successor?.after ?? 'merge'], successor?.metric],
     [t.limits, limits.filter((each, index) => each !== limits[index - 1]).join(t.later) || t.none],
+    [t.exempt, exemptMs > 0 ? formatDuration(exemptMs) : undefined, exemptMs > 0],
     [t.readings, probe.readings.toLocaleString(language), probe.readings === 0],
     [t.min, value(probe.min, 4)],
     [t.max, value(probe.max, 4)],

@@ -212,6 +212,43 @@ test('each reading gets the limits and the offset of its time', async () => {
   );
 });
 
+test('exempt time is listed as such, is not out of range, and leaves the digest of release 0.7.0', async () => {
+  const { database } = api.stores;
+  const id = 'exempt';
+  await seedProbes(database, [id], '2025-10-26T00:00:00Z', '2025-10-27T23:50:00Z', '20');
+  const registry = new Registry(database);
+  await database.query(`DELETE FROM rules WHERE id = 'warm-exempt'`);
+  const limit = {
+    id: 'own',
+    status: 'Actual',
+    limit_for: 'device',
+    scope: { metrics: ['temperature'], devices: [id] },
+  };
+  for (const exempt of [true, undefined, true]) {
+    await registry.applyRules([thresholdRule({ ...limit, limit: 8, clear_limit: 8, ...(exempt && { exempt }) })]);
+  }
+  await database.query(
+    `UPDATE rules SET created_at = (ARRAY['2025-10-26T00:00Z', '2025-10-27T06:00Z', '2025-10-27T08:00Z'])[version]::timestamptz
+     WHERE id = 'own'`,
+  );
+  const { metric, device } = await report(id, '2025-10-26', '2025-10-27');
+  assert.equal(device.digest, '233df4ebae3578288d94c9d784ac027d9bdd0bc722f179fbaa62b0b82b6c7597');
+  assert.deepEqual(
+    [metric.limits, metric.exemptions],
+    [
+      [{ from: '2025-10-27T06:00:00.000Z', to: '2025-10-27T08:00:00.000Z', min: null, max: 8, assumed: false }],
+      [
+        { from: '2025-10-26T00:00:00.000Z', to: '2025-10-27T06:00:00.000Z' },
+        { from: '2025-10-27T08:00:00.000Z', to: '2025-10-28T00:00:00.000Z' },
+      ],
+    ],
+  );
+  assert.deepEqual(
+    [...metric.days.map((day) => day.out_of_range_s), metric.out_of_range_without_alert_s],
+    [null, 7200, 7200],
+  );
+});
+
 test('a device is in service from a reading that is older than the device, also one before the period', async () => {
   await addDevice('history');
   await store('history', { '2025-10-24T20:50:00Z': 4, '2025-10-27T08:00:00Z': 4 });

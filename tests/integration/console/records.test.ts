@@ -156,3 +156,14 @@ test("an alert's page keeps its facts, and says why its chart lacks deleted read
     '.excursion',
   );
 });
+
+test('the report lists an exemption, and marks its days', async () => {
+  await api.stores.database.query(
+    `UPDATE rules SET created_at = '2025-10-26T12:00Z', definition = definition || '{"status": "Actual", "exempt": true, "limit_for": "device", "scope": {"metrics": ["temperature"], "devices": ["fridge-1"]}}'`,
+  );
+  await browser.load(page, ADDRESS);
+  await press(page, 'Show report');
+  await says(page, 'End of report');
+  assert.match(await visibleText(), /Exempt from limits: 2025-10-26 13:00 to 2025-10-29 00:00\./);
+  assert.match(await visibleText(), /2025-10-27 [^A-Z]+ Incomplete, Exempt from limits/);
+});

@@ -157,6 +157,16 @@ test('a report gives no MKT for a device that is no cold store', async () => {
   assert.doesNotMatch(text, /MKT/);
 });
 
+test('the email gives the time for which a device was exempt', async () => {
+  await using site = await openSchedule();
+  await site.database.query(
+    `UPDATE rules SET created_at = '2025-10-26T12:00Z', definition = definition || '{"status": "Actual", "exempt": true, "limit_for": "device", "scope": {"metrics": ["temperature"], "devices": ["fridge-1"]}}'`,
+  );
+  await site.catchUp();
+  await site.send();
+  assert.match(partOf(site.server.mails[0]!, 'text/plain'), /Limits: None\s+Exempt from limits: ▲ 11 h\s/);
+});
+
 test('an erased device leaves its schedule, and the email lists it with its reason as text', async () => {
   await using site = await openSchedule({ devices: ['fridge-1', 'fridge-2'] });
   const alone = { period: 'weekly', time_zone: 'UTC', channel: 'mail', recipients: RECIPIENTS, devices: ['fridge-1'] };
