@@ -13,6 +13,8 @@ export interface Actor {
   readonly role: Role;
   /** Zones that the actor can access: null for all, an empty list for none. */
   readonly zones: readonly string[] | null;
+  /** The language of warnings; English by default. */
+  readonly language?: 'en' | 'es';
 }
 
 /** A CLI user with direct database access, and therefore a global admin. */

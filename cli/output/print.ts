@@ -28,6 +28,6 @@ export function printNotice(line: string): void {
   currentCommandIo().stderr.write(`${escapeControlChars(line)}\n`);
 }
 
-export function printWarnings(warnings: readonly string[]): void {
+export function printWarnings(warnings: readonly string[] = []): void {
   for (const warning of warnings) printNotice(`warning: ${warning}`);
 }

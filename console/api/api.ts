@@ -1,3 +1,4 @@
+import { signal } from '@preact/signals';
 import type { AccessPolicy, Endpoint } from '../../contracts/api/endpoint.ts';
 import { ApiError } from './api-error.ts';
 import { request, type ApiResponse, type ReplyOf, type RequestInput } from './request.ts';
@@ -10,6 +11,9 @@ export type JsonEndpoint = Endpoint<AccessPolicy> & { readonly type?: never };
 /** Makes the input an optional argument if it has no required field. */
 export type InputArgument<Input> = object extends Input ? [input?: Input] : [input: Input];
 
+/** The warnings of the latest change that can leave values unwatched. `Toasts` shows them until they are dismissed. */
+export const changeWarnings = signal<readonly string[]>([]);
+
 /**
  * Sends an authenticated request and returns the body with its ETag. After a 401, retries once with a new access token.
  */
@@ -20,7 +24,10 @@ export async function callApiWithEtag<Declared extends JsonEndpoint>(
   const attempt = async (): Promise<ApiResponse<ReplyOf<Declared>>> => {
     const authorization = `Bearer ${await getAccessToken()}`;
     try {
-      return await request(endpoint, input, authorization);
+      const response = await request(endpoint, input, authorization);
+      const reply: unknown = response.data;
+      if (endpoint.warns) changeWarnings.value = (reply as { readonly warnings?: string[] }).warnings ?? [];
+      return response;
     } catch (error) {
       if (isMissingCredentialError(error)) missingCredential.value = error.problem.code;
       throw error;

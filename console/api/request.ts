@@ -68,6 +68,7 @@ async function send<Declared extends Endpoint>(
       method: endpoint.method,
       headers: {
         ...headers,
+        ...(endpoint.warns && { 'accept-language': document.documentElement.lang }),
         ...(authorization !== undefined && { authorization }),
         ...(body !== undefined && { 'content-type': 'application/json' }),
       },

@@ -1,5 +1,7 @@
 import { signal } from '@preact/signals';
+import { changeWarnings } from '../api/api.ts';
 import { ApiError } from '../api/api-error.ts';
+import { currentUser } from '../api/session.ts';
 import { publicDrillTexts } from '../i18n/public-drill.ts';
 import { texts } from '../i18n/texts.ts';
 
@@ -47,6 +49,18 @@ export function Toasts() {
   const toast = currentToast.value;
   return (
     <div role="status" class="toasts">
+      {currentUser.value && changeWarnings.value.length > 0 && (
+        <div class="toast warning">
+          <div>
+            {changeWarnings.value.map((warning) => (
+              <p key={warning}>{warning}</p>
+            ))}
+          </div>
+          <button class="btn" onClick={() => (changeWarnings.value = [])}>
+            {texts.value.devices.close}
+          </button>
+        </div>
+      )}
       {toast !== undefined && (
         <div class="toast">
           {toast.text}

@@ -322,7 +322,7 @@ export const updateDeviceSchema = z.strictObject({
   ...described,
   report_interval_s: reportIntervalSchema.optional(),
   disabled: z.boolean().optional(),
-  /** Together with `disabled: false`, re-enables a retired device. */
+  /** Restores a retired device, as enabled unless `disabled` is true. */
   retired: z.literal(false).optional(),
 });
 export type UpdateDeviceRequest = z.input<typeof updateDeviceSchema>;

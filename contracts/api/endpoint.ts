@@ -1,4 +1,4 @@
-import type { z } from 'zod';
+import { z } from 'zod';
 import type { Role } from './sessions.ts';
 
 type Method = 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
@@ -36,6 +36,8 @@ interface EndpointOptions {
    * and one serialisation.
    */
   readonly shared?: true;
+  /** Set by `withWarnings`. */
+  readonly warns?: true;
   /** Overrides the tag of the table. */
   readonly tag?: string;
   /** Overrides the scope of the table. */
@@ -58,6 +60,10 @@ export type DeepReadonly<T> = T extends string | number | boolean
   : T extends object
     ? { readonly [Key in keyof T]: DeepReadonly<T[Key]> }
     : T;
+
+/** The options of a change that can leave values unwatched. Its warnings follow `Accept-Language`, and the console shows them. */
+export const withWarnings = <Shape extends z.ZodRawShape>(reply: z.ZodObject<Shape>) =>
+  ({ reply: reply.extend({ warnings: z.array(z.string()).optional() }), warns: true }) as const;
 
 type ParamName<Path> = Path extends `${string}/:${infer Rest}`
   ? Rest extends `${infer Name}/${infer Tail}`

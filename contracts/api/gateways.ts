@@ -31,11 +31,7 @@ export const addedGatewaySchema = z.object({
 });
 export type AddedGateway = z.infer<typeof addedGatewaySchema>;
 
-export const adoptionResultSchema = z.object({
-  device: z.string(),
-  /** Present if rules watch a metric that the new mapping renames. */
-  warnings: z.array(z.string()).optional(),
-});
+export const adoptionResultSchema = z.object({ device: z.string() });
 
 export const adoptedSensorSchema = adoptionSchema.extend({ name: z.string().nullable(), disabled: z.boolean() });
 export type AdoptedSensor = z.infer<typeof adoptedSensorSchema>;

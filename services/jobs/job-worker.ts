@@ -86,7 +86,7 @@ const JOB_HANDLERS: Readonly<Record<JobKind, JobHandler>> = {
       savePlan: async (plan) => await payloads.write('plan', id, plan),
     });
     if (imported?.ok !== true || imported.value.mistake_count > 0 || isDryRun) return imported;
-    const warnings = await findFleetWarnings(stores, actor).catch(() => []);
+    const warnings = [...(imported.value.warnings ?? []), ...(await findFleetWarnings(stores, actor).catch(() => []))];
     return warnings.length === 0 ? imported : { ok: true, value: { ...imported.value, warnings } };
   },
   'past-earthquakes': async (

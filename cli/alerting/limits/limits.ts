@@ -11,7 +11,7 @@ import { formatUtcMinute } from '../../../core/health/texts/catalogue.ts';
 import { CommandFailure, UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
 import { parseDurationMs } from '../../options/duration.ts';
-import { printConfirmation, printNotice, printResult, type OutputOptions } from '../../output/print.ts';
+import { printConfirmation, printWarnings, printResult, type OutputOptions } from '../../output/print.ts';
 import { formatTable } from '../../output/table.ts';
 import { waitForProjection, withCommandStores, withDatabaseAndOptionalRedis } from '../../stores/with-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
@@ -77,7 +77,7 @@ export async function setLimit(metric: string | undefined, options: SetOptions):
     saved,
     `${limit.metric ?? OFFLINE_SWITCH}, ${describeTarget(limit)}: ${effect}${replaced}${describeEnd(limit)}`,
   );
-  for (const warning of warnings) printNotice(`warning: ${warning}`);
+  printWarnings(warnings);
 }
 
 export async function unsetLimit(metric: string | undefined, options: TargetOptions): Promise<void> {
@@ -100,7 +100,7 @@ export async function unsetLimit(metric: string | undefined, options: TargetOpti
       const spelling = metric === 'offline' ? '. For the offline switch, write --offline' : '';
       throw new CommandFailure(`${subject}: it has no limit of its own${hint}${spelling}`, { code: 'not-found' });
     }
-    const { registryVersion } = unwrapOutcome(await deleteRule({ database, redis }, localOperator(), own.rule));
+    const { result, registryVersion } = unwrapOutcome(await deleteRule({ database, redis }, localOperator(), own.rule));
     await waitForProjection(redisUrl, registryVersion);
     const next = await effective();
     const now = next ? `; that of ${describeTarget(next)} applies again: ${describeCondition(next)}` : '';
@@ -109,6 +109,7 @@ export async function unsetLimit(metric: string | undefined, options: TargetOpti
       { rule: own.rule, deleted: true, limit: next ?? null },
       `${subject}: the limit is removed${now}`,
     );
+    printWarnings(result.warnings);
   });
 }
 

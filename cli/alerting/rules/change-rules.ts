@@ -9,7 +9,7 @@ import { localOperator } from '../../operator.ts';
 import { confirmOrThrow } from '../../options/confirm.ts';
 import { parseDurationMs } from '../../options/duration.ts';
 import { formatCountWithVerb } from '../../output/counted.ts';
-import { printNotice, printConfirmation, type OutputOptions } from '../../output/print.ts';
+import { printNotice, printConfirmation, type OutputOptions, printWarnings } from '../../output/print.ts';
 import { readRulesToApply } from '../../rules-file.ts';
 import { waitForProjection, withDatabaseAndOptionalRedis, applyRegistryChange } from '../../stores/with-stores.ts';
 import { unwrapFileOutcome, unwrapOutcome } from '../../unwrap-outcome.ts';
@@ -58,6 +58,7 @@ export async function deleteRule(id: string, options: DeleteOptions): Promise<vo
       { rule: id, deleted: true, cancelled },
       `${id} is deleted, and ${formatCountWithVerb(cancelled, 'alert')} cancelled`,
     );
+    printWarnings(result.warnings);
   });
 }
 

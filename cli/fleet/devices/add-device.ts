@@ -3,10 +3,9 @@ import { newDeviceSchema } from '../../../contracts/operations/device.ts';
 import { addDevice as addNew, reregisterDevice } from '../../../control/fleet/devices/add-device.ts';
 import { parseInput } from '../../../control/outcome.ts';
 import { localOperator } from '../../operator.ts';
-import { printNotice, printResult, type OutputOptions } from '../../output/print.ts';
+import { printNotice, printResult, type OutputOptions, printWarnings } from '../../output/print.ts';
 import { applyRegistryChange, ProjectionFailure } from '../../stores/with-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
-import { warnOfMereLabel } from '../sites/warn-of-label.ts';
 import { readOrGeneratePublicKey, type KeyFileOptions } from './key-file.ts';
 import { parsePosition, type PositionOptions } from './position-option.ts';
 
@@ -44,10 +43,11 @@ export async function addDevice(deviceId: string, options: AddDeviceOptions): Pr
         const isKnown = !added.ok && added.error.code === 'device-exists';
         return isKnown ? await reregisterDevice(stores, localOperator(), withKey) : added;
       },
-      ({ api_key: apiKey, changed }) => {
+      ({ api_key: apiKey, changed, warnings }) => {
         const created = { device: deviceId, key_id: keyId, api_key: apiKey, key_file: newKey ?? null };
         printResult(options, changed === null ? created : { ...created, changed }, [apiKey]);
         if (changed !== null && options.json !== true) printNotice(describeChanges(deviceId, changed));
+        printWarnings(warnings);
       },
     );
   } catch (error) {
@@ -55,7 +55,6 @@ export async function addDevice(deviceId: string, options: AddDeviceOptions): Pr
     if (newKey !== undefined && !(error instanceof ProjectionFailure)) rmSync(newKey, { force: true });
     throw error;
   }
-  await warnOfMereLabel(device.site);
 }
 
 function describeChanges(deviceId: string, changed: readonly string[]): string {

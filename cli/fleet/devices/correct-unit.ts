@@ -33,7 +33,10 @@ export async function correctUnit(device: string, metric: string, text: string, 
       `${metric} of ${device} is in ${unitName(unit)} from now on${restored}. Its readings in ${unitName(before)} are kept as ${archivedAs}`,
     );
     const unfitting = await findUnfittingRules(database, localOperator(), device, metric);
-    printWarnings(unfitting.map((rule) => describeUnfitting(rule, device, metric, text)));
+    printWarnings([
+      ...(result.warnings ?? []),
+      ...unfitting.map((rule) => describeUnfitting(rule, device, metric, text)),
+    ]);
   });
 }
 

@@ -46,7 +46,7 @@ export async function importDeviceFile(
   printResult(options, imported, rows.length === 0 ? [] : formatCsv(['id', 'enrolment_token'], rows));
   if (options.json !== true)
     printNotice(`${formatCountWithVerb(devices, 'device')} imported: ${added} new, ${changed} changed`);
-  await printFleetWarnings();
+  await printFleetWarnings(imported.warnings);
 }
 
 function printImportWarnings(result: DeviceImportResult): void {

@@ -4,10 +4,9 @@ import { parseInput, errorOutcome } from '../../../control/outcome.ts';
 import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
 import { parseDurationMs } from '../../options/duration.ts';
-import { printConfirmation, type OutputOptions } from '../../output/print.ts';
+import { printConfirmation, type OutputOptions, printWarnings } from '../../output/print.ts';
 import { applyRegistryChange } from '../../stores/with-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
-import { warnOfMereLabel } from '../sites/warn-of-label.ts';
 import { DEVICE_OPTION_NAMES } from './add-device.ts';
 import { parsePosition, type PositionOptions } from './position-option.ts';
 
@@ -56,6 +55,7 @@ export async function runUpdateDevice(deviceId: string, options: DescribeOptions
     status,
     tags,
     report_interval_s: intervalS,
+    warnings,
   } = await applyRegistryChange(async (stores) => {
     const outcome = await updateDevice(stores, localOperator(), deviceId, change);
     if (outcome.ok || outcome.error.code !== 'not-found') return outcome;
@@ -72,7 +72,7 @@ export async function runUpdateDevice(deviceId: string, options: DescribeOptions
     },
     `${deviceId} is updated`,
   );
-  await warnOfMereLabel(change.site);
+  printWarnings(warnings);
 }
 
 function parseInterval(text: string | undefined): number | null | undefined {

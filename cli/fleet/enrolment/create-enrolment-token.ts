@@ -4,10 +4,9 @@ import { parseInput } from '../../../control/outcome.ts';
 import { parsePosition, type PositionOptions } from '../devices/position-option.ts';
 import { localOperator } from '../../operator.ts';
 import { parseDurationMs } from '../../options/duration.ts';
-import { printResult, type OutputOptions } from '../../output/print.ts';
+import { printResult, type OutputOptions, printWarnings } from '../../output/print.ts';
 import { applyRegistryChange } from '../../stores/with-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
-import { warnOfMereLabel } from '../sites/warn-of-label.ts';
 
 interface EnrolmentTokenOptions extends PositionOptions, OutputOptions {
   readonly device?: string;
@@ -28,9 +27,9 @@ export async function printEnrolmentToken(options: EnrolmentTokenOptions): Promi
     ...parsePosition(options),
   };
   const request = unwrapOutcome(parseInput(newEnrolmentTokenSchema, input), { device: '', ttl_s: '--ttl' });
-  await applyRegistryChange(
+  const { warnings } = await applyRegistryChange(
     (stores) => issueEnrolmentToken(stores, localOperator(), request),
     (created) => printResult(options, created, [created.token]),
   );
-  await warnOfMereLabel(request.site);
+  printWarnings(warnings);
 }

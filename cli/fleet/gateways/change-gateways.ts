@@ -18,7 +18,6 @@ import { applyRegistryChange, withCommandStores } from '../../stores/with-stores
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
 import { warnOfEndedCalibrations } from '../devices/calibrate-device.ts';
 import { parsePosition, type PositionOptions } from '../devices/position-option.ts';
-import { warnOfMereLabel } from '../sites/warn-of-label.ts';
 import { withGatewayStores } from './with-gateway-stores.ts';
 
 export interface ConfirmedOptions extends OutputOptions {
@@ -71,8 +70,7 @@ export async function runAdoptSensor(gateway: string, sensor: string, options: A
   const text =
     previous === undefined ? `adopted ${sensor} as the device ${result.device}` : `updated the device ${result.device}`;
   printConfirmation(options, { gateway, sensor, ...result }, text);
-  printWarnings(result.warnings ?? []);
-  await warnOfMereLabel(input.site);
+  printWarnings(result.warnings);
   if (resume) await warnOfEndedCalibrations(result.device);
   if (heard !== undefined) printWarnings(mappingWarnings(heard, previous?.fields ?? {}, input.fields));
 }

@@ -36,7 +36,7 @@ export async function registerFleet(file: string, options: OutputOptions): Promi
     { registered: devices.length, added, changed, unchanged },
     `${formatCountWithVerb(devices.length, 'device')} registered: ${added} new, ${changed.length} changed, ${unchanged} unchanged`,
   );
-  await printFleetWarnings();
+  await printFleetWarnings(registered.warnings);
   if (options.json === true) return;
   for (const device of placed) printNotice(`${device} reports its own position, which was not changed`);
 }

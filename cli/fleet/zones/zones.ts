@@ -5,7 +5,7 @@ import { readJsonFile } from '../../../platform/files/read-json-file.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
 import { formatCountWithVerb } from '../../output/counted.ts';
-import { printNotice, printConfirmation, type OutputOptions, printResult } from '../../output/print.ts';
+import { printNotice, printConfirmation, type OutputOptions, printResult, printWarnings } from '../../output/print.ts';
 import { waitForProjection, withCommandStores, applyRegistryChange } from '../../stores/with-stores.ts';
 import { unwrapFileOutcome } from '../../unwrap-outcome.ts';
 import { deleteZone as remove } from '../../../control/fleet/zones/delete-zone.ts';
@@ -21,7 +21,7 @@ export async function importZones(file: string, options: ImportOptions): Promise
   const zones = parseZoneCollection(readJsonFile(file), { idProperty: options.idProperty, fileName });
   const head = `${file}: nothing was imported`;
   if (!zones.ok) throw new CommandFailure(`${head}\n${zones.error.map((problem) => `  ${problem}`).join('\n')}`);
-  const { imported, changes } = await withCommandStores(async ({ database, redisUrl }) => {
+  const { imported, changes, warnings } = await withCommandStores(async ({ database, redisUrl }) => {
     const outcome = await write({ database }, localOperator(), zones.value);
     const { result, registryVersion } = unwrapFileOutcome(outcome, head, ({ detail }) => detail);
     await waitForProjection(redisUrl, registryVersion);
@@ -31,6 +31,7 @@ export async function importZones(file: string, options: ImportOptions): Promise
   const done = `${formatCountWithVerb(imported.length, 'zone')} imported: ${named}${imported.length > MAX_NAMED ? ', …' : ''}`;
   printConfirmation(options, { imported, ...(changes.length > 0 && { changes }) }, done);
   if (options.json !== true) for (const change of changes) printNotice(change);
+  printWarnings(warnings);
 }
 
 const MAX_NAMED = 10;

@@ -61,8 +61,8 @@ export function SensorsPanel({ gateway, matches, changed }: SensorsPanelProps) {
     const { name, fields } = settings;
     // An empty name or mapping removes the present one.
     const body = { ...adoptionOf(sensor, settings), name, ...(adoption.fields !== null && { fields }) };
-    const { device, warnings = [] } = await callApi(gatewaysApi.adopt, { params: { id: gateway.id }, body });
-    showToast([t.saved(device), ...warnings].join('. '));
+    const { device } = await callApi(gatewaysApi.adopt, { params: { id: gateway.id }, body });
+    showToast(t.saved(device));
     changed();
   };
   if (gateway.adopted.length === 0 && gateway.sensors.length > 0) return null;

@@ -10,7 +10,7 @@ import {
   unitCorrectionResultSchema,
 } from '../credentials.ts';
 import { replaceHardwareSchema } from '../devices.ts';
-import { declareEndpoints } from '../endpoint.ts';
+import { declareEndpoints, withWarnings } from '../endpoint.ts';
 import { deviceParams } from './devices.ts';
 import { idParams } from './params.ts';
 
@@ -46,7 +46,7 @@ export const credentialsApi = {
   addEnrolmentToken: operator('POST /v1/enrolment-tokens', 'Create a single-use enrolment token', {
     ...issued,
     body: addEnrolmentTokenSchema,
-    reply: issuedEnrolmentTokenSchema,
+    ...withWarnings(issuedEnrolmentTokenSchema),
   }),
   correctUnit: operator(
     'PUT /v1/devices/:id/metrics/:metric/unit',
@@ -54,7 +54,7 @@ export const credentialsApi = {
     {
       params: params.extend({ metric: z.string().max(200) }),
       body: unitCorrectionRequestSchema,
-      reply: unitCorrectionResultSchema,
+      ...withWarnings(unitCorrectionResultSchema),
     },
   ),
 };

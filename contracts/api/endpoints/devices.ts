@@ -20,7 +20,7 @@ import {
   readingsResponseSchema,
   updateDeviceSchema,
 } from '../devices.ts';
-import { declareEndpoints } from '../endpoint.ts';
+import { declareEndpoints, withWarnings } from '../endpoint.ts';
 import { erasedDeviceSchema, erasurePreviewSchema, newErasureSchema } from '../erasure.ts';
 import { maintenancePeriodsQuerySchema, maintenancePeriodsSchema } from '../maintenance.ts';
 import { changedMetricSchema, metricChangeSchema } from '../metrics.ts';
@@ -52,7 +52,7 @@ export const devicesApi = {
   }),
   add: operator('POST /v1/devices', 'Add a device; without a public key, the response has an enrolment token', {
     body: addDeviceSchema,
-    reply: addDeviceResponseSchema,
+    ...withWarnings(addDeviceResponseSchema),
     status: 201,
     secret: true,
   }),
@@ -77,6 +77,7 @@ export const devicesApi = {
   update: operator('PATCH /v1/devices/:id', 'Update, disable or enable a device', {
     ...device,
     body: updateDeviceSchema,
+    ...withWarnings(deviceSchema),
   }),
   retire: operator(
     'DELETE /v1/devices/:id',
@@ -146,6 +147,6 @@ export const devicesApi = {
   applyAction: operator(
     'POST /v1/device-actions',
     'Start or end maintenance of devices, or update, enable, disable or retire them; all or nothing',
-    { body: deviceActionSchema, maxBodyBytes: MAX_ACTION_BYTES, reply: deviceActionResultSchema },
+    { body: deviceActionSchema, maxBodyBytes: MAX_ACTION_BYTES, ...withWarnings(deviceActionResultSchema) },
   ),
 };

@@ -18,7 +18,7 @@ import {
   gatewaySyncReplySchema,
   gatewaySyncRequestSchema,
 } from '../../protocol/gateway.ts';
-import { declareEndpoints } from '../endpoint.ts';
+import { declareEndpoints, withWarnings } from '../endpoint.ts';
 import {
   addedGatewaySchema,
   adoptionResultSchema,
@@ -51,7 +51,7 @@ export const gatewaysApi = {
   adopt: operator(
     'POST /v1/gateways/:id/adoptions',
     'Adopt a sensor as a device, or change its model or field mapping',
-    { params, body: adoptSensorSchema, reply: adoptionResultSchema },
+    { params, body: adoptSensorSchema, ...withWarnings(adoptionResultSchema) },
   ),
   listNewSensors: operator(
     'GET /v1/new-sensors',

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { muteRequestSchema } from '../../operations/rules.ts';
 import { pageQuerySchema } from '../common.ts';
 import { deviceLimitsSchema, limitChangesSchema, limitsCheckSchema, setLimitsSchema } from '../device-limits.ts';
-import { declareEndpoints } from '../endpoint.ts';
+import { declareEndpoints, withWarnings } from '../endpoint.ts';
 import { healthQuerySchema } from '../health.ts';
 import { jobSchema, startBacktestSchema } from '../jobs.ts';
 import { limitInputSchema, limitsQuerySchema, limitsSchema, savedLimitSchema } from '../limits.ts';
@@ -40,8 +40,12 @@ export const rulesApi = {
   setEnabled: operator('PATCH /v1/rules/:id', 'Enable or disable a rule; disabling cancels its active alerts', {
     ...rule,
     body: ruleEnabledSchema,
+    ...withWarnings(ruleResourceSchema),
   }),
-  delete: operator('DELETE /v1/rules/:id', 'Delete a rule and cancel its alerts', { params, reply: deletedRuleSchema }),
+  delete: operator('DELETE /v1/rules/:id', 'Delete a rule and cancel its alerts', {
+    params,
+    ...withWarnings(deletedRuleSchema),
+  }),
   listVersions: viewer('GET /v1/rules/:id/versions', 'List all versions of a rule, newest first', {
     params,
     query: pageQuerySchema,

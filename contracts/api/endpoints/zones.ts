@@ -1,5 +1,5 @@
 import { pageQuerySchema } from '../common.ts';
-import { declareEndpoints } from '../endpoint.ts';
+import { declareEndpoints, withWarnings } from '../endpoint.ts';
 import {
   deletedZoneSchema,
   importedZonesSchema,
@@ -24,7 +24,7 @@ export const zonesApi = {
     params,
     body: saveZoneSchema,
     maxBodyBytes: MAX_BODY_BYTES,
-    reply: savedZoneSchema,
+    ...withWarnings(savedZoneSchema),
     versioned: true,
   }),
   delete: admin('DELETE /v1/zones/:id', 'Delete a zone that no rule uses, or a site that nothing names', {
@@ -34,6 +34,6 @@ export const zonesApi = {
   import: admin('POST /v1/zones/imports', 'Import zones from GeoJSON atomically; zones with the same id are replaced', {
     body: importZonesSchema,
     maxBodyBytes: MAX_BODY_BYTES,
-    reply: importedZonesSchema,
+    ...withWarnings(importedZonesSchema),
   }),
 };

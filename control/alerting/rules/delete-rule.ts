@@ -15,8 +15,9 @@ import type { Stores } from '../../stores.ts';
 import { findEditableRule } from './stored-rule.ts';
 import { setRuleEnabled } from './save-rule.ts';
 import { insertRuleVersions, ruleAuditSubject } from './write-rules.ts';
+import type { Warned } from './unwatched-values.ts';
 
-export interface DeletedRule {
+export interface DeletedRule extends Warned {
   readonly rule: string;
   readonly cancelled: number;
 }
@@ -50,7 +51,7 @@ export async function deleteRule(
     if (!rule.ok) return rule;
     const { version, definition } = rule.value;
     const audit = await writeRuleDeletion(client, id, { version, ...definition }, registryVersion);
-    return successResult({ result: { rule: id, cancelled: before }, audit });
+    return successResult({ result: { rule: id, cancelled: before, ...disabled.value.result }, audit });
   });
 }
 

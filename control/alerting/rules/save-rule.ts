@@ -4,7 +4,7 @@ import type { HealthLanguage } from '../../../core/health/describe-finding.ts';
 import { successResult } from '../../../core/result.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { Actor } from '../../actor.ts';
-import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
+import type { RegistryWriteResult } from '../../change-registry.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { AuditEvent } from '../../security/audit/audit-entry.ts';
 import type { DatabaseStore } from '../../stores.ts';
@@ -14,6 +14,7 @@ import { checkRuleScope } from './check-scope.ts';
 import { lintRules } from './lint-rules.ts';
 import { findEditableRule } from './stored-rule.ts';
 import { ruleAuditEvent } from './write-rules.ts';
+import { changeRegistryAndWarn, type Warned } from './unwatched-values.ts';
 
 type RuleStores = DatabaseStore & { readonly redis: Redis };
 
@@ -84,8 +85,8 @@ export async function setRuleEnabled(
   actor: Actor,
   id: string,
   { enabled, expectedVersion }: RuleEnabledChange,
-): Promise<Outcome<RegistryWriteResult<object>>> {
-  return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, registryVersion) => {
+): Promise<Outcome<RegistryWriteResult<Warned>>> {
+  return await changeRegistryAndWarn(stores, actor, { needs: 'operator' }, async (client, registryVersion) => {
     const rule = await findEditableRule(client, actor, id, expectedVersion);
     if (!rule.ok) return rule;
     if (rule.value.enabled === enabled) return successResult({ result: {}, audit: [] });

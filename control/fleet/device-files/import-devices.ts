@@ -12,6 +12,7 @@ import { MAX_LISTED, parseDeviceCsv } from './device-table.ts';
 import { previewImport } from './preview-import.ts';
 import { applyResolvedIds, resolveIdsFromNames, type ResolvedIds } from './resolve-ids.ts';
 import { writeImportBatch } from './write-imported.ts';
+import { trackWatchedValues, warningsOf } from '../../alerting/rules/unwatched-values.ts';
 
 /** Saved after validation succeeds, so that an import resumed after a crash issues the same tokens. */
 export interface DeviceImportCheckpoint {
@@ -104,6 +105,9 @@ export async function importDevices(
     await savePlan(plan);
   }
   await reportProgress(PROGRESS_AFTER_VALIDATION);
+  const findWarnings = await trackWatchedValues(stores.database, actor, {
+    devices: rows.map((row) => row.device.device),
+  });
   const size = batchSize(pace);
   let changed = 0;
   for (let from = 0; from < rows.length; from += size) {
@@ -128,6 +132,7 @@ export async function importDevices(
     unchanged: rows.length - tokens.length - changed,
     tokens,
     tokens_expire_at: tokens.length === 0 ? null : plan.expires_at,
+    ...warningsOf({ warnings: await findWarnings() }),
   });
 }
 

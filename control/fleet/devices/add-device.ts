@@ -1,15 +1,16 @@
 import type { NewDevice } from '../../../contracts/operations/device.ts';
 import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
-import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
+import type { RegistryWriteResult } from '../../change-registry.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { generateApiKey } from '../credentials/write-api-keys.ts';
 import { parsePublicKeyText, type DeviceKeyRegistration } from '../credentials/write-keys.ts';
 import { DEVICE_TOKEN_TTL_S, insertDeviceToken, type DeviceEnrolmentToken } from '../enrolment/replace-hardware.ts';
 import { writeDeviceRegistrations, type DeviceRegistration, type ExpectedExistence } from './register-devices.ts';
+import { changeRegistryAndWarn, type Warned, warningsOf } from '../../alerting/rules/unwatched-values.ts';
 
-interface AddedDevice {
+interface AddedDevice extends Warned {
   readonly device: string;
   /** Plaintext API key; never stored. */
   readonly api_key: string;
@@ -44,13 +45,15 @@ async function register(
   if (!keys.ok) return keys;
   const apiKey = generateApiKey();
   const registration = { ...describe(device), keys: keys.value, apiKeys: [apiKey.registration] };
-  const written = await changeRegistry(stores, actor, { needs: 'operator', revokesAccess: true }, (client, version) =>
+  const options = { needs: 'operator', revokesAccess: true, devices: [device.device], site: device.site } as const;
+  const written = await changeRegistryAndWarn(stores, actor, options, (client, version) =>
     writeDeviceRegistrations(client, actor, [registration], version, expected),
   );
   if (!written.ok) return written;
   const { result, registryVersion } = written.value;
   const changed = expected === 'new' ? null : result.changed.flatMap(({ members }) => members);
-  return successResult({ registryVersion, result: { device: device.device, api_key: apiKey.text, changed } });
+  const added = { device: device.device, api_key: apiKey.text, changed };
+  return successResult({ registryVersion, result: { ...added, ...warningsOf(result) } });
 }
 
 function parseKeys({ device, keys }: NewDevice): Outcome<readonly DeviceKeyRegistration[]> {
@@ -73,9 +76,10 @@ export async function addPendingDevice(
   stores: DatabaseStore,
   actor: Actor,
   { device: id, keys: _none, lat, lon, alt_m: altM, ...description }: NewDevice,
-): Promise<Outcome<RegistryWriteResult<DeviceEnrolmentToken>>> {
+): Promise<Outcome<RegistryWriteResult<Warned<DeviceEnrolmentToken>>>> {
   const position = lat === undefined || lon === undefined ? null : { lat, lon, altM };
-  return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, registryVersion) => {
+  const options = { needs: 'operator', devices: [], site: description.site } as const;
+  return await changeRegistryAndWarn(stores, actor, options, async (client, registryVersion) => {
     const registration = { id, ...description, position, keys: [], apiKeys: [] };
     const registered = await writeDeviceRegistrations(client, actor, [registration], registryVersion, 'new');
     if (!registered.ok) return registered;

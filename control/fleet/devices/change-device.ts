@@ -17,6 +17,7 @@ import {
   rejectRetiredDevice,
 } from './stored-device.ts';
 import { updateDevices } from './write-devices.ts';
+import { changeRegistryAndWarn, type Warned } from '../../alerting/rules/unwatched-values.ts';
 
 interface UpdatedDevice extends DeviceAttributes {
   readonly device: string;
@@ -35,8 +36,9 @@ export async function updateDevice(
   id: string,
   change: DeviceUpdate,
   expectedVersion?: number,
-): Promise<Outcome<RegistryWriteResult<UpdatedDevice>>> {
-  return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, registryVersion) => {
+): Promise<Outcome<RegistryWriteResult<Warned<UpdatedDevice>>>> {
+  const options = { needs: 'operator', devices: [id], site: change.site } as const;
+  return await changeRegistryAndWarn(stores, actor, options, async (client, registryVersion) => {
     const before = await findDeviceAndCheckVersion(client, actor, id, expectedVersion);
     if (!before.ok) return before;
     if (before.value.is_erasing) return rejectErasingDevice(id);
@@ -126,6 +128,14 @@ export async function enableDevice(
   return await setDeviceStatus(stores, actor, { id, expectedVersion }, 'device.enable', ({ retired }) =>
     retired && !includeRetired ? undefined : { disabled: false, retired: false },
   );
+}
+
+/** Restores a retired device, as enabled unless `disabled` is true. Any other device changes only if `disabled` is given. */
+export async function restoreDevice(stores: DatabaseStore, actor: Actor, id: string, disabled: boolean | undefined) {
+  return await setDeviceStatus(stores, actor, { id }, disabled ? 'device.disable' : 'device.enable', (before) => ({
+    disabled: disabled ?? (before.disabled && !before.retired),
+    retired: false,
+  }));
 }
 
 /** @param transition returns the new status, or undefined if the device must stay retired */

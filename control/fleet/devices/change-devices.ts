@@ -2,7 +2,7 @@ import type { PoolClient } from 'pg';
 import { MAX_MAINTENANCE_DAYS, type DeviceAction } from '../../../contracts/operations/device-action.ts';
 import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
-import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
+import type { RegistryWriteResult } from '../../change-registry.ts';
 import { fieldErrorOutcome, type Outcome } from '../../outcome.ts';
 import { deviceAuditSubject, diffFields, type AuditEvent } from '../../security/audit/audit-entry.ts';
 import type { DatabaseStore } from '../../stores.ts';
@@ -16,6 +16,7 @@ import {
   type StoredDevice,
 } from './stored-device.ts';
 import { updateDevices } from './write-devices.ts';
+import { changeRegistryAndWarn, type Warned } from '../../alerting/rules/unwatched-values.ts';
 
 const MAX_TAGS = 50;
 
@@ -30,9 +31,11 @@ export async function changeDevices(
   actor: Actor,
   ids: readonly string[],
   action: DeviceAction,
-): Promise<Outcome<RegistryWriteResult<DeviceActionResult>>> {
+): Promise<Outcome<RegistryWriteResult<Warned<DeviceActionResult>>>> {
   const revokesAccess = action.action === 'disable' || action.action === 'retire';
-  return await changeRegistry(stores, actor, { needs: 'operator', revokesAccess }, async (client, version) => {
+  const affected = action.action === 'update' ? { devices: ids, site: action.site } : { devices: [] };
+  const options = { needs: 'operator', revokesAccess, ...affected } as const;
+  return await changeRegistryAndWarn(stores, actor, options, async (client, version) => {
     const known = await loadStoredDevices(client, actor, ids);
     const devices: StoredDevice[] = [];
     for (const id of new Set(ids)) {

@@ -6,11 +6,12 @@ import { successResult } from '../../../core/result.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { Actor } from '../../actor.ts';
 import { deviceAuditSubject } from '../../security/audit/audit-entry.ts';
-import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
+import type { RegistryWriteResult } from '../../change-registry.ts';
 import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { findDeviceAndCheckVersion } from './change-device.ts';
 import { touchDevices } from './write-devices.ts';
+import { changeRegistryAndWarn, type Warned } from '../../alerting/rules/unwatched-values.ts';
 
 export interface CorrectedUnit {
   readonly device: string;
@@ -35,8 +36,9 @@ export async function correctMetricUnit(
   device: string,
   metric: string,
   unit: string | null,
-): Promise<Outcome<RegistryWriteResult<CorrectedUnit>>> {
-  return await changeRegistry(stores, actor, { needs: 'operator', revokesAccess: true }, async (client, version) => {
+): Promise<Outcome<RegistryWriteResult<Warned<CorrectedUnit>>>> {
+  const options = { needs: 'operator', revokesAccess: true, devices: [device] } as const;
+  return await changeRegistryAndWarn(stores, actor, options, async (client, version) => {
     const known = await findDeviceAndCheckVersion(client, actor, device);
     if (!known.ok) return known;
     const { rows } = await client.query<{ metric_id: number; name: string; unit: string | null }>(

@@ -6,7 +6,7 @@ import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import type { ApiKeyRegistration } from '../credentials/write-api-keys.ts';
 import { diffFields } from '../../security/audit/audit-entry.ts';
-import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
+import type { RegistryWriteResult } from '../../change-registry.ts';
 import type { AuditedChange } from '../../change-with-audit.ts';
 import type { DeviceKeyRegistration } from '../credentials/write-keys.ts';
 import { registerDeviceKeys } from '../credentials/register-keys.ts';
@@ -24,6 +24,7 @@ import {
   type StoredDevice,
 } from './stored-device.ts';
 import { insertDevices, touchDevices, updateDevices } from './write-devices.ts';
+import { changeRegistryAndWarn, type Warned } from '../../alerting/rules/unwatched-values.ts';
 
 /** A device and its keys. For an existing device, undefined fields stay unchanged. */
 export interface DeviceRegistration {
@@ -63,8 +64,9 @@ export async function registerDevices(
   stores: DatabaseStore,
   actor: Actor,
   devices: readonly DeviceRegistration[],
-): Promise<Outcome<RegistryWriteResult<DeviceRegistrationResult>>> {
-  return await changeRegistry(stores, actor, { needs: 'operator', revokesAccess: true }, (client, version) =>
+): Promise<Outcome<RegistryWriteResult<Warned<DeviceRegistrationResult>>>> {
+  const options = { needs: 'operator', revokesAccess: true, devices: devices.map(({ id }) => id) } as const;
+  return await changeRegistryAndWarn(stores, actor, options, (client, version) =>
     writeDeviceRegistrations(client, actor, devices, version),
   );
 }

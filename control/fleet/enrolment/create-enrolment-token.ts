@@ -4,13 +4,14 @@ import { createEnrolmentToken } from '../../../core/identity/enrolment-token.ts'
 import { successResult } from '../../../core/result.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { deviceAuditSubject } from '../../security/audit/audit-entry.ts';
-import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
+import type { RegistryWriteResult } from '../../change-registry.ts';
 import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { checkNewDeviceId } from '../devices/register-devices.ts';
 import { checkNewOwner } from '../devices/stored-device.ts';
 import { reissueEnrolmentToken } from './replace-hardware.ts';
 import { loadSiteMoveCheck } from '../zones/site-members.ts';
+import { changeRegistryAndWarn, type Warned } from '../../alerting/rules/unwatched-values.ts';
 
 export interface IssuedEnrolmentToken {
   /** Plaintext enrolment token; never stored. */
@@ -24,7 +25,7 @@ export async function issueEnrolmentToken(
   stores: DatabaseStore,
   actor: Actor,
   { device: only, lat, lon, ttl_s: ttlS, ...described }: NewEnrolmentToken,
-): Promise<Outcome<RegistryWriteResult<IssuedEnrolmentToken>>> {
+): Promise<Outcome<RegistryWriteResult<Warned<IssuedEnrolmentToken>>>> {
   const device = only ?? null;
   if (device !== null) {
     // Devices are never deleted, and one that is added meanwhile is checked again when it enrols.
@@ -36,7 +37,8 @@ export async function issueEnrolmentToken(
   const reservedOwner = checkNewOwner(described.owner);
   if (reservedOwner !== undefined) return { ok: false, error: reservedOwner };
   const token = createEnrolmentToken(randomBytes);
-  return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, registryVersion) => {
+  const options = { needs: 'operator', devices: [], site: described.site } as const;
+  return await changeRegistryAndWarn(stores, actor, options, async (client, registryVersion) => {
     const { class: deviceClass, site, owner } = described;
     const move = { device: device ?? 'the device', from: null, to: site };
     const checkMove = await loadSiteMoveCheck(client, actor);

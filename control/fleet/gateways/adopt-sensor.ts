@@ -8,7 +8,7 @@ import { successResult } from '../../../core/result.ts';
 import { SLOW_STATION_INTERVAL_US } from '../../../core/seismology/feed-delay.ts';
 import { parseMetricName } from '../../../core/telemetry/reading.ts';
 import type { Actor } from '../../actor.ts';
-import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
+import type { RegistryWriteResult } from '../../change-registry.ts';
 import { errorOutcome, fieldErrorOutcome, type Outcome } from '../../outcome.ts';
 import { deviceAuditSubject, type AuditEvent } from '../../security/audit/audit-entry.ts';
 import type { Stores } from '../../stores.ts';
@@ -28,6 +28,7 @@ import { touchDevices } from '../devices/write-devices.ts';
 import { loadSiteIds } from '../zones/site-members.ts';
 import { statedUnitsOf } from '../../../core/telemetry/mapped-units.ts';
 import { writeDescriptions } from '../metrics/value-units.ts';
+import { changeRegistryAndWarn } from '../../alerting/rules/unwatched-values.ts';
 
 interface SensorSettings {
   readonly model: string | null;
@@ -52,7 +53,10 @@ export async function adoptSensor(
   const report = (await readGatewayReports(stores.redis)).get(gateway);
   const heard = sensors.find(({ sensor }) => sensor === input.sensor) ?? findMergedSensor(report, input.sensor);
   const refused = findRefusedDevices(report?.status.notes);
-  return await changeRegistry(stores, actor, { needs: 'operator', revokesAccess: true }, async (client, version) => {
+  const adopted = await findPreviousAdoption(stores.database, gateway, input);
+  const affected = { devices: adopted === undefined ? [] : [adopted.device], site: input.site };
+  const options = { needs: 'operator', revokesAccess: true, ...affected } as const;
+  return await changeRegistryAndWarn(stores, actor, options, async (client, version) => {
     const stored = await findGatewayToChange(client, actor, gateway);
     if (!stored.ok) return stored;
     if (stored.value.revoked) return rejectRevokedGateway(gateway);
@@ -136,7 +140,7 @@ export async function adoptSensor(
 }
 
 async function findPreviousAdoption(
-  client: PoolClient,
+  client: Pick<PoolClient, 'query'>,
   gateway: string,
   { sensor, device }: AdoptSensor,
 ): Promise<PreviousAdoption | undefined> {

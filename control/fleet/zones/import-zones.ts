@@ -5,11 +5,12 @@ import { findDuplicateJsonKey } from '../../../core/telemetry/json-duplicate-key
 import { decodeText } from '../../../core/text/decode-text.ts';
 import { parseJsonText } from '../../../core/text/parse-json-text.ts';
 import type { Actor } from '../../actor.ts';
-import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
+import type { RegistryWriteResult } from '../../change-registry.ts';
 import { errorOutcome, type FieldError, type Outcome } from '../../outcome.ts';
 import { diffFields, type AuditEvent } from '../../security/audit/audit-entry.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { addZonesToEarlierAlerts } from './earlier-alerts.ts';
+import { changeRegistryAndWarn, type Warned } from '../../alerting/rules/unwatched-values.ts';
 
 interface ImportedZones {
   readonly imported: readonly string[];
@@ -66,7 +67,7 @@ export async function importZones(
   actor: Actor,
   zones: readonly ParsedZone[],
   expectedVersions?: ReadonlyMap<string, number>,
-): Promise<Outcome<RegistryWriteResult<ImportedZones>>> {
+): Promise<Outcome<RegistryWriteResult<Warned<ImportedZones>>>> {
   const foreign = actor.zones === null ? undefined : zones.find(({ id }) => actor.zones?.includes(id) !== true);
   if (foreign !== undefined)
     return errorOutcome('forbidden', `the zone ${foreign.id} is not one of those of ${actor.name}`);
@@ -75,7 +76,7 @@ export async function importZones(
     zones.map(({ name }) => name),
     zones.map(({ area }) => JSON.stringify(area)),
   ];
-  return await changeRegistry(stores, actor, { needs: 'admin' }, async (client, registryVersion) => {
+  return await changeRegistryAndWarn(stores, actor, { needs: 'admin' }, async (client, registryVersion) => {
     const sites = await client.query<{ id: string }>(
       'SELECT id FROM zones WHERE is_site AND id = ANY($1) ORDER BY id',
       [drawn[0]],
@@ -238,7 +239,7 @@ export async function importZoneFile(
   stores: DatabaseStore,
   actor: Actor,
   { name, content, idProperty, maxContainers }: ZoneFile,
-): Promise<Outcome<RegistryWriteResult<ImportedZones>>> {
+): Promise<Outcome<RegistryWriteResult<Warned<ImportedZones>>>> {
   const text = decodeText(content);
   if (!text.ok) return rejectFile([`the file is ${text.error}`]);
   const json = parseJsonText(text.value, maxContainers);

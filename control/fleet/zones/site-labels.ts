@@ -16,10 +16,14 @@ export async function loadSites(
 }
 
 /** Undefined for a site's name, and while there are no sites. */
-export function describeMereLabel(text: string, sites: readonly NamedRef[]): string | undefined {
+export function describeMereLabel(text: string, sites: readonly NamedRef[], language = 'en'): string | undefined {
   const names = sites.map(({ name }) => name);
   if (names.length === 0 || names.includes(text)) return undefined;
   const closest = closestWord(text, names);
+  if (language === 'es') {
+    const hint = closest === undefined ? '' : `. ¿Quería decir «${closest}»?`;
+    return `«${text}» es solo una etiqueta, así que no se aplican los límites de ningún sitio${hint}`;
+  }
   const hint = closest === undefined ? '' : `. Did you mean "${closest}"?`;
   return `"${text}" is only a label, so no site's limits apply${hint}`;
 }

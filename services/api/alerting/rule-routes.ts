@@ -58,8 +58,8 @@ export function addRuleRoutes(operations: OperationRouter, stores: Stores, jobs:
       return await save(actor, { ...body, id }, expectedVersion);
     },
     setEnabled: ({ actor, params: { id }, body: { enabled }, expectedVersion }) =>
-      andThen(setRuleEnabled(stores, actor, id, { enabled, expectedVersion }), () =>
-        findVisibleRule(stores, actor, id),
+      andThen(setRuleEnabled(stores, actor, id, { enabled, expectedVersion }), ({ result }) =>
+        mapOutcome(findVisibleRule(stores, actor, id), (rule) => ({ ...rule, ...result })),
       ),
     delete: ({ actor, params, expectedVersion }) =>
       whenCommitted(deleteRule(stores, actor, params.id, expectedVersion)),

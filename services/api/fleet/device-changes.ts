@@ -3,11 +3,17 @@ import type { addDeviceSchema, updateDeviceSchema } from '../../../contracts/api
 import { deviceUpdateSchema, newDeviceSchema } from '../../../contracts/operations/device.ts';
 import type { Actor } from '../../../control/actor.ts';
 import { addDevice, addPendingDevice } from '../../../control/fleet/devices/add-device.ts';
-import { disableDevice, enableDevice, updateDevice } from '../../../control/fleet/devices/change-device.ts';
+import {
+  disableDevice,
+  enableDevice,
+  updateDevice,
+  restoreDevice,
+} from '../../../control/fleet/devices/change-device.ts';
 import { findFreeDeviceId } from '../../../control/fleet/devices/find-free-id.ts';
 import { fieldErrorOutcome, parseInput, type Outcome } from '../../../control/outcome.ts';
 import type { Stores } from '../../../control/stores.ts';
-import { mapOutcome, whenProjected } from '../http/outcomes.ts';
+import { mapOutcome, whenProjected, whenCommitted } from '../http/outcomes.ts';
+import type { Warned } from '../../../control/alerting/rules/unwatched-values.ts';
 
 const NO_SECRETS = { api_key: null, enrolment_token: null, enrolment_expires_at: null };
 
@@ -25,10 +31,11 @@ export async function addRequestedDevice(stores: Stores, actor: Actor, body: z.o
   if (!input.ok) return input;
   if (publicKey !== undefined) {
     const added = whenProjected(stores, addDevice(stores, actor, input.value));
-    return await mapOutcome(added, ({ api_key }) => ({ id, secrets: { ...NO_SECRETS, api_key } }));
+    return await mapOutcome(added, ({ api_key, warnings }) => ({ id, warnings, secrets: { ...NO_SECRETS, api_key } }));
   }
   return await mapOutcome(whenProjected(stores, addPendingDevice(stores, actor, input.value)), (pending) => ({
     id,
+    warnings: pending.warnings,
     secrets: { ...NO_SECRETS, enrolment_token: pending.token, enrolment_expires_at: pending.expires_at },
   }));
 }
@@ -39,12 +46,14 @@ export async function applyDeviceUpdate(
   id: string,
   { disabled, retired, position, ...description }: z.output<typeof updateDeviceSchema>,
   expectedVersion: number | undefined,
-): Promise<Outcome<unknown>> {
+): Promise<Outcome<Warned>> {
   const [lon, lat] = position?.coordinates ?? [null, null];
   const change = parseInput(deviceUpdateSchema, { ...description, ...(position !== undefined && { lat, lon }) });
   if (!change.ok) return change;
   // Runs even if no field changes, to check `If-Match`.
-  const changed = await updateDevice(stores, actor, id, change.value, expectedVersion);
-  if (!changed.ok || disabled === undefined) return changed;
-  return await (disabled ? disableDevice(stores, actor, id) : enableDevice(stores, actor, id, retired === false));
+  const changed = await whenCommitted(updateDevice(stores, actor, id, change.value, expectedVersion));
+  if (!changed.ok || (disabled ?? retired) === undefined) return changed;
+  const setDisabled = disabled ? disableDevice : enableDevice;
+  const set = await (retired === false ? restoreDevice(stores, actor, id, disabled) : setDisabled(stores, actor, id));
+  return set.ok ? changed : set;
 }

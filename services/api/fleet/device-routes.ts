@@ -40,11 +40,11 @@ export function addDeviceRoutes(
       once(async () => {
         const added = await addRequestedDevice(stores, actor, body);
         if (!added.ok) return added;
-        const { id, secrets } = added.value;
+        const { id, secrets, warnings } = added.value;
         return await mapOutcome(loadDeviceDetails(stores, actor, id), ({ device, version }) => {
           setVersionEtag(reply, version);
           void reply.header('location', `/v1/devices/${encodeURIComponent(id)}`);
-          return { device, ...secrets };
+          return { device, ...secrets, warnings };
         });
       }),
     getIngestAddress: ({ request }) =>
@@ -58,7 +58,9 @@ export function addDeviceRoutes(
     getScope: async ({ actor, query }) => successResult(await summariseDeviceScope(stores, actor, query)),
     get: ({ actor, params, query }) => find(actor, params.id, query.corrected),
     update: ({ actor, params: { id }, query, body, expectedVersion }) =>
-      andThen(applyDeviceUpdate(stores, actor, id, body, expectedVersion), () => find(actor, id, query.corrected)),
+      andThen(applyDeviceUpdate(stores, actor, id, body, expectedVersion), ({ warnings }) =>
+        mapOutcome(find(actor, id, query.corrected), (device) => ({ ...device, warnings })),
+      ),
     retire: ({ actor, params: { id }, query }) =>
       andThen(whenProjected(stores, retireDevice(stores, actor, id)), () => find(actor, id, query.corrected)),
     previewErasure: ({ actor, params }) => previewErasure(stores, actor, params.id),

@@ -21,8 +21,8 @@ export function addZoneRoutes(operations: OperationRouter, stores: DatabaseStore
       }
       const version = request.headers['if-none-match'] === '*' ? 0 : expectedVersion;
       const versions = version === undefined ? undefined : new Map([[id, version]]);
-      return andThen(whenCommitted(importZones(stores, actor, drawn.value, versions)), ({ changes }) =>
-        mapOutcome(findVisibleZone(stores, actor, id), (zone) => ({ ...zone, changes })),
+      return andThen(whenCommitted(importZones(stores, actor, drawn.value, versions)), ({ changes, warnings }) =>
+        mapOutcome(findVisibleZone(stores, actor, id), (zone) => ({ ...zone, changes, warnings })),
       );
     },
     delete: ({ actor, params, expectedVersion }) =>

@@ -1,6 +1,6 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest, onRequestHookHandler } from 'fastify';
 import type { z } from 'zod';
-import type { Access, AccessPolicy, DeepReadonly, Endpoint } from '../../../contracts/api/endpoint.ts';
+import type { AccessPolicy, DeepReadonly, Endpoint } from '../../../contracts/api/endpoint.ts';
 import { SYSTEM_ACTOR, type Actor } from '../../../control/actor.ts';
 import type { Outcome } from '../../../control/outcome.ts';
 import { ReadBatcher } from '../../../control/read-batcher.ts';
@@ -126,7 +126,7 @@ export class OperationRouter {
       ],
       handler: async (request, reply) => {
         const { params, query, body } = request;
-        const outcome = await handle({ params, query, body, request, reply, ...this.#callerOf(access, reply) });
+        const outcome = await handle({ params, query, body, request, reply, ...this.#callerOf(endpoint, reply) });
         if (!outcome.ok) return await sendOperationError(reply, outcome.error);
         if (endpoint.secret) void reply.header('cache-control', 'no-store');
         if (endpoint.versioned) setVersionEtag(reply, (outcome.value as { version: number }).version);
@@ -147,12 +147,13 @@ export class OperationRouter {
     return undefined;
   }
 
-  #callerOf(access: Access, reply: FastifyReply): AnonymousCaller | (AuthenticatedCaller & Preconditions) {
+  #callerOf({ access, warns }: Endpoint, reply: FastifyReply): AnonymousCaller | (AuthenticatedCaller & Preconditions) {
     const { request } = reply;
     if (access === 'public') return { address: () => this.#options.addressOf(request) };
     const { actor, session } = authenticatedCallerOf(request);
+    const isSpanish = warns && /^es\b/i.test(request.headers['accept-language'] ?? '');
     return {
-      actor,
+      actor: isSpanish ? { ...actor, language: 'es' } : actor,
       session,
       expectedVersion: readIfMatchVersion(request),
       once: (create) => this.#options.idempotency.once(request, reply, actor, create),

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { after, before, test } from 'node:test';
+import { after, before, describe, test } from 'node:test';
+import { z } from 'zod';
 import {
   addDeviceResponseSchema,
   deviceListResponseSchema,
@@ -12,6 +13,7 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { readDeviceStates } from '../../../control/system/health/read-device-states.ts';
 import { devicePathSegment, RESERVED_DEVICE_IDS } from '../../../core/identity/derive-device-id.ts';
 import { numberReading } from '../../../testbed/readings/packs.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
 import { appendPack } from '../../support/admitted-packs.ts';
 import { openApi, type ApiRequest, type AskedApi } from '../../support/asked-api.ts';
@@ -129,4 +131,112 @@ test('maintenance ends an alert, is listed, and gives way to a new alert when it
     [true],
   );
   assert.deepEqual(await redis.hkeys(redisKeys.maintenance), ['fridge-1']);
+});
+
+test('`retired: false` restores a retired device, and enables no other', async () => {
+  const { id } = await add({ name: 'Restored' });
+  const path = `/v1/devices/${id}`;
+  const stateAfter = async (body: object) => {
+    const { state, retired_at: retiredAt } = deviceSchema.parse(await ask({ method: 'PATCH', path, body }));
+    return { isDisabled: state === 'disabled', retiredAt };
+  };
+  await ask({ method: 'DELETE', path });
+  assert.deepEqual(await stateAfter({ retired: false }), { isDisabled: false, retiredAt: null });
+  await ask({ method: 'DELETE', path });
+  assert.deepEqual(await stateAfter({ retired: false, disabled: true }), { isDisabled: true, retiredAt: null });
+  assert.deepEqual(await stateAfter({ retired: false }), { isDisabled: true, retiredAt: null });
+});
+
+describe('a change that leaves a value unwatched', () => {
+  const FRIDGE = '/v1/devices/fridge';
+  const square = (west: number) => ({
+    type: 'Polygon',
+    coordinates: [
+      [
+        [west, 0],
+        [west + 1, 0],
+        [west + 1, 1],
+        [west, 1],
+        [west, 0],
+      ],
+    ],
+  });
+  const point = (lon: number) => ({ type: 'Point', coordinates: [lon, 0.5] });
+  const START = { site: 'Pantry', tags: ['damp'], status: 'Actual', position: point(20.5) };
+
+  async function warningsOf(request: ApiRequest, status = 200): Promise<string> {
+    const { warnings = [] } = z.object({ warnings: z.array(z.string()).optional() }).parse(await ask(request, status));
+    return warnings.join('\n');
+  }
+  const patch = (body: object, more = {}) => warningsOf({ method: 'PATCH', path: FRIDGE, body, ...more });
+  const setLimit = (body: object) => ask({ method: 'PUT', path: '/v1/limits', body });
+  const drawYard = (west: number) =>
+    warningsOf({ method: 'PUT', path: '/v1/zones/yard', body: { name: 'Yard', area: square(west) } });
+
+  before(async () => {
+    for (const name of ['Pantry', 'Attic']) {
+      await ask({ method: 'PUT', path: `/v1/sites/${name.toLowerCase()}`, body: { name } });
+    }
+    await drawYard(20);
+    for (const name of ['Fridge', 'Larder']) await add({ name, ...START });
+    await api.stores.database.query(
+      `INSERT INTO metrics (device_id, metric_id, name, unit) SELECT device, metric.* FROM unnest('{fridge,larder}'::text[]) device,
+         (VALUES (1, 'chill', 'Cel'), (2, 'damp', '%RH'), (3, 'wind', 'm/s')) metric`,
+    );
+    await setLimit({ metric: 'chill', site: 'pantry', above: 8, unit: 'Cel' });
+    await setLimit({ offline: true, site: 'pantry' });
+    await new Registry(api.stores.database).applyRules([
+      thresholdRule({ id: 'fire', status: 'Actual', scope: { metrics: ['chill'] }, unit: 'Cel' }),
+      thresholdRule({ id: 'damp', status: 'Actual', scope: { metrics: ['damp'], tags: ['damp'] } }),
+      thresholdRule({ id: 'wind', status: 'Actual', scope: { metrics: ['wind'], zones: ['yard'] }, unit: 'm/s' }),
+    ]);
+  });
+
+  test('names the device, the value and the cause, and undoing it gives no warning', async () => {
+    for (const [body, expected] of [
+      [{ site: 'Pantri' }, /^"Pantri" is only a label.+"Pantry"\?\nFridge: no limit applies to chill .+ site or zone/],
+      [{ site: null }, /\nFridge: the offline switch no longer applies, because the site/],
+      [{ tags: [] }, /^Fridge: no rule watches damp any more, because the tags [^\n]+$/],
+      [{ position: point(30) }, /^Fridge: no rule watches wind any more, because the site or zone [^\n]+$/],
+      [{ status: 'Test' }, /^Fridge: no rule watches chill any more, because only the status Actual/],
+      [{ owner: 'Ana' }, /^$/],
+    ] as const) {
+      assert.match(await patch(body), expected);
+      assert.equal(await patch(START), '');
+    }
+    const spanish = await patch({ site: 'Pantri' }, { headers: { 'accept-language': 'es-MX,en' } });
+    assert.match(spanish, /^«Pantri» es solo una etiqueta.+\nFridge: ya no se aplica ningún límite a chill/);
+    await patch(START);
+  });
+
+  test('is also a bulk action, a redrawn zone, a corrected unit, or a label for a new device', async () => {
+    const body = { action: 'update', devices: ['fridge', 'larder'], remove_tags: ['damp'] };
+    assert.match(await warningsOf({ method: 'POST', path: '/v1/device-actions', body }), /^Fridge, Larder: .+ damp/);
+    const correction = { method: 'PUT', path: `${FRIDGE}/metrics/wind/unit`, body: { unit: 'm' } } as const;
+    assert.match(await warningsOf(correction), /^Fridge: no rule watches wind any more, because the new unit/);
+    assert.match(await drawYard(40), /^Larder: no rule watches wind/);
+    for (const [path, named] of [
+      ['/v1/devices', { name: 'Freezer' }],
+      ['/v1/enrolment-tokens', {}],
+    ] as const) {
+      assert.match(await warningsOf({ method: 'POST', path, body: { ...named, site: 'Atic' } }, 201), /only a label/);
+    }
+  });
+
+  test('suggests no site that the caller cannot see', async () => {
+    const token = await api.grant({ role: 'operator', zones: ['pantry', 'yard'] });
+    assert.doesNotMatch(await patch({ site: 'Atic', position: point(40.5) }, { token }), /Attic/);
+    await patch(START);
+  });
+
+  test('is removing a limit that nothing replaces, but not stopping a rule or a device', async () => {
+    const disable = (rule: string) =>
+      warningsOf({ method: 'PATCH', path: `/v1/rules/${rule}`, body: { enabled: false } });
+    await setLimit({ metric: 'chill', device: 'fridge', above: 5 });
+    assert.equal(await disable('fire'), '');
+    assert.equal(await warningsOf({ method: 'DELETE', path: '/v1/rules/limit-chill-fridge' }), '');
+    assert.equal(await patch({ disabled: true }), '');
+    const removed = await warningsOf({ method: 'DELETE', path: '/v1/rules/limit-chill-pantry' });
+    assert.match(removed, /^Larder: no rule watches chill any more, because a limit or rule has changed/);
+  });
 });

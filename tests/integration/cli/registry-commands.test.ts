@@ -392,6 +392,16 @@ test('a site is added, renamed, put in maintenance and deleted; it never gets an
   assert.match((await telltale('zones', 'list')).stdout, /north-building +Main building +site/);
   const maintained = await json('devices', 'maintenance', '--zone', 'north-building', '--for', '1h');
   assert.deepEqual(maintained['devices'], ['at-site']);
+  await json('limits', 'set', 'door', '--site', 'north-building', '--state', 'on');
+  await writeFile('moved.csv', 'id,site\nat-site,\n');
+  for (const command of [
+    [...describe, ''],
+    ['devices', 'import', 'moved.csv'],
+    ['limits', 'unset', 'door', '--site', 'north-building'],
+  ]) {
+    assert.match((await telltale(...command)).stderr, /warning: at-site: no rule watches door any more/);
+    await json(...describe, 'Main building');
+  }
 
   const geometry = {
     type: 'Polygon',

@@ -205,6 +205,9 @@ test('a site is renamed, given to selected devices as a label is, and used as a 
   await eventually(async () =>
     assert.deepEqual(await query(`SELECT site FROM devices WHERE id = 'nowhere-1'`), [{ site: 'Loft' }]),
   );
+  await shows(page, /"Loft" is only a label/, '.toast.warning');
+  await clickOn(page, '.toast.warning button');
+  assert.equal(await page.$('.toast.warning'), null);
   await browser.load(page, '/devices?text=nowhere-1');
   await clickOn(page, '.select-all input');
   await press(page, 'Edit');

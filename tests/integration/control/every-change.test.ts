@@ -80,6 +80,7 @@ import {
   updateDevice,
   disableDevice,
   enableDevice,
+  restoreDevice,
   retireDevice,
 } from '../../../control/fleet/devices/change-device.ts';
 import { changeDevices } from '../../../control/fleet/devices/change-devices.ts';
@@ -236,6 +237,10 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
     resultOf(await updateDevice(stores, ADMIN, 'dev-1', valueOf(parseInput(deviceUpdateSchema, { status: 'Test' })))),
   disableDevice: async () => resultOf(await disableDevice(stores, ADMIN, 'dev-1')),
   enableDevice: async () => resultOf(await enableDevice(stores, ADMIN, 'dev-1')),
+  restoreDevice: async () => {
+    resultOf(await retireDevice(stores, ADMIN, 'dev-1'));
+    resultOf(await restoreDevice(stores, ADMIN, 'dev-1', undefined));
+  },
   addKey: async () => resultOf(await addKey(stores, ADMIN, 'dev-1', newKey('a'))),
   rotateKey: async () => resultOf(await rotateKey(stores, ADMIN, 'dev-1', { ...newKey('b'), overlap_s: 60 })),
   revokeKey: async () => resultOf(await revokeKey(stores, ADMIN, 'dev-1', 'a')),
@@ -644,6 +649,7 @@ const ONLY_READ = [
   'loadPushTargets',
   'previewDemoRemoval',
   'previewErasure',
+  'trackWatchedValues',
 ];
 /** Goes on with what was written down when it began; a theft is: see tests/integration/api/sessions.test.ts. */
 const GOES_ON = ['findPermissionsByActorName', 'findSessionPermissions', 'findTokenPermissions', 'refreshSession'];
@@ -662,8 +668,9 @@ const AUTOMATIC = [
   'deleteUnusedObjects',
 ];
 /** These write only through a function in `CHANGES`. */
-const WRAPPERS = ['changeRollouts', 'importZoneFile', 'saveRule', 'saveLimit'];
-const WRITES = /\b(changeRegistry|changeWithAudit|changeRollouts|inTransaction|inDropTransaction|appendByOperator)\(/;
+const WRAPPERS = ['changeRegistryAndWarn', 'changeRollouts', 'importZoneFile', 'saveRule', 'saveLimit'];
+const WRITES =
+  /\b(changeRegistry(AndWarn)?|changeWithAudit|changeRollouts|inTransaction|inDropTransaction|appendByOperator)\(/;
 
 test('every function that changes something is in the list below', () => {
   const files = readdirSync('control', { recursive: true, encoding: 'utf8' })
