@@ -1,16 +1,20 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { conditionOf, initialDraft } from '../../console/components/value/limit-draft.ts';
-import { formatReading } from '../../console/format/measures.ts';
+import { displayUnitOfProbe } from '../../console/components/value/probe.ts';
+import { formatInUnit } from '../../console/format/measures.ts';
 import { waitForProjection } from '../../cli/stores/with-stores.ts';
+import type { SavedLimit } from '../../contracts/api/limits.ts';
+import type { MetricAlerting } from '../../contracts/api/metric-alerting.ts';
+import type { TileMetric } from '../../contracts/api/overview.ts';
 import { send } from '../../testbed/protocol/raw-http.ts';
 import { SignedDevice } from '../../testbed/protocol/signed-device.ts';
-import { openDatabase } from '../../testbed/stack/clients.ts';
 import { publish } from '../../testbed/stack/gateway-site.ts';
 import { eventually } from '../support/eventually.ts';
-import { openGatewayPlatform } from '../support/gateway-platform.ts';
+import { addGatewayAndApi } from '../support/gateway-platform.ts';
 import { HookReceiver, jsonOf } from '../support/hook-receiver.ts';
 import { startMosquitto } from '../support/mosquitto.ts';
+import { startPlatform } from '../support/platform.ts';
 import { reseed, seededRandom } from '../support/seeded.ts';
 
 const SENSORS = 54;
@@ -40,8 +44,18 @@ const unit = (name: string, symbol: string, spelling: string, isSenml: boolean, 
 
 /** `usual`, `limit` and `step` are in the first unit. */
 const QUANTITIES = [
-  { usual: 4, limit: 8, step: 0.5, units: [unit('Cel', '°C', '°C', true, 1), unit('degF', '°F', '°F', false, 1.8, 32)] },
-  { usual: 600, limit: 1000, step: 50, units: [unit('ppm', 'ppm', 'ppm', true, 1), unit('ppb', 'ppb', 'ppb', true, 1000)] },
+  {
+    usual: 4,
+    limit: 8,
+    step: 0.5,
+    units: [unit('Cel', '°C', '°C', true, 1), unit('degF', '°F', '°F', false, 1.8, 32)],
+  },
+  {
+    usual: 600,
+    limit: 1000,
+    step: 50,
+    units: [unit('ppm', 'ppm', 'ppm', true, 1), unit('ppb', 'ppb', 'ppb', true, 1000)],
+  },
   {
     usual: 1.9,
     limit: 10,
@@ -93,6 +107,7 @@ function drawSensor(index: number) {
     signer: new SignedDevice(`sensor-${index}`),
   };
 }
+type Value = TileMetric & { readonly value: number };
 type Sensor = ReturnType<typeof drawSensor>;
 
 function expectedUnitOf({ chosen, preference, quantity, stated }: Sensor): Unit {
@@ -107,15 +122,21 @@ test('a limit alerts exactly when the number shown passes the number typed, and 
   await using broker = await startMosquitto();
   await using phone = await new HookReceiver().start();
   await using program = await new HookReceiver().start();
-  await using world = await openGatewayPlatform(['--mqtt', broker.url]);
-  const { platform, admin, site, telltale, post } = world;
-  await using database = openDatabase(platform.stores.databaseUrl);
+  await using platform = await startPlatform({ TELLTALE_NOTIFIER_ALLOWED_NETWORKS: '127.0.0.1' });
+  await using world = await addGatewayAndApi(platform, ['--mqtt', broker.url]);
+  const { admin, database, site, telltale, post } = world;
   const projected = async (): Promise<void> => {
     const { rows } = await database.query<{ version: string }>('SELECT version::text FROM registry_state');
     await waitForProjection(platform.stores.redisUrl, rows[0]!.version);
   };
   const channel = { kind: 'webhook', rate_per_minute: 10_000 };
-  await admin.call('POST', '/channels', { ...channel, id: 'phone', name: 'Phone', preset: 'ntfy', url: `${phone.url}/t` });
+  await admin.call('POST', '/channels', {
+    ...channel,
+    id: 'phone',
+    name: 'Phone',
+    preset: 'ntfy',
+    url: `${phone.url}/t`,
+  });
   await admin.call('POST', '/channels', { ...channel, id: 'program', name: 'Program', url: program.url });
   const route = { id: 'all', channels: ['phone', 'program'], every_channel: true, storm: { after: 1000, within_s: 1 } };
   await admin.call('POST', '/routes', route);
@@ -128,7 +149,8 @@ test('a limit alerts exactly when the number shown passes the number typed, and 
       const pack = signer.pack([{ n: metric, u: stated.name, v: sent, t: Date.now() / 1000 }]);
       assert.equal((await send(Number(new URL(platform.ingestUrl).port), pack)).status, 202);
     } else if (format === 'discovery') await publish(broker.url, [[`state/${id}`, String(sent)]]);
-    else if (format === 'line protocol') await post('/write', `${metric},device=${id},unit=${stated.spelling} value=${sent}`);
+    else if (format === 'line protocol')
+      await post('/write', `${metric},device=${id},unit=${stated.spelling} value=${sent}`);
     else {
       const unitField = format === 'unit field' && { [`${metric}_unit`]: stated.spelling };
       await post(`/sensors/${id}`, JSON.stringify({ [metric]: sent, ...unitField }));
@@ -142,7 +164,11 @@ test('a limit alerts exactly when the number shown passes the number typed, and 
   const announcements = heard
     .filter(({ format }) => format === 'discovery')
     .map(({ id, metric, stated }) => {
-      const entity = { state_topic: `state/${id}`, unit_of_measurement: stated.spelling, device: { identifiers: [id] } };
+      const entity = {
+        state_topic: `state/${id}`,
+        unit_of_measurement: stated.spelling,
+        device: { identifiers: [id] },
+      };
       return [`homeassistant/sensor/${id}/${metric}/config`, entity] as const;
     });
   await publish(broker.url, announcements);
@@ -157,11 +183,11 @@ test('a limit alerts exactly when the number shown passes the number typed, and 
   );
 
   const loadValues = async () => {
-    const { items } = await admin.call('GET', '/overview/sensors?all_metrics=true&limit=100');
-    return new Map(items.map(({ id, metrics }) => [id, metrics[0]]));
+    const { items } = await admin.call<{ items: { id: string; metrics: Value[] }[] }>('GET', '/overview/sensors?all_metrics=true&limit=100');
+    return { get: (id: string): Value => items.find((item) => item.id === id)?.metrics[0] ?? assert.fail(`${id} has no value`) };
   };
-  const textOnHome = ({ value, unit: stored, display_unit: shown }): string =>
-    formatReading(value, stored, shown, 'en').replace('\u00a0', ' ');
+  const textOnHome = (value): string =>
+    formatInUnit(value.value, displayUnitOfProbe(value), 'en').replace('\u00a0', ' ');
   /** Sends a value for each sensor, and returns what Home has once it shows them. */
   const reportAll = async (group: readonly Sensor[], valueOf: (sensor: Sensor) => number) => {
     const before = await loadValues();
@@ -174,11 +200,11 @@ test('a limit alerts exactly when the number shown passes the number typed, and 
   };
   await eventually(async () => {
     const values = await loadValues();
-    for (const { id } of sensors) assert.equal(typeof values.get(id)?.value, 'number', id);
+    for (const { id } of sensors) assert.equal(typeof values.get(id).value, 'number', id);
   });
 
   /** Saves the number that the person reads off Home, and gives the unit only if asked. Returns whether it was. */
-  const save = async (sensor: Sensor, value, typed: number): Promise<boolean> => {
+  const save = async (sensor: Sensor, value: Value, typed: number): Promise<boolean> => {
     const { id, metric, level, way } = sensor;
     const side = sideOf(sensor);
     const shown = expectedUnitOf(sensor).name;
@@ -193,16 +219,18 @@ test('a limit alerts exactly when the number shown passes the number typed, and 
       return true;
     }
     if (way === 'form') {
-      const alerting = await admin.call('GET', `/devices/${id}/metrics/${metric}/alerting`);
-      const probe = { metric, unit: value.unit, displayUnit: value.display_unit, value: value.value };
+      const alerting = await admin.call<MetricAlerting>('GET', `/devices/${id}/metrics/${metric}/alerting`);
+      const probe = { ...value, metric };
       const condition = conditionOf({ ...initialDraft(probe, alerting), [side]: String(typed) });
       await admin.call('PUT', '/limits', { metric, ...target, ...condition });
       return false;
     }
-    const { warnings } = await admin.call('PUT', '/limits', { metric, ...target, [side]: typed });
-    if (!warnings.some((warning) => warning.includes('give the unit that you mean'))) return false;
-    await admin.call('PUT', '/limits', { metric, ...target, [side]: typed, unit: shown });
-    return true;
+    // The API cannot refuse a program, so it asks with a warning.
+    const request = { metric, ...target, [side]: typed };
+    const { warnings } = await admin.call<SavedLimit>('POST', '/limits/checks', request);
+    const isAsked = warnings.join().includes('give the unit that you mean');
+    await admin.call('PUT', '/limits', { ...request, ...(isAsked && { unit: shown }) });
+    return isAsked;
   };
 
   const typedBy = (sensor: Sensor): number => round(expectedUnitOf(sensor).from(sensor.quantity.limit));
@@ -216,22 +244,18 @@ test('a limit alerts exactly when the number shown passes the number typed, and 
     for (const sensor of group) {
       const { id, metric, chosen, inherited } = sensor;
       if (chosen) await admin.call('PATCH', `/devices/${id}/metrics/${metric}`, { display_unit: chosen.name });
-      const wide = inherited && { [sideOf(sensor)]: round(inherited.from(stepBeyond(20)(sensor))), unit: inherited.name };
+      const wide = inherited && {
+        [sideOf(sensor)]: round(inherited.from(stepBeyond(20)(sensor))),
+        unit: inherited.name,
+      };
       if (wide) await admin.call('PUT', '/limits', { metric, ...wide });
     }
     const usual = await loadValues();
     for (const sensor of group) {
       const shown = expectedUnitOf(sensor);
       assert.equal(usual.get(sensor.id).display_unit, shown.name, JSON.stringify(sensor));
-      // Only the API's warning and the command's question make anybody give the unit, and only where there is doubt.
+      // Nobody is asked without a reason.
       const isInDoubt = sensor.way !== 'form' && (sensor.inherited ?? sensor.stated) !== shown;
-      // The API saves first and warns then, so its wrong limit must find nothing to alert on.
-      if (isInDoubt && sensor.way === 'api') {
-        const body = { metric: sensor.metric, device: sensor.id, [sideOf(sensor)]: typedBy(sensor) };
-        const { warnings } = await admin.call('POST', '/limits/checks', body);
-        assert.match(warnings.join(), /give the unit that you mean/, JSON.stringify(sensor));
-        sensor.way = 'command';
-      }
       assert.equal(await save(sensor, usual.get(sensor.id), typedBy(sensor)), isInDoubt, JSON.stringify(sensor));
     }
     await projected();
@@ -250,7 +274,10 @@ test('a limit alerts exactly when the number shown passes the number typed, and 
       });
       assert.ok(home.endsWith(` ${symbol}`), home);
       assert.ok(message.includes(` ${home}\n`), `${message} has not ${home}`);
-      assert.ok(message.includes(` ${typedBy(sensor).toLocaleString('en', { maximumFractionDigits: 9 })} ${symbol} since`), message);
+      assert.ok(
+        message.includes(` ${typedBy(sensor).toLocaleString('en', { maximumFractionDigits: 9 })} ${symbol} since`),
+        message,
+      );
     }
   }
 
