@@ -186,8 +186,8 @@ test('a limit alerts exactly when the number shown passes the number typed, and 
     const { items } = await admin.call<{ items: { id: string; metrics: Value[] }[] }>('GET', '/overview/sensors?all_metrics=true&limit=100');
     return { get: (id: string): Value => items.find((item) => item.id === id)?.metrics[0] ?? assert.fail(`${id} has no value`) };
   };
-  const textOnHome = (value): string =>
-    formatInUnit(value.value, displayUnitOfProbe(value), 'en').replace('\u00a0', ' ');
+  const textOnHome = (value: Value): string =>
+    formatInUnit(value.value, displayUnitOfProbe({ ...value, metric: value.name }), 'en').replace('\u00a0', ' ');
   /** Sends a value for each sensor, and returns what Home has once it shows them. */
   const reportAll = async (group: readonly Sensor[], valueOf: (sensor: Sensor) => number) => {
     const before = await loadValues();

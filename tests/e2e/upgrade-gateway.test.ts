@@ -40,7 +40,7 @@ test(
     await site.start();
     await send(700);
     await shows(/temperature +68 +degF/);
-    const { stdout, stderr } = await telltale('limits', 'set', 'temperature', '--above', '80');
-    assert.match(stdout, /above 80 degF/, stderr);
+    const { stderr } = await telltale('limits', 'set', 'temperature', '--above', '80');
+    assert.match(stderr, /alerts when above 80 degF/);
   },
 );
