@@ -16,6 +16,7 @@ import { formatTable } from '../../output/table.ts';
 import { waitForProjection, withCommandStores, withDatabaseAndOptionalRedis } from '../../stores/with-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
 import { describeCondition, describeEnd, describeTarget } from './describe-limit.ts';
+import { toShownLimits } from './shown-limits.ts';
 
 const OPTION_NAMES = { metric: 'the metric', duration_s: '--for' };
 const DECIMAL_NUMBER = /^[-+]?(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?$/i;
@@ -116,8 +117,11 @@ export async function unsetLimit(metric: string | undefined, options: TargetOpti
 export async function listLimits(options: TargetOptions): Promise<void> {
   requireOneTarget(options);
   const { site, device } = options;
-  const limits = await withCommandStores((stores) => loadLimits(stores, { site, device }));
-  const rows = limits.map((limit) => [
+  const { limits, shown } = await withCommandStores(async (stores) => {
+    const saved = await loadLimits(stores, { site, device });
+    return { limits: saved, shown: await toShownLimits(stores, saved, { site, device }) };
+  });
+  const rows = shown.map((limit) => [
     limit.metric ?? OFFLINE_SWITCH,
     describeTarget(limit),
     limit.enabled ? `${describeCondition(limit)}${describeMute(limit)}` : 'never (disabled)',

@@ -40,6 +40,8 @@ export interface LimitUnit {
   readonly unit: string | undefined;
   /** Set if the request named no unit, and people read the value in this other one. */
   readonly shownIn?: string | undefined;
+  /** Set if the request named no unit, and no device has sent the metric yet. */
+  readonly isUnitUnknown?: boolean | undefined;
 }
 
 /** The most common way first. Includes sensors that are adopted, but whose first reading is not stored yet. */
@@ -106,7 +108,7 @@ export async function chooseUnit(
   });
   const isInherited = inherited !== undefined && fits(inherited);
   const chosen = isInherited ? inherited : sent[0];
-  if (chosen === undefined) return successResult({ unit: undefined });
+  if (chosen === undefined) return successResult({ unit: undefined, isUnitUnknown: all.length === 0 });
   if (!isInherited && !sent.every((other) => isSameNumber(chosen, other)))
     return fieldErrorOutcome(
       'unit',

@@ -15,6 +15,8 @@ const TEXTS = {
       `A route of other zones names the rule “${title}”, so it will not deliver the alerts of this limit. Fix: ask a global admin to add the rule ${id} to it`,
     unwatched: ({ side, limit }: UnwatchedSide) =>
       `Values ${side} ${limit} no longer alert there, because a limit replaces both sides of the earlier one. Fix: give both sides`,
+    noUnit:
+      'The limit has no unit, so it will be compared with stored numbers, such as °C for °F, or 0.001 for 1000 ppm. Fix: give the unit, if the value has one',
     otherUnit: (unit: string, shown: string) =>
       `The limit is in ${unit}, but the value is shown in ${shown}. Fix: give the unit that you mean`,
     stopUnnoticed: (metric: string) =>
@@ -30,6 +32,8 @@ const TEXTS = {
       `Una ruta de otras zonas nombra la regla «${title}», así que no entregará las alertas de este límite. Solución: pida a un administrador global que le añada la regla ${id}`,
     unwatched: ({ side, limit }: UnwatchedSide) =>
       `Los valores por ${side === 'above' ? 'encima' : 'debajo'} de ${limit} ya no avisan ahí, porque un límite sustituye ambos lados del anterior. Solución: indique los dos lados`,
+    noUnit:
+      'El límite no tiene unidad, así que se comparará con los números almacenados, como °C en lugar de °F, o 0,001 en lugar de 1000 ppm. Solución: indique la unidad, si el valor tiene una',
     otherUnit: (unit: string, shown: string) =>
       `El límite está en ${unit}, pero el valor se muestra en ${shown}. Solución: indique la unidad que desea`,
     stopUnnoticed: (metric: string) =>
@@ -44,7 +48,7 @@ const TEXTS = {
 export async function findLimitWarnings(
   stores: LimitStores,
   actor: Actor,
-  { rule, findings, replaces, contradicting, unwatchedSides, detectsSilence, shownIn }: LimitPlan,
+  { rule, findings, replaces, contradicting, unwatchedSides, detectsSilence, shownIn, isUnitUnknown }: LimitPlan,
   language: HealthLanguage = 'en',
 ): Promise<string[]> {
   const t = TEXTS[language];
@@ -56,6 +60,7 @@ export async function findLimitWarnings(
   const unfit = findings.map((finding) => toWarning({ ...finding, subject }, ruleNamesOf([rule]), language));
   const own = [...unwatchedSides.map(t.unwatched), ...unfit];
   if (isThreshold && shownIn !== undefined) own.push(t.otherUnit(rule.unit ?? '', shownIn));
+  if (isUnitUnknown === true) own.push(t.noUnit);
   const { rows: routes } = await stores.database.query<{ name: string | null; rule: string }>(
     `SELECT CASE WHEN ${coversZonesSql('$1', 'reach')} THEN coalesce(definition->>'name', id) END AS name, named.rule
      FROM routes CROSS JOIN unnest($2::text[]) AS named (rule)

@@ -40,7 +40,7 @@ export interface UnwatchedSide {
   readonly limit: string;
 }
 
-export interface LimitPlan extends Pick<LimitUnit, 'shownIn'> {
+export interface LimitPlan extends Omit<LimitUnit, 'unit'> {
   readonly rule: LimitRule;
   /** How it does not fit the history of its value. */
   readonly findings: readonly Finding[];
@@ -125,6 +125,7 @@ export async function loadLimitPlan(
     findings,
     change: changeOf(own, rule),
     shownIn: unit.value.shownIn,
+    isUnitUnknown: unit.value.isUnitUnknown,
     detectsSilence: detectsSilence(
       rulesWatching([rule, ...all.filter((each) => each !== own)], scope.value),
       asked.metric,

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { saveDescriptions } from '../../../control/fleet/metrics/value-units.ts';
 import { readRuleRevisions } from '../../../control/fleet/gateways/rule-revisions.ts';
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import { Registry } from '../../../testbed/registry/registry.ts';
@@ -44,7 +45,7 @@ before(async () => {
   await stores.database.query(
     `INSERT INTO metrics (device_id, metric_id, name, unit) VALUES ('cellar-1', 1, 'pressure', 'Pa')`,
   );
-  await stores.redis.hset(redisKeys.sentUnits, 'pressure|hPa', '1');
+  await saveDescriptions(stores.database, [{ device: 'cellar-1', metric: 'pressure', unit: 'hPa', isStated: true }]);
   // Commands are given files by their names in the folder of their user.
   process.chdir(folder);
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
 import { limitInputSchema } from '../../../contracts/api/limits.ts';
-import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { saveDescriptions } from '../../../control/fleet/metrics/value-units.ts';
 import { listLimits } from '../../../control/alerting/limits/list-limits.ts';
 import { setLimit } from '../../../control/alerting/limits/set-limit.ts';
 import { findVisibleRule } from '../../../control/alerting/rules/visible-rules.ts';
@@ -145,7 +145,7 @@ test('a formula shows its result and its mistakes while it is typed, keeps its l
   const pump = { metric: metricName('motor'), timeUs, unit: undefined, value: true };
   const [flow, depth] = [numberReading('flow', timeUs, 0, 'm3/s'), numberReading('depth', timeUs, 0.4, 'm')];
   await region.send({ device: 'south-1', readings: [pump, flow, depth] }, { device: 'north-1', readings: [flow] });
-  await api.stores.redis.hset(redisKeys.sentUnits, 'depth|cm', Date.now());
+  await saveDescriptions(api.stores.database, [{ device: 'south-1', metric: 'depth', unit: 'cm', isStated: true }]);
   const pick = async (label: string, text: string): Promise<void> => {
     await fill(page, label, text);
     await shows(page, new RegExp(`^(?!Use).*${text}`), '[role=option][aria-selected=true]');
