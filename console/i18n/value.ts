@@ -31,6 +31,18 @@ const en = {
     shows: 'Alert me when it shows',
     lasting: 'for',
   },
+  margin: 'Margin',
+  defaultMargin: 'auto',
+  ends: {
+    atMost: (highest: string) => `An alert ends at ${highest} or less.`,
+    atLeast: (lowest: string) => `An alert ends at ${lowest} or more.`,
+    between: (lowest: string, highest: string) => `An alert ends between ${lowest} and ${highest}.`,
+  },
+  repairs: {
+    meant: (limit: string) => `I meant ${limit}`,
+    keep: (limit: string) => `Keep ${limit}`,
+    refit: (limit: string) => `Save ${limit} with a narrower margin`,
+  },
   chooseState: 'Choose…',
   delay: 'Delay',
   custom: 'Custom…',
@@ -40,6 +52,7 @@ const en = {
     empty: 'Complete the sentence to see how often it would have alerted, and who would be notified.',
     number: 'Write each limit as a number, such as 70 or -2.5.',
     order: 'The lower limit must be less than the upper limit.',
+    margin: 'Write the margin as a number of 0 or more, or leave it empty.',
     delay: 'Write the delay like 30 s or 10 min.',
   },
   backtest: {
@@ -161,6 +174,18 @@ const es: typeof en = {
     shows: 'Avisarme cuando indique',
     lasting: 'durante',
   },
+  margin: 'Margen',
+  defaultMargin: 'auto',
+  ends: {
+    atMost: (highest) => `Una alerta termina en ${highest} o menos.`,
+    atLeast: (lowest) => `Una alerta termina en ${lowest} o más.`,
+    between: (lowest, highest) => `Una alerta termina entre ${lowest} y ${highest}.`,
+  },
+  repairs: {
+    meant: (limit) => `Quería decir ${limit}`,
+    keep: (limit) => `Mantener ${limit}`,
+    refit: (limit) => `Guardar ${limit} con un margen menor`,
+  },
   chooseState: 'Elegir…',
   delay: 'Espera',
   custom: 'Otra…',
@@ -170,6 +195,7 @@ const es: typeof en = {
     empty: 'Complete la frase para ver cuántas veces habría avisado y a quién se notificaría.',
     number: 'Escriba cada límite como un número, por ejemplo 70 o -2,5.',
     order: 'El límite inferior debe ser menor que el superior.',
+    margin: 'Escriba el margen como un número de 0 o más, o déjelo vacío.',
     delay: 'Escriba la espera así: 30 s o 10 min.',
   },
   backtest: {

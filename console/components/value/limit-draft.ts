@@ -20,6 +20,8 @@ export interface LimitDraft {
   readonly unit: string | null;
   /** What `above` and `below` were converted and rounded from. A side that is not edited is saved as it is here. */
   readonly exact: Bounds;
+  /** In `unit`. Undefined keeps that of the limit that is replaced, and an empty text restores the default. */
+  readonly margin?: string | undefined;
   readonly state: Limit['state'];
   readonly delay: string;
   /** Undefined keeps that of the limit or rule that is replaced. */
@@ -81,7 +83,8 @@ export function draftUnitOf(probe: Probe): string | null {
 }
 
 /** The same limit, shown in another unit. */
-export const inUnit = (draft: LimitDraft, unit: string | null): LimitDraft => withBounds(draft, boundsOf(draft), unit);
+export const inUnit = (draft: LimitDraft, unit: string | null): LimitDraft =>
+  withBounds({ ...draft, margin: undefined }, boundsOf(draft), unit);
 
 /** That of the limit in force, or else of an ordinary rule, which a device's own limit may replace. */
 function presentCondition(probe: Probe, { limit, other_rules: rules }: MetricAlerting): Condition | undefined {
@@ -119,7 +122,7 @@ export function withPreset(draft: LimitDraft, preset: Preset): LimitDraft {
   return { ...draft, below: textOf(min), above: textOf(max), delay };
 }
 
-type DraftProblem = 'empty' | 'number' | 'order' | 'delay';
+type DraftProblem = 'empty' | 'number' | 'order' | 'margin' | 'delay';
 
 /** Why the draft cannot be saved, if it cannot. */
 export function problemOf(draft: LimitDraft): DraftProblem | undefined {
@@ -129,6 +132,7 @@ export function problemOf(draft: LimitDraft): DraftProblem | undefined {
   if ((draft.state ?? above ?? below) === undefined) return 'empty';
   if (Number.isNaN(above) || Number.isNaN(below)) return 'number';
   if ((below ?? -Infinity) >= (above ?? Infinity)) return 'order';
+  if (!((parseBound(draft.margin ?? '') ?? 0) >= 0)) return 'margin';
   return parseDurationText(draft.delay) === undefined ? 'delay' : undefined;
 }
 
@@ -139,7 +143,10 @@ export function conditionOf(draft: LimitDraft): Partial<LimitInput> | undefined 
   const options = { duration_s: parseDurationText(draft.delay), severity: draft.severity };
   if (draft.state !== null) return { state: draft.state, ...options };
   const { above, below, unit } = boundsOf(draft);
-  return { above: above ?? undefined, below: below ?? undefined, unit: unit ?? undefined, ...options };
+  const typed = parseBound(draft.margin ?? '');
+  const margin = typed === undefined ? null : displayIn(draft.unit, unit).scale(typed);
+  const bounds = { above: above ?? undefined, below: below ?? undefined, unit: unit ?? undefined };
+  return { ...bounds, ...(draft.margin !== undefined && { margin }), ...options };
 }
 
 export function isBeyondDraft({ value, unit }: Probe, draft: LimitDraft): boolean {

@@ -16,6 +16,8 @@ import { BacktestNote, useWeekBacktest } from './backtest-note.tsx';
 import { ConditionFields } from './condition-fields.tsx';
 import { conditionOf, draftUnitOf, initialDraft, inUnit, type LimitDraft } from './limit-draft.ts';
 import { describeEffect, describeFailure, LimitNotes } from './limit-notes.tsx';
+import { LimitRepairs } from './limit-repairs.tsx';
+import { MarginField } from './margin-field.tsx';
 import { NotifiedList } from './notified-list.tsx';
 import { OtherRules } from './other-rules.tsx';
 import { ReachFields } from './reach-fields.tsx';
@@ -85,10 +87,15 @@ export function LimitEditor({ shown, alerting, corrections, close }: LimitEditor
     showToast(t.saved[kind]);
     close();
   };
+  const finish = (): void => {
+    onChanged();
+    close();
+  };
   return (
     <>
       <div class="value-body">
         <UnitWarning limit={alerting.limit} probe={probe} />
+        <LimitRepairs limit={alerting.limit} onRepaired={finish} />
         <ValueHistory
           {...{ shown, draft }}
           limit={alerting.limit}
@@ -105,6 +112,7 @@ export function LimitEditor({ shown, alerting, corrections, close }: LimitEditor
           }}
         >
           {!draft.isExempt && <ConditionFields {...{ probe, draft }} onChange={change} />}
+          <MarginField {...{ probe, draft }} checked={body && check.latest?.limit} onChange={change} />
           {!draft.isExempt && <BacktestNote {...{ draft, backtest }} hasFailed={check.error !== undefined} />}
           <ReachFields
             {...{ shown, alerting, level }}
@@ -114,10 +122,7 @@ export function LimitEditor({ shown, alerting, corrections, close }: LimitEditor
               change({ isExempt: false });
             }}
             onExemptChange={(isExempt) => change({ isExempt })}
-            onRemoved={() => {
-              onChanged();
-              close();
-            }}
+            onRemoved={finish}
           />
           <LimitNotes {...{ level, savedWarnings }} check={body && check.latest} error={check.error} />
           <OtherRules rules={alerting.other_rules} probe={probe} />

@@ -16,15 +16,28 @@ export function formatProbeValue(probe: Probe, value = probe.value): string {
   return formatInUnit(value, displayUnitOfProbe(probe), userLocale.value.locale);
 }
 
+function formatBound(bound: number, limit: Limit, probe: Probe): string {
+  const shown = isInOtherUnit(limit, probe) ? limit.unit : displayUnitOfProbe({ ...probe, limitUnit: limit.unit }).unit;
+  return formatUnrounded(showBound(shown, limit.unit ?? probe.unit, bound), shown, userLocale.value.locale);
+}
+
+/** `An alert ends at 78.4 % or less.` Empty unless the limit compares numbers. */
+export function describeEnd(limit: Limit, probe: Probe): string {
+  const t = valueTexts.value.ends;
+  const [lowest, highest] = [limit.recovers_above, limit.recovers_below].map((bound) =>
+    bound === undefined ? undefined : formatBound(bound, limit, probe),
+  );
+  if (highest === undefined) return lowest === undefined ? '' : t.atLeast(lowest);
+  return lowest === undefined ? t.atMost(highest) : t.between(lowest, highest);
+}
+
 /** `above 80 % for 30 min`, in the value's display unit. */
 export function describeLimit(limit: Limit, probe: Probe): string {
-  const { metric, unit } = probe;
+  const { metric } = probe;
   const t = valueTexts.value;
   const { conditions } = limitTexts.value;
   if (limit.exempt) return t.exempt;
-  const shown = isInOtherUnit(limit, probe) ? limit.unit : displayUnitOfProbe({ ...probe, limitUnit: limit.unit }).unit;
-  const format = (bound: number): string =>
-    formatUnrounded(showBound(shown, limit.unit ?? unit, bound), shown, userLocale.value.locale);
+  const format = (bound: number): string => formatBound(bound, limit, probe);
   const condition = [
     limit.state !== null && t.quoted(formatBoolean(limit.state === 'on', metric, texts.value)),
     limit.above !== null && conditions.above(format(limit.above)),
@@ -51,5 +64,6 @@ export function describeLimitInForce(limit: Limit | null, probe: Probe, device: 
   const source = describeSource(limit, device);
   if (limit.exempt) return t.exemptionInForce(source);
   if (isInOtherUnit(limit, probe)) return describeUnitMismatch(limit, probe);
-  return t.limitInForce(describeLimit(limit, probe), limit.state !== null, source);
+  const raised = t.limitInForce(describeLimit(limit, probe), limit.state !== null, source);
+  return `${raised} ${describeEnd(limit, probe)}`.trim();
 }

@@ -9,7 +9,10 @@ import { findVisibleRule } from '../../../control/alerting/rules/visible-rules.t
 import { recordCalibration } from '../../../control/fleet/calibrations/record-calibration.ts';
 import { updateDevice } from '../../../control/fleet/devices/change-device.ts';
 import { correctMetricUnit } from '../../../control/fleet/devices/correct-unit.ts';
+import { saveDescriptions } from '../../../control/fleet/metrics/value-units.ts';
 import { saveSite } from '../../../control/fleet/zones/save-site.ts';
+import { getHealthMonitor } from '../../../control/system/health/monitor.ts';
+import { WORKER_STREAMS } from '../../../core/health/finding.ts';
 import { HOUR_MS } from '../../../core/time/units.ts';
 import { visibleText, visibleTexts, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
 import { metricName, numberReading } from '../../../testbed/readings/packs.ts';
@@ -30,6 +33,7 @@ import { eventually } from '../../support/eventually.ts';
 import { ObservedRegion } from '../../support/observed-region.ts';
 import { openApi, type RunningApi } from '../../support/running-api.ts';
 import { runJobs } from '../../support/running-jobs.ts';
+import { SHARD_COUNT } from '../../support/worker-stores.ts';
 
 let api: RunningApi;
 let region: ObservedRegion;
@@ -323,7 +327,11 @@ test('the value panel backtests a dragged limit, names who is notified, and remo
   await api.signInAs({ handle: 'vera', role: 'viewer' });
   const viewer = await browser.open(`/#welcome=${await api.createLink('vera')}`);
   await clickOn(viewer, HUMIDITY);
-  await shows(viewer, /when it is above 81 %\. This limit is set for Cellar\..* App or webhook/, 'dialog');
+  await shows(
+    viewer,
+    /when it is above 81 %\. This limit is set for Cellar\. An alert ends at \S+ % or less\..* App or webhook/,
+    'dialog',
+  );
   const controls = await visibleTexts(viewer, 'dialog :is(button, input, select, a, [role=slider])');
   assert.deepEqual(controls, ['Vaccines · Cellar', '', '1 day', '7 days', '30 days']);
 
@@ -354,4 +362,49 @@ test('the value panel says that a limit in the unit from before a correction can
     const { items } = valueOf(await listLimits(api.stores, ADMIN, { limit: 1, metric: 'light' }));
     assert.equal(items[0]?.unit, 'lx');
   });
+});
+
+test('the value panel offers the repairs that health has found, sets the margin, and says when an alert ends', async () => {
+  const { redis, database } = api.stores;
+  // Health judges devices only while a worker holds the leases.
+  await redis.set(redisKeys.shardCount, SHARD_COUNT);
+  for (const tag of [...Array.from({ length: SHARD_COUNT }).keys(), ...WORKER_STREAMS])
+    await redis.hset(redisKeys.lease(tag), { owner: 'test', until: Date.now() + HOUR_MS });
+  resultOf(await setLimit(api.stores, ADMIN, { metric: 'probe', device: 'north-1', above: 40, unit: 'Cel' }));
+  await saveDescriptions(database, [{ device: 'north-1', metric: 'probe', unit: 'degF', isStated: true }]);
+  await region.send({ device: 'north-1', readings: [numberReading('probe', Date.now() * 1000, 2, 'Cel')] });
+  const openPanel = async (finding: string | undefined) => {
+    await region.project();
+    await eventually(async () => {
+      const { findings } = await getHealthMonitor(api.stores).report();
+      assert.equal(
+        findings.find(({ code, subject }) => subject?.id.includes('probe') && code.startsWith('limit-'))?.code,
+        finding,
+      );
+    });
+    await browser.go(page, '/');
+    await page.reload();
+    await clickOn(page, HUMIDITY.replace('humidity', 'probe'));
+  };
+  const isSavedAs = (...expected: unknown[]) =>
+    eventually(async () => {
+      const [limit] = valueOf(await listLimits(api.stores, ADMIN, { limit: 1, metric: 'probe' })).items;
+      assert.deepEqual([limit?.above, limit?.unit, limit?.recovers_below], expected);
+    });
+
+  await openPanel('limit-wrong-unit');
+  await shows(page, /wrong unit: it is 104 °F, and the usual value is 35.6 °F.* I meant 40 °F Keep 104 °F/, 'dialog');
+  await press(page, 'I meant 40 °F');
+  await isSavedAs(40, 'degF', 39.1);
+
+  await openPanel(undefined);
+  await shows(page, 'An alert ends at 39.1 °F or less.', 'dialog');
+  await type(page, 'Margin', '5');
+  await shows(page, /An alert ends at 35 °F or less\..* may never end/, 'dialog');
+  await press(page, 'Save limit');
+  await isSavedAs(40, 'degF', 35);
+
+  await openPanel('limit-cannot-end');
+  await press(page, 'Save 40 °F with a narrower margin');
+  await isSavedAs(40, 'degF', 39.1);
 });
