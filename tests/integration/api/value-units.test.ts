@@ -92,6 +92,9 @@ test('a unit that 0.7.0 lacks waits for the upgrade to finish, and blocks a roll
     severity: 'Minor',
     scope: {},
     formula: 'c > 2',
+    when: 'above',
+    limit: 0.5,
+    clear_limit: 0.5,
     inputs: { c: { metric: 'conductivity', unit: 'mS/cm' } },
   };
   const save = async () => [
