@@ -112,7 +112,7 @@ function absenceFieldsOf(request: LimitRequest, own: Settings, replaced: Setting
 function thresholdFieldsOf(request: LimitRequest, own: Settings, before: Settings) {
   const margin = request.margin === undefined ? fixedMarginOf(before, request.unit) : (request.margin ?? undefined);
   const condition = conditionOf(request, margin);
-  const hasSameLevels = own?.when === condition.when && own.unit === request.unit;
+  const keepsLevels = own?.when === condition.when && request.exempt !== true;
   return {
     kind: 'threshold',
     unit: request.unit,
@@ -122,8 +122,17 @@ function thresholdFieldsOf(request: LimitRequest, own: Settings, before: Setting
     lateness_s: before?.lateness_s,
     ...condition,
     ...(margin !== undefined && (request.above ?? request.below) !== undefined && { fixed_margin: true }),
-    ...(hasSameLevels && request.exempt !== true && { levels: own.levels }),
+    ...(keepsLevels && { levels: levelsIn(request.unit, own, condition.limit) }),
   };
+}
+
+/** A limit's further severities. Those that need converting stay only if they are still beyond `limit`. */
+function levelsIn(unit: string | undefined, own: NonNullable<Settings>, limit: number) {
+  if (own.unit === unit) return own.levels;
+  const convert = converterBetween(own.unit ?? '', unit ?? '')?.convert ?? (() => NaN);
+  return own.levels
+    ?.map((level) => ({ ...level, limit: convert(level.limit), clear_limit: convert(level.clear_limit) }))
+    .filter((level) => (own.when === 'below' ? level.limit <= limit : level.limit >= limit));
 }
 
 function conditionOf({ above, below, state, unit }: LimitRequest, margin: number | undefined) {

@@ -20,8 +20,8 @@ import { SENML_UNITS } from '../../../../core/telemetry/units.ts';
 type Request = Omit<LimitRequest, 'metric'>;
 
 /** A limit with the margin that it gets before any history is considered. */
-function limitOf(request: Request): NumericLimit {
-  const context = { id: 'limit', own: undefined, replaced: undefined, overrides: [], language: 'en' } as const;
+function limitOf(request: Request, own?: NumericLimit): NumericLimit {
+  const context = { id: 'limit', own, replaced: own, overrides: [], language: 'en' } as const;
   const rule = ruleSchema.parse({ ...planLimit({ metric: 'value', ...request }, context), version: 1 });
   assert.ok(isNumericLimit(rule));
   return rule;
@@ -168,6 +168,13 @@ test('a limit whose number suits the stated unit better is questioned, with a co
   assert.deepEqual(codesOf(limitOf({ above: 1000, unit: '/' }), weekOf('ppm', 600)), ['limit-wrong-unit']);
   assert.deepEqual(codesOf(limitOf({ above: 60, unit: 'Cel' }), weekOf('degF', 70, 72, 55)), []);
   assert.deepEqual(codesOf(limitOf({ above: 40, unit: 'Cel' }), { ...fridge, displayUnit: 'Cel' }), []);
+});
+
+test('a limit that is saved in another unit keeps the severities that are still beyond it', () => {
+  const levels = [{ severity: 'Extreme' as const, limit: 60, clear_limit: 55 }];
+  const own = { ...limitOf({ above: 40, unit: 'Cel' }), levels };
+  assert.deepEqual(limitOf({ above: 104, unit: 'degF' }, own).levels, [{ ...levels[0], limit: 140, clear_limit: 131 }]);
+  assert.deepEqual(limitOf({ above: 150, unit: 'degF' }, own).levels, []);
 });
 
 test('a limit that is impossible, or 100 times beyond the readings, gets a note', () => {
