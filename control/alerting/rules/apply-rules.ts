@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { successResult } from '../../../core/result.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
@@ -6,8 +7,10 @@ import { changeRegistry, type RegistryWriteResult } from '../../change-registry.
 import { findRuleWarnings } from '../../system/health/save-warnings.ts';
 import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
+import { loadActiveRules } from './active-rules.ts';
 import { checkRuleScope } from './check-scope.ts';
 import { lintRules } from './lint-rules.ts';
+import { trackWatchedValues } from './unwatched-values.ts';
 import { insertRuleVersions, type ExpectedRuleVersions } from './write-rules.ts';
 import { checkUnitsKnownEverywhere } from './check-new-units.ts';
 
@@ -45,14 +48,24 @@ export async function applyRules(
   const warnings = found.flatMap(([rule, { warnings: doubts }]) =>
     [...doubts, ...(health.get(rule) ?? [])].map((warning) => ({ rule, warning })),
   );
-  return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, version) => {
+  const rescoped = await findRescopedRule(stores, rules);
+  const findLosses = rescoped && (await trackWatchedValues(stores.database, actor, {}));
+  const applied = await changeRegistry(stores, actor, { needs: 'operator' }, async (client, version) => {
     for (const rule of rules) {
       const error = await checkRuleScope(client, actor, rule);
       if (error !== undefined) return { ok: false, error };
     }
     const audit = await insertRuleVersions(client, actor, rules, version, expectedVersions);
-    return audit.ok
-      ? successResult({ result: { applied: rules.map(({ id }) => id), warnings }, audit: audit.value })
-      : audit;
+    return audit.ok ? successResult({ result: undefined, audit: audit.value }) : audit;
   });
+  if (!applied.ok) return applied;
+  if (rescoped && findLosses) for (const warning of await findLosses()) warnings.push({ rule: rescoped.id, warning });
+  return successResult({ ...applied.value, result: { applied: rules.map(({ id }) => id), warnings } });
+}
+
+/** The first of the rules that changes the scope of an enabled one, and so may leave values unwatched. */
+async function findRescopedRule({ database }: DatabaseStore, rules: readonly Rule[]): Promise<Rule | undefined> {
+  const scopeOf = (rule: Rule) => (rule.kind === 'quorum' ? null : rule.scope);
+  const scopes = new Map((await loadActiveRules(database)).map((rule) => [rule.id, scopeOf(rule)]));
+  return rules.find((rule) => scopes.has(rule.id) && !isDeepStrictEqual(scopes.get(rule.id), scopeOf(rule)));
 }

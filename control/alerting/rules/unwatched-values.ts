@@ -1,6 +1,8 @@
 /** Warns when a change that succeeds leaves values without the rule or the limit that watched them. */
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Pool } from 'pg';
 import { RuleIndex, type RuleTargetDevice } from '../../../core/detection/engine/rule-index.ts';
+import { mutesAt } from '../../../core/detection/rules/active-hours.ts';
 import { watchesValues } from '../../../core/detection/rules/allowed-band.ts';
 import { isLimit, isRangeOfDevices } from '../../../core/detection/rules/exceptions.ts';
 import { ANY_METRIC } from '../../../core/detection/rules/rule-parts.ts';
@@ -23,12 +25,17 @@ interface Affected {
 
 type Target = RuleTargetDevice & { readonly name: string; readonly metrics: ReadonlyMap<string, string | null> };
 
+/** Alerts may share this event loop. */
+const DEVICES_PER_TURN = 250;
+
 const TEXTS = {
   en: {
     more: (count: number) => `and ${count} more`,
     rule: (metric: string) => `no rule watches ${metric} any more`,
     limit: (metric: string) => `no limit applies to ${metric} any more`,
     offline: () => 'the offline switch no longer applies',
+    muted: (metric: string) => `the limit or rule that now watches ${metric} is muted. Fix: end its mute`,
+    switch: 'whether it is offline',
     status: 'because only the status Actual gives real alerts. Fix: set that status again',
     unit: 'because the new unit does not fit. Fix: check the numbers, and set a limit in that unit',
     zones: 'because the site or zone has changed. Fix: undo the change, or set a limit that applies there',
@@ -40,6 +47,9 @@ const TEXTS = {
     rule: (metric: string) => `ninguna regla vigila ya ${metric}`,
     limit: (metric: string) => `ya no se aplica ningún límite a ${metric}`,
     offline: () => 'ya no se aplica el aviso de desconexión',
+    muted: (metric: string) =>
+      `el límite o la regla que ahora vigila ${metric} está en silencio. Solución: reactive sus avisos`,
+    switch: 'si está desconectado',
     status: 'porque solo el estado Real da alertas reales. Solución: restablezca ese estado',
     unit: 'porque la nueva unidad no es compatible. Solución: revise los números, y fije un límite en esa unidad',
     zones: 'porque ha cambiado el sitio o la zona. Solución: deshaga el cambio, o fije un límite que se aplique ahí',
@@ -73,7 +83,7 @@ export async function trackWatchedValues(database: Pool, actor: Actor, { devices
   const findWarnings = async (): Promise<string[]> => {
     const label = site ? describeMereLabel(site, await loadSites(database, zones), language) : undefined;
     const after = await loadWatchState(database, zones, [...before.targets.keys()]);
-    return [...(label === undefined ? [] : [label]), ...describeLosses(before, after, TEXTS[language])];
+    return [...(label === undefined ? [] : [label]), ...(await describeLosses(before, after, TEXTS[language]))];
   };
   return () => findWarnings().catch(() => []);
 }
@@ -102,18 +112,24 @@ function rulesAlerting({ index }: WatchState, target: Target, metric: string): r
 }
 
 /** One warning for each metric and cause, however many devices it concerns. */
-function describeLosses(before: WatchState, after: WatchState, t: (typeof TEXTS)['en']): string[] {
+async function describeLosses(before: WatchState, after: WatchState, t: (typeof TEXTS)['en']): Promise<string[]> {
   // Disabling or deleting a rule is meant to stop it. Removing a nearer limit may be meant to inherit another.
   const isStillWanted = (rule: Rule): boolean =>
     after.index.find(rule.id) !== undefined || (isLimit(rule) && rule.limit_for !== 'all');
   const namesByText = new Map<string, string[]>();
-  for (const [device, now] of after.targets) {
-    const earlier = before.targets.get(device) ?? now;
+  for (const [index, now] of [...after.targets.values()].entries()) {
+    if (index % DEVICES_PER_TURN === 0) await nextTurn();
+    const earlier = before.targets.get(now.device) ?? now;
     for (const metric of [...earlier.metrics.keys(), ANY_METRIC]) {
-      const wanted = rulesAlerting(before, earlier, metric).filter(isStillWanted);
-      const loss = wanted.length === 0 ? undefined : decideLoss(wanted, rulesAlerting(after, now, metric), metric);
-      if (loss === undefined) continue;
-      const text = `${t[loss](metric)}, ${t[decideCause(earlier, now, metric)]}`;
+      const former = rulesAlerting(before, earlier, metric);
+      const present = rulesAlerting(after, now, metric);
+      const wanted = former.filter(isStillWanted);
+      const loss = wanted.length === 0 ? undefined : decideLoss(wanted, present, metric);
+      if (loss === undefined && !isNewlyMuted(former, present, now.device)) continue;
+      const text =
+        loss === undefined
+          ? t.muted(metric === ANY_METRIC ? t.switch : metric)
+          : `${t[loss](metric)}, ${t[decideCause(earlier, now, metric)]}`;
       const names = namesByText.get(text) ?? [];
       names.push(now.name);
       namesByText.set(text, names);
@@ -121,6 +137,11 @@ function describeLosses(before: WatchState, after: WatchState, t: (typeof TEXTS)
   }
   return [...namesByText].map(([text, names]) => `${formatTruncatedList(names, t.more)}: ${text}`);
 }
+
+/** Whether the value has got another rule, and all of its rules are muted. */
+const isNewlyMuted = (before: readonly Rule[], after: readonly Rule[], device: string): boolean =>
+  after.every(({ mutes }) => mutesAt(mutes, device, Date.now()).length > 0) &&
+  after.some((rule) => !before.some(({ id }) => id === rule.id));
 
 /** A remaining ordinary rule, such as one for fire, is no substitute for a limit. */
 function decideLoss(before: readonly Rule[], after: readonly Rule[], metric: string) {

@@ -21,6 +21,9 @@ import { createDetecting, describeTransitions, projectRule } from '../../support
 import { eventually } from '../../support/eventually.ts';
 import { EVERY_SHARD } from '../../support/held.ts';
 import { createProjector, projectNow } from '../../support/projecting.ts';
+import { applyRules } from '../../../control/alerting/rules/apply-rules.ts';
+import { muteRule } from '../../../control/alerting/rules/mute-rule.ts';
+import { ADMIN, resultOf } from '../../../testbed/registry/control.ts';
 
 let api: AskedApi;
 let admin: string;
@@ -226,6 +229,23 @@ describe('a change that leaves a value unwatched', () => {
   test('suggests no site that the caller cannot see', async () => {
     const token = await api.grant({ role: 'operator', zones: ['pantry', 'yard'] });
     assert.doesNotMatch(await patch({ site: 'Atic', position: point(40.5) }, { token }), /Attic/);
+    await patch(START);
+  });
+
+  test('is narrowing a rule, or coming under one that is muted', async () => {
+    const narrowed = thresholdRule({ id: 'damp', status: 'Actual', scope: { metrics: ['damp'], devices: ['larder'] } });
+    const { warnings } = resultOf(await applyRules(api.stores, ADMIN, [narrowed]));
+    assert.match(JSON.stringify(warnings), /Fridge: no rule watches damp any more/);
+    await setLimit({ metric: 'damp', site: 'attic', above: 70 });
+    resultOf(
+      await muteRule(api.stores, ADMIN, 'limit-damp-attic', { for_s: 600 }),
+    );
+    const muted = /Fridge: the limit or rule that now watches damp is muted/;
+    assert.match(await patch({ site: 'Attic' }), muted);
+    const enable = (enabled: boolean) =>
+      warningsOf({ method: 'PATCH', path: '/v1/rules/limit-damp-attic', body: { enabled } });
+    await enable(false);
+    assert.match(await enable(true), muted);
     await patch(START);
   });
 

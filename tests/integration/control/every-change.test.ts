@@ -650,11 +650,15 @@ const ONLY_READ = [
   'previewDemoRemoval',
   'previewErasure',
   'trackWatchedValues',
+  'loadDisplayUnits',
+  'loadValueUnits',
 ];
 /** Goes on with what was written down when it began; a theft is: see tests/integration/api/sessions.test.ts. */
 const GOES_ON = ['findPermissionsByActorName', 'findSessionPermissions', 'findTokenPermissions', 'refreshSession'];
 /** The platform creates its keys, packs and archives closed days, and grades its alerts by itself: nobody makes these changes. */
 const AUTOMATIC = [
+  'saveDescriptions',
+  'writeDescriptions',
   'loadConfigKey',
   'loadPushKey',
   'syncPushKey',
