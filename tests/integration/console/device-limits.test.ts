@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
 import { limitInputSchema } from '../../../contracts/api/limits.ts';
-import { saveDescriptions } from '../../../control/fleet/metrics/value-units.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { listLimits } from '../../../control/alerting/limits/list-limits.ts';
 import { setLimit } from '../../../control/alerting/limits/set-limit.ts';
 import { findVisibleRule } from '../../../control/alerting/rules/visible-rules.ts';
