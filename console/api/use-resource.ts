@@ -28,6 +28,13 @@ function resolveIntervalMs<T>(interval: PollInterval<T> | undefined, data: T | u
   return typeof interval === 'function' ? interval(data) : (interval ?? Infinity);
 }
 
+const reloadCount = signal(0);
+
+/** After a change that any part of the page may show, such as that of a display unit. */
+export function reloadAllResources(): void {
+  reloadCount.value += 1;
+}
+
 /**
  * Loads data, reloads it when `key` changes, and polls while the tab is visible.
  * @param key identifies the data; undefined disables loading
@@ -48,7 +55,7 @@ export function useResource<T>(
     if (key === undefined) return undefined;
     loader.start((data) => resolveIntervalMs(latestInterval.current, data));
     return () => loader.stop();
-  }, [key, fixedIntervalMs]);
+  }, [key, fixedIntervalMs, reloadCount.value]);
   return loader;
 }
 

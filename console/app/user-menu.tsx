@@ -1,23 +1,25 @@
-import { useEffect, useRef } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import { version } from '../../package.json';
+import { hasGlobalRole } from '../api/permissions.ts';
 import { currentUser, signOut } from '../api/session.ts';
 import { Checkbox, Field } from '../components/form.tsx';
 import { Icon } from '../components/icon.tsx';
 import { PlaceAttribution } from '../components/place-credit.tsx';
 import { activeAlertTexts } from '../i18n/active-alerts.ts';
-import { chartTexts } from '../i18n/charts.ts';
-import { language, languages, userLocale, setTemperatureUnit, texts } from '../i18n/texts.ts';
+import { language, languages, texts } from '../i18n/texts.ts';
 import { isPushSupported, enablePush, needsHomeScreenInstall } from '../live/push.ts';
 import { chooseAccountLanguage } from './account-language.ts';
 import { isAlertSoundOn, setAlertSound } from './alert-sound.ts';
 import { findManualUrl } from './manual.ts';
 import { currentUrl } from './router.ts';
+import { TemperatureUnitField } from './temperature-unit-field.tsx';
 import { toggleTheme } from './theme.ts';
 import { showToast, showErrorToast } from './toast.tsx';
 
 /** Uses a native `<details>` element for keyboard and screen reader support. */
 export function UserMenu() {
   const menu = useRef<HTMLDetailsElement>(null);
+  const [isOpen, setIsOpen] = useState(false);
   const { pathname } = currentUrl.value;
   // On a phone, the open menu would cover the new page.
   useEffect(() => () => menu.current?.removeAttribute('open'), [pathname]);
@@ -38,13 +40,13 @@ export function UserMenu() {
     };
   }, []);
   return (
-    <details ref={menu} class="user-menu">
+    <details ref={menu} class="user-menu" onToggle={(event) => setIsOpen(event.currentTarget.open)}>
       <summary>
         <Icon name="user" />
         <span>{currentUser.value?.handle}</span>
       </summary>
       <div class="menu">
-        <Preferences />
+        <Preferences isOpen={isOpen} />
       </div>
     </details>
   );
@@ -59,7 +61,7 @@ async function subscribeToPush(): Promise<void> {
   }
 }
 
-function Preferences() {
+function Preferences({ isOpen }: { readonly isOpen: boolean }) {
   const t = texts.value.frame;
   return (
     <>
@@ -91,17 +93,7 @@ function Preferences() {
           ))}
         </select>
       </Field>
-      <Field label={chartTexts.value.temperature}>
-        <select
-          class="select"
-          value={userLocale.value.temperatureUnit ?? ''}
-          onChange={(event) => setTemperatureUnit(event.currentTarget.value)}
-        >
-          <option value="">{chartTexts.value.asConfigured}</option>
-          <option value="Cel">°C</option>
-          <option value="degF">°F</option>
-        </select>
-      </Field>
+      {isOpen && hasGlobalRole('admin') && <TemperatureUnitField />}
       <button class="btn" onClick={() => void signOut()}>
         {t.signOut}
       </button>

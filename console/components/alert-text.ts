@@ -2,7 +2,7 @@ import { alertStartedAt, periodOf } from '../../contracts/alerts/alert-period.ts
 import type { Alert, StationEvidence } from '../../contracts/api/alerts.ts';
 import { REHEARSAL_RULES } from '../../core/residents/audience.ts';
 import { HOUR_MS } from '../../core/time/units.ts';
-import { NBSP, formatKm, formatQuantity, formatNumber, formatReading } from '../format/measures.ts';
+import { NBSP, formatKm, formatQuantity, formatNumber, formatDisplayValue } from '../format/measures.ts';
 import { formatExactDuration } from '../format/times.ts';
 import type { Texts } from '../i18n/en.ts';
 import { describeMagnitude } from './earthquake.ts';
@@ -98,7 +98,7 @@ export function describePeakReading(alert: AlertSummary, t: Texts, locale: strin
   if (strongest === null) return undefined;
   const { value, unit } = strongest;
   if (device === null) return t.alert.peakAt(strongest.device.name, formatQuantity(value, unit, locale));
-  return t.alert[state === 'cleared' ? 'whenResolved' : 'measured'](formatReading(value, unit, locale));
+  return t.alert[state === 'cleared' ? 'whenResolved' : 'measured'](formatDisplayValue(value, unit, locale));
 }
 
 /** A one-line summary of the alert's magnitude and evidence. */

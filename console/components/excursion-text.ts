@@ -7,37 +7,18 @@ import {
   type FormulaStyle,
 } from '../../core/text/formula-words.ts';
 import { describeBooleanState, formatBoolean } from '../format/booleans.ts';
-import { displayUnitOf } from '../format/display-units.ts';
-import { formatDisplayValue, formatSignificant, unitSymbol, withUnit } from '../format/measures.ts';
+import { formatSignificant, formatUnrounded, withUnit } from '../format/measures.ts';
 import { formatExactDuration } from '../format/times.ts';
 import type { Texts } from '../i18n/en.ts';
 import { formatMaxDuration } from '../../core/time/format-duration.ts';
 import { isOpening } from '../../core/text/boolean-words.ts';
 import { wordState } from '../../core/text/state-words.ts';
-import { ratePeriodOf } from '../../core/text/unit-symbol.ts';
+import { showExcursion } from '../../core/text/shown-numbers.ts';
 
-/** Significant digits of rates and scores, as in notifications. */
-const COMPUTED_DIGITS = 3;
 /** A formula's result has this many significant digits. */
 const FORMULA_DIGITS = 12;
 /** The alert's page has the whole formula. */
 const MAX_FORMULA_LENGTH = 80;
-
-/** How the threshold, value and peak of an excursion are shown: all in one unit. */
-export function excursionDisplayOf({ measure, unit, metric, threshold, value, window_s: windowS }: Excursion) {
-  const isRate = measure === 'rate';
-  const typical = Math.max(Math.abs(threshold ?? 0), Math.abs(value ?? 0));
-  const display = displayUnitOf(unit, typical, metric ?? '');
-  const { seconds: perS, symbol: per } = ratePeriodOf(windowS);
-  return {
-    /** The unit of the readings. */
-    readingUnit: display.unit,
-    unit: isRate ? `${unitSymbol(display.unit)}/${per}` : display.unit,
-    /** For a rate, the seconds that `unit` refers to. */
-    perS,
-    convert: isRate ? (rate: number): number => display.scale(rate) * perS : display.convert,
-  };
-}
 
 export function formatExcursionValue(excursion: Excursion, value: number, t: Texts, locale: string): string {
   const { measure } = excursion;
@@ -46,9 +27,8 @@ export function formatExcursionValue(excursion: Excursion, value: number, t: Tex
     return wordState(value === 1, metric, t.stateWords)?.state ?? formatBoolean(value === 1, metric, t);
   }
   if (measure === 'silence') return formatExactDuration(value);
-  const { unit, convert } = excursionDisplayOf(excursion);
-  if (measure === 'value') return formatDisplayValue(convert(value), unit, locale);
-  return withUnit(formatSignificant(convert(value), locale, COMPUTED_DIGITS), unit);
+  const { unit, show } = showExcursion(excursion, excursion.display_unit);
+  return formatUnrounded(show(value), unit, locale);
 }
 
 /** `above 8 °C`; undefined if the rule has no numeric threshold. */
@@ -97,7 +77,7 @@ export const describeEnding = (period: AlertPeriod, t: Texts) => [
   period.ended_beyond_other_limit === true && t.excursion.endedBeyondOtherLimit,
 ];
 
-/** Ignores the user's temperature unit: an input in °F would not fit a formula that computes in °C. */
+/** Ignores display units: an input in °F would not fit a formula that computes in °C. */
 export const formulaStyleOf = (t: Texts, locale: string): FormulaStyle => ({
   words: t.formulaWords,
   format: (value, unit) => withUnit(formatSignificant(value, locale, FORMULA_DIGITS), unit),

@@ -1,7 +1,6 @@
 import type { UnitDisplay } from '../../core/telemetry/value-unit.ts';
 import { roundReading } from '../../core/text/shown-numbers.ts';
 import { unitSymbol, valueSymbol } from '../../core/text/unit-symbol.ts';
-import { displayUnitOf } from './display-units.ts';
 
 /** No-break space: keeps a number and its unit on one line. */
 export const NBSP = '\u00a0';
@@ -31,7 +30,7 @@ export function formatRoundedNumber(value: number, locale: string): string {
   return formatNumber(value, locale, digits);
 }
 
-/** Formats a rounded amplitude with its unit: `1.9 m/s²`. It converts no units; use `formatReading` for readings. */
+/** Formats a rounded amplitude with its unit: `1.9 m/s²`. It converts no units; use `formatInUnit` for readings. */
 export function formatQuantity(value: number, unit: string | null, locale: string): string {
   return withUnit(formatRoundedNumber(value, locale), unit);
 }
@@ -44,14 +43,6 @@ export function formatSignificant(value: number, locale: string, digits = 6): st
   const [mantissa = '', exponent = '0'] = Number(value.toPrecision(digits)).toExponential().split('e');
   const decimals = (mantissa.split('.')[1]?.length ?? 0) - Number(exponent);
   return formatNumber(value, locale, Math.min(12, Math.max(0, decimals)));
-}
-
-/**
- * A reading with its sign, in a familiar unit and in the user's temperature unit: `−18.4 °C`, `1,013.25 hPa`.
- * @param metric the metric's name, which tells whether a ratio is a concentration
- */
-export function formatReading(value: number, unit: string | null, locale: string, metric = ''): string {
-  return formatInUnit(value, displayUnitOf(unit, value, metric), locale);
 }
 
 /**

@@ -21,8 +21,8 @@ const en = {
   chooseDevices: 'Choose the devices to compare',
   chooseDevicesHint: 'Their readings of one metric appear in one chart.',
   unknownDevices: (ids: string) => `Not found, or no access: ${ids}`,
-  temperature: 'Temperature unit',
-  asConfigured: 'As in the rule or device',
+  temperature: 'Temperature unit for everybody',
+  asSent: 'As each sensor sends it',
 };
 
 const es: typeof en = {
@@ -45,8 +45,8 @@ const es: typeof en = {
   chooseDevices: 'Elija los dispositivos que desea comparar',
   chooseDevicesHint: 'Sus lecturas de una métrica aparecen en un mismo gráfico.',
   unknownDevices: (ids) => `No encontrados o sin acceso: ${ids}`,
-  temperature: 'Unidad de temperatura',
-  asConfigured: 'Según regla o dispositivo',
+  temperature: 'Unidad de temperatura para todos',
+  asSent: 'La que envía cada sensor',
 };
 
 const LANGUAGES: Readonly<Record<Language, typeof en>> = { en, es };

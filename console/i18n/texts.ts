@@ -1,5 +1,4 @@
 import { computed, signal } from '@preact/signals';
-import { setPreferredTemperatureUnit, type TemperatureUnit } from '../format/display-units.ts';
 import type { LocaleSettings } from '../format/times.ts';
 import { en, type Texts } from './en.ts';
 import { es } from './es.ts';
@@ -27,25 +26,8 @@ export const languageOptions = languages.map(({ id, name }) => [id, name] as con
 
 export const texts = computed<Texts>(() => LANGUAGES[language.value]);
 
-const TEMPERATURE_KEY = 'telltale-temperature-unit';
-const toTemperatureUnit = (text: string | null): TemperatureUnit | undefined =>
-  text === 'Cel' || text === 'degF' ? text : undefined;
-
-const temperatureUnit = signal(toTemperatureUnit(localStorage.getItem(TEMPERATURE_KEY)));
-setPreferredTemperatureUnit(temperatureUnit.peek());
-
-export function setTemperatureUnit(chosen: string): void {
-  localStorage.setItem(TEMPERATURE_KEY, chosen);
-  setPreferredTemperatureUnit(toTemperatureUnit(chosen));
-  temperatureUnit.value = toTemperatureUnit(chosen);
-}
-
-/**
- * Settings for formatting. Uses the browser's regional variant of the language if it has one. Includes the temperature
- * unit, so that everything that formats a value is rendered again when it changes.
- */
-export const userLocale = computed<LocaleSettings & { readonly temperatureUnit: TemperatureUnit | undefined }>(() => ({
-  temperatureUnit: temperatureUnit.value,
+/** Settings for formatting. Uses the browser's regional variant of the language if it has one. */
+export const userLocale = computed<LocaleSettings>(() => ({
   locale: navigator.languages.find((tag) => tag.startsWith(`${language.value}-`)) ?? DEFAULT_REGION[language.value],
   timeZone: Intl.DateTimeFormat().resolvedOptions().timeZone,
 }));

@@ -12,7 +12,7 @@ const en = {
     label: 'Unit',
     hint: 'The unit that everybody sees, also in messages',
     default: 'Default',
-    ratio: 'ratio',
+    ratio: 'ratio (0 to 1)',
   },
   extent: {
     day: (range: string) => `${range} in 24 h`,
@@ -155,7 +155,7 @@ const es: typeof en = {
     label: 'Unidad',
     hint: 'La unidad que ven todos, también en los mensajes',
     default: 'Predeterminada',
-    ratio: 'proporción',
+    ratio: 'proporción (0 a 1)',
   },
   extent: {
     day: (range) => `${range} en 24 h`,

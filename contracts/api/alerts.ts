@@ -18,6 +18,7 @@ import {
   repeatableQueryParam,
   tokenNameField,
 } from './common.ts';
+import { displayUnitField } from './metrics.ts';
 
 /** `/v1/alerts` */
 
@@ -104,6 +105,8 @@ export const excursionSchema = z.object({
   /** For the active alert of an offline switch: the device goes on without the values in `silent_metrics`. */
   still_reporting: z.literal(true).optional(),
   unit: z.string().nullable(),
+  /** Never in a webhook's body. */
+  ...displayUnitField,
   /** The side of the threshold, or of the zone, that raised the alert; null if unknown. */
   condition: z.enum(['above', 'below', 'beyond', 'inside', 'outside']).nullable(),
   /** The threshold that was crossed, as it was when the alert was raised. */

@@ -7,6 +7,7 @@ import { calibrationSchema } from './calibrations.ts';
 import { repeatableQueryParam, singleLineSchema, timestampSchema } from './common.ts';
 import { deviceIdSchema } from './devices.ts';
 import { maintenanceSchema } from './maintenance.ts';
+import { displayUnitField } from './metrics.ts';
 import { voidSchema } from './voids.ts';
 import { erasedDeviceSchema } from './erasure.ts';
 
@@ -149,6 +150,7 @@ export type ReportVoid = z.infer<typeof reportVoidSchema>;
 const reportMetricSchema = z.object({
   metric: z.string(),
   unit: z.string().nullable(),
+  ...displayUnitField,
   ...summary,
   /** Whether an enabled rule can alert on the metric's values, at the time of the report. */
   watched: z.boolean(),

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { METRIC_SKIP_REASONS } from '../../core/detection/rules/skip-reason.ts';
 import { timestampSchema } from './common.ts';
+import { displayUnitField } from './metrics.ts';
 import { ruleDefinitionSchema, ruleValidationResultSchema } from './zones-and-rules.ts';
 
 /** Body of `POST /v1/rule-sets` and `POST /v1/rule-sets/checks`, such as the `rules` of a template. */
@@ -41,6 +42,7 @@ const watchedDevicesSchema = z.object({
         .object({
           metric: z.string(),
           unit: z.string().nullable(),
+          ...displayUnitField,
           value: z.union([z.number(), z.string(), z.boolean()]),
           at: timestampSchema,
         })

@@ -1,7 +1,6 @@
 /** The lanes, lines and scales of a time chart. No DOM, so that unit tests can import it. */
 import type { ReadingsResponse } from '../../../contracts/api/devices.ts';
 import { converterBetween, isSameScale } from '../../../core/telemetry/unit-conversion.ts';
-import { displayUnitOf } from '../../format/display-units.ts';
 import { decimalsForStep } from '../../format/measures.ts';
 import { splitByOffset } from '../../../core/records/calibration.ts';
 
@@ -83,21 +82,17 @@ function canShareAxis({ series: first }: LaneSource, { series: second }: LaneSou
 
 /**
  * Builds a lane from series that can share an axis.
- * @param unit the unit to show; defaults to the familiar one for the values
+ * @param unit the unit to show; defaults to the display unit of the first series
  */
 export function toChartLane(
   sources: readonly [LaneSource, ...LaneSource[]],
   thresholds: readonly ChartThreshold[] = [],
   unit?: string | null,
 ): ChartLane {
-  const { metric, unit: stored, boolean } = sources[0].series;
-  let typical = 0;
-  for (const { series } of sources) for (const value of series.max) typical = Math.max(typical, Math.abs(value ?? 0));
-  // A rule's unit is the one that its author thinks in.
-  const ruleUnit = thresholds.find((each) => each.unit !== undefined && convertBetween(stored, each.unit))?.unit;
-  const base = ruleUnit ?? stored;
-  const shown = unit ?? displayUnitOf(base, convertBetween(stored, base)?.(typical) ?? typical, metric).unit;
-  const convert = convertBetween(stored ?? base, shown) ?? ((value: number): number => value);
+  const { metric, unit: stored, display_unit: displayUnit, boolean } = sources[0].series;
+  // A value that is stored without a unit takes that of its rule as a label.
+  const shown = unit ?? displayUnit ?? stored ?? thresholds.find((each) => each.unit !== undefined)?.unit ?? null;
+  const convert = convertBetween(stored, shown) ?? ((value: number): number => value);
   const lines = sources.map(({ colour, readings, series, label = series.label ?? series.metric }): ChartLine => {
     const fromMs = Date.parse(readings.from);
     const points = series.at_ms.flatMap((offsetMs, index) => {

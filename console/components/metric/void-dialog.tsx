@@ -6,13 +6,22 @@ import { callApi } from '../../api/api.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { describeError } from '../../app/toast.tsx';
 import { getFormText } from '../../format/form-data.ts';
-import { formatNumber, formatReading } from '../../format/measures.ts';
+import { formatNumber } from '../../format/measures.ts';
+import { formatValue } from '../../format/values.ts';
 import { chartTexts } from '../../i18n/charts.ts';
 import { correctionTexts } from '../../i18n/corrections.ts';
 import { userLocale } from '../../i18n/texts.ts';
 import { Dialog } from '../dialog.tsx';
 import { TextField } from '../form.tsx';
-import { describeVoidPeriod, labelOf, showWithUndo, undoVoid, type MetricDialogProps } from './metric-actions.ts';
+import {
+  describeVoidPeriod,
+  findMetric,
+  labelOf,
+  type MetricProps,
+  showWithUndo,
+  undoVoid,
+  type MetricDialogProps,
+} from './metric-actions.ts';
 
 interface VoidDialogProps extends MetricDialogProps {
   readonly title: string;
@@ -58,7 +67,7 @@ export function VoidDialog({ title, submitLabel, bounds, children, onClose, ...p
         {error !== undefined && <p>{describeError(error)}</p>}
         {check && (
           <p>
-            <b>{describeVoidPeriod(check)}.</b> {check.readings === 0 ? t.noReadings : describeLoss(check, metric)}{' '}
+            <b>{describeVoidPeriod(check)}.</b> {check.readings === 0 ? t.noReadings : describeLoss(check, props)}{' '}
             {isMetric && t.metricDisappears}
           </p>
         )}
@@ -75,9 +84,9 @@ export function VoidDialog({ title, submitLabel, bounds, children, onClose, ...p
   );
 }
 
-function describeLoss({ readings, min, max, unit }: VoidCheck, metric: string): string {
+function describeLoss({ readings, min, max }: VoidCheck, { device, metric }: MetricProps): string {
   const { locale } = userLocale.value;
-  const [low, high] = [min, max].map((value) => (value === null ? '' : formatReading(value, unit, locale, metric)));
+  const [low, high] = [min, max].map((value) => (value === null ? '' : formatValue(value, findMetric(device, metric))));
   const extremes = low === high ? low : chartTexts.value.between(low ?? '', high ?? '');
   const count = formatNumber(readings, locale);
   return correctionTexts.value.willDisappear(count, readings === 1, extremes ? ` (${extremes})` : '');

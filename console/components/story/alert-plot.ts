@@ -1,11 +1,12 @@
 /** What the chart of a single-device alert shows: its metrics, its period and its lanes. */
 import type { Alert, AlertDetails, Excursion } from '../../../contracts/api/alerts.ts';
 import type { ReadingsResponse } from '../../../contracts/api/devices.ts';
+import { showExcursion } from '../../../core/text/shown-numbers.ts';
 import { chartTexts } from '../../i18n/charts.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
 import { toChartLane, toRateLine, type ChartLane, type TimeRange } from '../chart/chart-model.ts';
 import { spanOfAlert } from '../chart/load-chart-data.ts';
-import { excursionDisplayOf, formatExcursionValue, peakLabelOf } from '../excursion-text.ts';
+import { formatExcursionValue, peakLabelOf } from '../excursion-text.ts';
 
 const DEFAULT_MARGIN_MS = 300_000;
 /** A deviation is usually a burst in a waveform. */
@@ -46,21 +47,21 @@ function lanesOfExcursion(excursion: Excursion, readings: ReadingsResponse): Cha
   const { measure, threshold, condition, window_s: windowS } = excursion;
   const [series] = readings.series;
   if (series === undefined) return [];
-  const { readingUnit, unit, perS, convert } = excursionDisplayOf(excursion);
+  const { readingUnit, unit, perS, showLimit, peak } = showExcursion(excursion, excursion.display_unit);
   const lane = toChartLane([{ readings, series }], [], readingUnit);
   const limits = threshold === null ? [] : [threshold];
-  const thresholds = limits.flatMap((limit) => (condition === 'beyond' ? [limit, -limit] : limit)).map(convert);
-  if (measure === 'value' && !lane.isBoolean) return [{ ...lane, thresholds, peak: peakMarkOf(excursion) }];
+  const thresholds = limits.flatMap((limit) => (condition === 'beyond' ? [limit, -limit] : limit)).map(showLimit);
+  if (measure === 'value' && !lane.isBoolean) return [{ ...lane, thresholds, peak: peakMarkOf(excursion, peak) }];
   if (measure !== 'rate' || windowS === undefined) return [lane];
   const label = chartTexts.value.rateOf(series.label ?? series.metric);
   const lines = lane.lines.map((line) => ({ ...toRateLine(line, windowS, perS), label }));
   return [{ metric: label, unit, isBoolean: false, lines, thresholds }, lane];
 }
 
-function peakMarkOf(excursion: Excursion): ChartLane['peak'] {
+function peakMarkOf(excursion: Excursion, value: number | undefined): ChartLane['peak'] {
   const t = texts.value;
   const { peak } = excursion;
-  if (peak === null) return undefined;
+  if (peak === null || value === undefined) return undefined;
   const label = `${peakLabelOf(excursion, t)} ${formatExcursionValue(excursion, peak.value, t, userLocale.value.locale)}`;
-  return { atMs: Date.parse(peak.at), value: excursionDisplayOf(excursion).convert(peak.value), label };
+  return { atMs: Date.parse(peak.at), value, label };
 }

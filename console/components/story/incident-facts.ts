@@ -2,6 +2,7 @@
 import { alertStartedAt, periodOf } from '../../../contracts/alerts/alert-period.ts';
 import type { Alert, AlertDetails } from '../../../contracts/api/alerts.ts';
 import { MINUTE_MS } from '../../../core/time/units.ts';
+import { displayIn } from '../../../core/telemetry/value-unit.ts';
 import { formatDisplayValue } from '../../format/measures.ts';
 import { formatDateTime } from '../../format/times.ts';
 import {
@@ -10,7 +11,6 @@ import {
   describeFormulaLimit,
   describeFormulaPeak,
   describeThreshold,
-  excursionDisplayOf,
   formatExcursionValue,
   peakLabelOf,
   qualifyDuration,
@@ -106,7 +106,7 @@ export function describeExcess(incident: Incident, { words, settings }: Wording)
   if (excursion?.measure !== 'value') return undefined;
   const { peak, threshold, condition } = excursion;
   if (peak === null || threshold === null || (condition !== 'above' && condition !== 'below')) return undefined;
-  const { unit, convert } = excursionDisplayOf(excursion);
+  const { unit, convert } = displayIn(excursion.unit, excursion.display_unit);
   const excess = (convert(peak.value) - convert(threshold)) * (condition === 'above' ? 1 : -1);
   return excess > 0 ? words.excess[condition](formatDisplayValue(excess, unit, settings.locale)) : undefined;
 }

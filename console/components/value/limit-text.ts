@@ -12,7 +12,7 @@ import { displayUnitOfProbe, isInOtherUnit, type Probe } from './probe.ts';
 
 /** @param value the probe's own, or one in its unit, such as a bound */
 export function formatProbeValue(probe: Probe, value = probe.value): string {
-  if (typeof value !== 'number') return formatValue(value, null, probe.metric);
+  if (typeof value !== 'number') return formatValue(value, probe);
   return formatInUnit(value, displayUnitOfProbe(probe), userLocale.value.locale);
 }
 

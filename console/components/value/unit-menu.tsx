@@ -1,4 +1,5 @@
 import { compatibleUnits, isSameScale } from '../../../core/telemetry/unit-conversion.ts';
+import { reloadAllResources } from '../../api/use-resource.ts';
 import { withErrorToast } from '../../app/toast.tsx';
 import { unitOptions } from '../../format/measures.ts';
 import { valueTexts } from '../../i18n/value.ts';
@@ -7,14 +8,14 @@ import { changeMetric, mayChangeMetrics } from '../metric/metric-actions.ts';
 import type { ShownValue } from './shown-value.ts';
 
 /** Chooses the unit in which everybody reads the value. */
-export function UnitMenu({ shown: { device, probe, onChanged } }: { readonly shown: ShownValue }) {
+export function UnitMenu({ shown: { device, probe } }: { readonly shown: ShownValue }) {
   const t = valueTexts.value.unitMenu;
   const { metric, unit, display_unit: current } = probe;
   if (unit === null || current === undefined || !mayChangeMetrics(device)) return null;
   const options = unitOptions([current, ...compatibleUnits(unit)], t.ratio).sort(([a], [b]) => a.localeCompare(b));
   if (options.every(([each]) => isSameScale(each, unit))) return null;
   const choose = async (chosen: string): Promise<void> => {
-    await changeMetric({ device, metric, onChanged }, { display_unit: chosen || null });
+    await changeMetric({ device, metric, onChanged: reloadAllResources }, { display_unit: chosen || null });
   };
   return (
     <Select

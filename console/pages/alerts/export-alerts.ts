@@ -1,10 +1,11 @@
 import type { Alert, Excursion, FormulaExcursion } from '../../../contracts/api/alerts.ts';
 import { alertsApi } from '../../../contracts/api/endpoints/alerts.ts';
 import type { EndReason } from '../../../core/alerts/alert.ts';
+import { displayIn, familiarUnitOf } from '../../../core/telemetry/value-unit.ts';
+import { showExcursion } from '../../../core/text/shown-numbers.ts';
 import { callApi } from '../../api/api.ts';
 import type { QueryOf } from '../../api/url.ts';
 import { formatAlertTitle, summariseAlertEvidence } from '../../components/alert-text.ts';
-import { excursionDisplayOf } from '../../components/excursion-text.ts';
 import { downloadFile } from '../../components/files.ts';
 import { formatCsv } from '../../format/csv.ts';
 import { unitSymbol } from '../../format/measures.ts';
@@ -94,7 +95,7 @@ function formulaCells(formula: FormulaExcursion) {
   return [...period, condition, threshold, peak && Number(peak.value.toPrecision(9)), peak?.at, raised.unit];
 }
 
-/** Numbers are in the unit that the alert's page shows. */
+/** Programs read the file, so its units do not follow the display unit. */
 function excursionCells(excursion: Excursion) {
   const {
     metric,
@@ -105,7 +106,10 @@ function excursionCells(excursion: Excursion) {
     threshold,
     peak,
   } = excursion;
-  const { unit, convert } = excursionDisplayOf(excursion);
+  const size = Math.max(Math.abs(threshold ?? 0), Math.abs(excursion.value ?? 0)) || undefined;
+  const display = displayIn(excursion.unit, familiarUnitOf(excursion.unit ?? '', metric ?? '', size));
+  const { unit, perS } = showExcursion(excursion, display.unit);
+  const convert = excursion.measure === 'rate' ? (rate: number) => display.scale(rate) * perS : display.convert;
   const number = (value: number | null = null) => (value === null ? null : Number(convert(value).toPrecision(9)));
   const limit = excursion.measure === 'boolean' ? [null, null] : [condition, number(threshold)];
   return [

@@ -3,13 +3,13 @@ import type { Device } from '../../../contracts/api/devices.ts';
 import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
 import { rulesApi } from '../../../contracts/api/endpoints/rules.ts';
 import { addOffset, isLargeOffset, MAX_READING_AGE_MS, offsetAt } from '../../../core/records/calibration.ts';
+import { displayIn } from '../../../core/telemetry/value-unit.ts';
 import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { useApi } from '../../api/use-api.ts';
 import { Dialog } from '../../components/dialog.tsx';
 import { SelectField, TextField } from '../../components/form.tsx';
 import { Icon } from '../../components/icon.tsx';
-import { displayUnitOf } from '../../format/display-units.ts';
 import { getFormText } from '../../format/form-data.ts';
 import { formatDisplayValue, formatOffset, unitSymbol } from '../../format/measures.ts';
 import { formatDateTime } from '../../format/times.ts';
@@ -29,7 +29,7 @@ export function CalibrationDialog({ id, probes, onSaved, onClose }: CalibrationD
   const [metric, setMetric] = useState((probes.find(({ unit }) => unit === 'Cel') ?? probes[0])?.name ?? '');
   const [date, setDate] = useState('');
   const [typed, setTyped] = useState<Partial<Record<'reference' | 'reading' | 'offset', string | undefined>>>({});
-  const { unit = null, value, at } = probes.find(({ name }) => name === metric) ?? {};
+  const { unit = null, display_unit: displayUnit, value, at } = probes.find(({ name }) => name === metric) ?? {};
   const params = { id };
   const own = useApi(devicesApi.listCalibrations, { params })
     .current()
@@ -38,7 +38,7 @@ export function CalibrationDialog({ id, probes, onSaved, onClose }: CalibrationD
   const band = useApi(rulesApi.listLimits, { params })
     .current()
     ?.items.find((each) => each.metric === metric)?.band;
-  const display = displayUnitOf(unit, Number(value), metric);
+  const display = displayIn(unit, displayUnit);
   const atMs = Date.parse(at ?? '');
   // The page's values are corrected.
   const latest = display.convert(addOffset(Number(value), -offsetAt(own ?? [], atMs)));

@@ -2,11 +2,12 @@ import { useState } from 'preact/hooks';
 import type { Calibration } from '../../../contracts/api/calibrations.ts';
 import type { Device } from '../../../contracts/api/devices.ts';
 import { isOverdue } from '../../../core/records/calibration.ts';
+import { displayIn } from '../../../core/telemetry/value-unit.ts';
 import { now } from '../../api/clock.ts';
 import { AsyncContent } from '../../components/async-content.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { Panel } from '../../components/layout.tsx';
-import { labelOf } from '../../components/metric/metric-actions.ts';
+import { findMetric, labelOf } from '../../components/metric/metric-actions.ts';
 import { formatOffset } from '../../format/measures.ts';
 import { formatDateTime, formatShortDate } from '../../format/times.ts';
 import { calibrationTexts } from '../../i18n/calibration.ts';
@@ -62,7 +63,8 @@ export function CalibrationPanel({ device, calibrations: { probes, loaded }, may
 
 function toRow(calibration: Calibration, device: Device) {
   const [t, locale] = [calibrationTexts.value, userLocale.value];
-  const { metric, offset, unit, ended_at: endedAt } = calibration;
+  const { metric, offset, ended_at: endedAt } = calibration;
+  const { unit, scale } = displayIn(calibration.unit, findMetric(device, metric)?.display_unit);
   // Local noon keeps the date in every time zone, and another year as `now` makes it show its own.
   const day = (date: string): string => formatShortDate(Date.parse(`${date}T12:00`), locale, 0);
   const time = (at: string): string => formatDateTime(Date.parse(at), locale, now.value);
@@ -79,7 +81,7 @@ function toRow(calibration: Calibration, device: Device) {
     <li key={calibration.recorded_at} class={isLate ? 'row is-problem' : 'row'}>
       <Icon name={isLate ? 'cross' : periodIcon} />
       <div>
-        <h3>{`${labelOf(device, metric)} ${formatOffset(offset, unit, locale.locale)}${isLate ? ` · ${t.overdue}` : ''}`}</h3>
+        <h3>{`${labelOf(device, metric)} ${formatOffset(scale(offset), unit, locale.locale)}${isLate ? ` · ${t.overdue}` : ''}`}</h3>
         <p>{facts.join(' · ')}</p>
       </div>
     </li>

@@ -9,8 +9,9 @@ import { titleOf } from '../../components/metric/metric-actions.ts';
 import { formatAreaNames } from '../../components/area-names.ts';
 import { Table } from '../../components/layout.tsx';
 import { formatBoolean } from '../../format/booleans.ts';
-import { formatNumber, formatQuantity, formatReading } from '../../format/measures.ts';
+import { formatNumber, formatQuantity } from '../../format/measures.ts';
 import { formatDateTime, roundDuration } from '../../format/times.ts';
+import { formatValue } from '../../format/values.ts';
 import { Sparkline } from '../../components/sparkline.tsx';
 import { SeverityBadge } from '../../components/badges.tsx';
 import { userLocale, texts, type Texts } from '../../i18n/texts.ts';
@@ -216,7 +217,7 @@ function LatestValue({ latest, activity }: LatestValueProps) {
       <span>
         {latest.boolean === true
           ? formatBoolean(latest.value === 1, latest.metric, t)
-          : formatReading(latest.value, latest.unit, locale, latest.metric)}
+          : formatValue(latest.value, latest)}
       </span>
       <span class="why">
         {titleOf(latest.metric, latest.label)} · <Age at={latest.at} />

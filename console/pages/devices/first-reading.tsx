@@ -104,7 +104,7 @@ const isOfPresentHardware = ({ replaced_at: replacedAt }: Device, at: string): b
 function valuesOfPresentHardware(device: Device) {
   const { metrics, keys } = device;
   if (keys.every((key) => key.revoked_at !== null)) return [];
-  return metrics.flatMap(({ name, unit, value, at }) =>
-    value !== null && at !== null && isOfPresentHardware(device, at) ? { metric: name, unit, value } : [],
+  return metrics.flatMap(({ name, value, at, ...units }) =>
+    value !== null && at !== null && isOfPresentHardware(device, at) ? { ...units, metric: name, value } : [],
   );
 }

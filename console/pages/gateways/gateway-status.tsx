@@ -7,6 +7,7 @@ import { roundDuration } from '../../format/times.ts';
 import { formatValue } from '../../format/values.ts';
 import { gatewayTexts } from '../../i18n/gateways/texts.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
+import { asSent } from './inbox/sent-values.ts';
 
 const DEVICE_STATES = { pending: 'late', online: 'online', offline: 'silent', revoked: 'disabled' } as const;
 
@@ -59,12 +60,18 @@ export const hasOnlyFeeds = ({ status }: Pick<Gateway, 'status'>): boolean =>
 
 export const isMotion = (metric: string): boolean => /^(acc|vel)_[xyz]$/.test(metric);
 
-export function ValueList({ values }: Pick<HeardSensor, 'values'>) {
+type ListedValue = HeardSensor['values'][number] & { readonly display_unit?: string | undefined };
+
+/** A value that is only heard has no display unit yet, and is shown as it is sent. */
+export const formatHeardValue = (heard: ListedValue): string =>
+  formatValue(heard.value, { display_unit: asSent(heard).unit, ...heard });
+
+export function ValueList({ values }: { readonly values: readonly ListedValue[] }) {
   return (
     <>
-      {values.map(({ metric, value, unit }, index) => (
+      {values.map((heard, index) => (
         <span key={index} class="value">
-          <span class="soft">{metric}</span> {formatValue(value, unit, metric)}
+          <span class="soft">{heard.metric}</span> {formatHeardValue(heard)}
         </span>
       ))}
     </>

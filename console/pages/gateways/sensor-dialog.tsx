@@ -8,6 +8,7 @@ import { getFormText } from '../../format/form-data.ts';
 import { formatValue } from '../../format/values.ts';
 import { gatewayTexts } from '../../i18n/gateways/texts.ts';
 import { texts } from '../../i18n/texts.ts';
+import { formatHeardValue } from './gateway-status.tsx';
 import type { SensorSettings } from './inbox/drafts.ts';
 
 interface SensorDialogProps {
@@ -47,9 +48,7 @@ export function SensorDialog({ title, heard, initial, isNew, onSubmit, onClose }
   const mappingHint = isPlainSender(heard) ? t.plainHint : t.mappingHint;
   const suggested = new Map(Object.entries(heard?.suggested_names ?? {}));
   const samples = new Map([
-    ...(canRename ? heard.values : []).map(
-      ({ metric, value, unit }) => [metric, formatValue(value, unit, metric)] as const,
-    ),
+    ...(canRename ? heard.values : []).map((each) => [each.metric, formatHeardValue(each)] as const),
     ...(heard?.fields ?? []).map(({ field, value }) => [field, formatValue(value)] as const),
   ]);
   const unread = isPlainSender(heard) ? (heard?.not_understood ?? []) : [];

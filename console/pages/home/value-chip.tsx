@@ -1,6 +1,7 @@
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import type { TileMetric } from '../../../contracts/api/overview.ts';
 import { sideOfBand } from '../../../core/detection/rules/allowed-band.ts';
+import { displayIn } from '../../../core/telemetry/value-unit.ts';
 import { metricTitleOf } from '../../../core/text/metric-title.ts';
 import { now } from '../../api/clock.ts';
 import { Age } from '../../components/age.tsx';
@@ -9,15 +10,13 @@ import { describeBand } from '../../components/band-text.ts';
 import { Icon, severityIcon } from '../../components/icon.tsx';
 import { linePath } from '../../components/trace.ts';
 import { formatBoolean } from '../../format/booleans.ts';
-import { displayUnitForLimit, displayUnitOf } from '../../format/display-units.ts';
-import { formatDisplayValue } from '../../format/measures.ts';
+import { formatInUnit } from '../../format/measures.ts';
 import { roundDuration } from '../../format/times.ts';
 import { homeTexts } from '../../i18n/home.ts';
 import { language, texts, userLocale } from '../../i18n/texts.ts';
 import { capitalise } from '../../live/health.ts';
 import type { ValueLook } from './value-look.ts';
 
-const SHOWN_DIGITS = 4;
 /** Fewer points make a stroke that looks like a jump. */
 const MIN_TREND_POINTS = 3;
 const SPARK = { width: 36, height: 16 };
@@ -66,17 +65,10 @@ export function ValueChip({ metric, look, alert, isOutdated, onOpen }: Props) {
 export const levelOf = ({ status, severity }: Pick<Alert, 'status' | 'severity'>): string =>
   status === 'Actual' ? severity.toLowerCase() : 'exercise';
 
-/** Formats all values of a metric in one unit: that of its rules if they name one, made familiar. */
-function formatterOf({ name, unit, rule_unit: ruleUnit, value, band }: TileMetric): (value: number) => string {
-  const typical = band?.max ?? (typeof value === 'number' ? value : 0);
-  const display = displayUnitForLimit(unit, ruleUnit, typical, name);
-  return (each) => formatDisplayValue(shorten(display.convert(each)), display.unit, userLocale.value.locale);
-}
-
-/** A converted unit adds digits that the sensor did not measure. Whole digits are all kept. */
-function shorten(value: number): number {
-  const isLarge = Math.abs(value) >= 10 ** (SHOWN_DIGITS - 1);
-  return isLarge ? Math.round(value * 10) / 10 : Number(value.toPrecision(SHOWN_DIGITS));
+/** Rounds as messages do. A value that is stored without a unit takes that of its rules as a label. */
+function formatterOf(metric: TileMetric): (value: number) => string {
+  const display = displayIn(metric.unit ?? metric.rule_unit, metric.display_unit);
+  return (each) => formatInUnit(each, display, userLocale.value.locale, crossedBoundOf(each, metric.band));
 }
 
 function formatValue({ name, value }: TileMetric, format: (value: number) => string): string {
@@ -90,12 +82,16 @@ function describeLimits({ value, band, watched }: TileMetric, format: (value: nu
   return typeof value === 'number' ? describeBand(band, format) : '';
 }
 
+function crossedBoundOf(value: number, band: TileMetric['band']): number | undefined {
+  const side = sideOfBand(value, band);
+  return side && (band?.[side === 'above' ? 'max' : 'min'] ?? undefined);
+}
+
 /** `above 8 °C`; undefined within the limits, and for an on/off value. */
 function describeCrossedLimit({ value, band }: TileMetric, format: (value: number) => string): string | undefined {
   const side = sideOfBand(value, band);
   if (side === undefined || typeof value !== 'number') return undefined;
-  const limit = side === 'above' ? band?.max : band?.min;
-  return texts.value.excursion.conditions[side](format(limit ?? value));
+  return texts.value.excursion.conditions[side](format(crossedBoundOf(value, band) ?? value));
 }
 
 function AlertAge({ alert }: { readonly alert: Alert }) {
@@ -115,7 +111,7 @@ function StaleAge({ at }: { readonly at: string | null }) {
 function Trend({ metric, isBattery }: { readonly metric: TileMetric; readonly isBattery: boolean }) {
   const { value, unit, history } = metric;
   if (typeof value !== 'number') return null;
-  const display = displayUnitOf(unit, value, metric.name);
+  const display = displayIn(unit, metric.display_unit);
   if (isBattery && display.unit?.startsWith('%') === true) {
     return <span class="meter" style={{ '--level': `${display.convert(value)}%` }} />;
   }

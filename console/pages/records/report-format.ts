@@ -1,8 +1,9 @@
 import type { ReportExcursion, ReportMetric } from '../../../contracts/api/records.ts';
+import { displayIn } from '../../../core/telemetry/value-unit.ts';
 import { HOUR_MS } from '../../../core/time/units.ts';
 import { createUtcOffsetLookup, formatUtcOffset } from '../../../core/time/utc-offset.ts';
+import { formatExcursionValue as formatAlertValue } from '../../components/excursion-text.ts';
 import { formatBoolean } from '../../format/booleans.ts';
-import { displayUnitOf } from '../../format/display-units.ts';
 import { formatInUnit, formatNumber, formatSignificant, NBSP, unitSymbol, withUnit } from '../../format/measures.ts';
 import type { Texts } from '../../i18n/en.ts';
 
@@ -46,8 +47,8 @@ export function formatTimeOutside({ out_of_range_s: seconds }: Pick<ReportMetric
 }
 
 /** Formats all values of a metric in one unit, with the decimals that its extremes need, up to four significant digits. */
-export function createMetricFormat({ metric, unit, min, max, days }: ReportMetric, locale: string) {
-  const display = displayUnitOf(unit, Math.max(Math.abs(min ?? 0), Math.abs(max ?? 0)), metric);
+export function createMetricFormat({ metric, unit, display_unit: displayUnit, days }: ReportMetric, locale: string) {
+  const display = displayIn(unit, displayUnit);
   const extremes = days.flatMap((day) => [day.min ?? [], day.max ?? []].flat()).map((value) => display.convert(value));
   const largest = Math.max(0, ...extremes.map(Math.abs));
   const maxDigits = largest === 0 ? 1 : Math.min(10, Math.max(1, 4 - Math.ceil(Math.log10(largest))));
@@ -80,10 +81,9 @@ export const splitSilences = (alerts: readonly ReportExcursion[]) => ({
 
 /** Formats the peak or the threshold of an excursion. */
 export function formatExcursionValue(value: number, excursion: ReportExcursion, t: Texts, locale: string): string {
-  const { measure, unit, metric, threshold } = excursion;
+  const { measure, metric } = excursion;
   if (measure === 'boolean') return formatBoolean(value === 1, metric ?? '', t);
   if (excursion.formula?.unit) return `${formatSignificant(value, locale)}${NBSP}${excursion.formula.unit}`;
-  if (measure === 'rate') return `${withUnit(formatSignificant(value, locale), unit)}/s`;
-  if (measure !== 'value') return formatSignificant(value, locale);
-  return formatInUnit(value, displayUnitOf(unit, threshold ?? value, metric ?? ''), locale);
+  if (measure === 'value' || measure === 'rate') return formatAlertValue(excursion, value, t, locale);
+  return formatSignificant(value, locale);
 }

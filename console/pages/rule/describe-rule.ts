@@ -1,8 +1,7 @@
 import { isRuleKind, type RuleKind } from '../../../core/detection/rules/rule-kinds.ts';
 import { describeBooleanState, formatBoolean } from '../../format/booleans.ts';
-import { displayUnitOf } from '../../format/display-units.ts';
 import { formatDurationText } from '../../format/duration-text.ts';
-import { formatInUnit, formatKm, formatReading, formatSignificant, NBSP, withUnit } from '../../format/measures.ts';
+import { formatKm, formatSignificant, formatUnrounded, NBSP, withUnit } from '../../format/measures.ts';
 import { formulaTexts } from '../../i18n/formula.ts';
 import { limitTexts } from '../../i18n/limits.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
@@ -15,7 +14,7 @@ import { alertsWhileTrue, formulaOf, resultTypeOf } from './formula/formula-draf
 
 /** `2 to 8 °C` */
 export function formatRange({ min, max }: { readonly min: number; readonly max: number }, unit: string | null): string {
-  const format = (value: number): string => formatInUnit(value, displayUnitOf(unit, max), userLocale.value.locale);
+  const format = (value: number): string => formatUnrounded(value, unit, userLocale.value.locale);
   return limitTexts.value.range(format(min).split(NBSP)[0] ?? '', format(max));
 }
 
@@ -43,7 +42,7 @@ export function describeCondition(rule: RuleDraft): string {
     threshold: () => {
       if (operator === 'range') return t.outside(formatRange({ min: number('or_below/limit'), max: limit }, unit));
       if (isBooleanOperator(operator)) return describeState(operator === 'isTrue', metric);
-      return compare(formatReading(limit, unit, locale, metric));
+      return compare(formatUnrounded(limit, unit, locale));
     },
     formula: () => formulaTexts.value.describe(formulaOf(rule), describeResult()),
     rate: () =>

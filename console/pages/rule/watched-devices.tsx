@@ -78,7 +78,7 @@ function WatchedList({ watched, rule }: { readonly watched: Watched; readonly ru
               )}
               {latest !== null && (
                 <>
-                  <b>{formatValue(latest.value, latest.unit, latest.metric)}</b> {isOutside && `${t.isOutside} `}·{' '}
+                  <b>{formatValue(latest.value, latest)}</b> {isOutside && `${t.isOutside} `}·{' '}
                   <TimeAgo ms={Date.parse(latest.at)} />
                 </>
               )}

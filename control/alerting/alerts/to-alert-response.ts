@@ -2,6 +2,7 @@ import type { Pool } from 'pg';
 import type { AlertPeriod } from '../../../contracts/alerts/alert-period.ts';
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import type { Place } from '../../../core/places/place.ts';
+import { displayUnitOf } from '../../../core/telemetry/value-unit.ts';
 import type { Actor } from '../../actor.ts';
 import { toApiExcursion } from '../excursions/excursion.ts';
 import { toApiFormula } from '../excursions/formula-excursion.ts';
@@ -48,6 +49,8 @@ export function toApiAlert(
   // The stored position is the first estimate; prefer the latest one.
   const position = wave?.origin ?? (lat === null || lon === null ? null : toPoint({ lat, lon }));
   const excursion = device && toApiExcursion(stored, device.units);
+  const series = excursion?.unit ? device?.unitChoices?.find(({ name }) => name === excursion.metric) : undefined;
+  if (excursion && series?.unit) excursion.display_unit = displayUnitOf(series) ?? series.unit;
   const formula = device && toApiFormula(stored, device.switches);
   return {
     // V8 is many times slower to add properties after a leading spread.

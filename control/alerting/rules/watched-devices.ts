@@ -17,6 +17,7 @@ import { inputMetricsOf } from '../../../core/detection/signal/geophone.ts';
 import { ignoringUnknownFields } from '../../../core/unknown-fields.ts';
 import { readLatestReadings, type NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
+import { loadDisplayUnits } from '../../fleet/metrics/value-units.ts';
 import { loadSeriesAs } from '../../fleet/readings/series-views.ts';
 import { loadActiveRules } from './active-rules.ts';
 import { deviceZonesSql } from '../../fleet/zones/device-in-zone.ts';
@@ -168,6 +169,12 @@ export async function listWatchedDevices(database: Pool, { zones }: Actor, draft
       ...(skipped.length > 0 && { skipped: { total: skipped.length, items: skipped.slice(0, MAX_LISTED) } }),
     });
   }
+  const listed = [...lists.values()].flatMap(({ items }) => items);
+  const displayUnitOf = await loadDisplayUnits(
+    database,
+    listed.map(({ device }) => device),
+  );
+  for (const { device, latest } of listed) if (latest?.unit) latest.display_unit = displayUnitOf(device, latest.metric);
   return lists;
 }
 

@@ -98,6 +98,7 @@ export async function buildReport(
         const later = calibrations.length > 0 ? undefined : await findLater(stores, offsets, each, period);
         metrics.push({
           ...statistics,
+          ...(each.displayUnit !== null && { display_unit: each.displayUnit }),
           watched,
           band,
           limits: limits.flatMap(({ exempt, ...limit }) => (exempt ? [] : limit)),

@@ -5,6 +5,7 @@ import type { ReadingVoid } from '../../../contracts/api/voids.ts';
 import type { RuleTargetDevice } from '../../../core/detection/engine/rule-index.ts';
 import { kineticScaleOf } from '../../../core/records/kinetic-temperature.ts';
 import { archivedMetricName } from '../../../core/telemetry/archived-metric.ts';
+import { displayUnitOf } from '../../../core/telemetry/value-unit.ts';
 import type { NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
 import type { ActiveRuleCache } from '../../alerting/rules/active-rules.ts';
 import { describeMetricWatch } from '../devices/metric-watch.ts';
@@ -15,6 +16,7 @@ import type { ReportPeriod } from './report-period.ts';
 
 export interface ReportSeries extends NamedSeries, Pick<ReportMetric, 'watched' | 'band' | 'continued_as'> {
   readonly limits: readonly LimitPeriod[];
+  readonly displayUnit: string | null;
   /** What it must have in the period to be listed. */
   readonly needs?: 'readings or voids' | 'deleted readings' | undefined;
 }
@@ -52,7 +54,8 @@ export async function selectReportSeries(
       const { watched, band } = await describeMetricWatch(rules, target, each);
       const limits = limitsOf(target, each);
       const needs = each.wasDeleted && !watched && query.metric === undefined ? 'readings or voids' : undefined;
-      own.push({ device, metricId, name, unit, watched, band, limits, needs, ...findSuccessor(each, stored) });
+      const series = { device, metricId, name, unit, displayUnit: displayUnitOf(each) };
+      own.push({ ...series, watched, band, limits, needs, ...findSuccessor(each, stored) });
     }
     const chosen = query.watched === true ? selectWatched(own) : own;
     for (const each of own) {

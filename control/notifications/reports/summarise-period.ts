@@ -154,6 +154,7 @@ function summariseDevice(
     ({ metric, unit, readings, min, max, mean, mkt, limits, gaps, calibrations, ...rest }) => ({
       metric,
       unit,
+      displayUnit: rest.display_unit,
       readings,
       min,
       max,

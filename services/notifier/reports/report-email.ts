@@ -1,6 +1,8 @@
 import type { ErasedDevice } from '../../../contracts/api/erasure.ts';
 import type { ReportSchedule } from '../../../contracts/api/report-schedules.ts';
 import type { ReportSummary } from '../../../control/notifications/reports/summarise-period.ts';
+import { displayIn } from '../../../core/telemetry/value-unit.ts';
+import { roundReading } from '../../../core/text/shown-numbers.ts';
 import { html } from '../../../platform/sending/mail/html.ts';
 import type { RenderedEmail } from '../messages/alert-email.ts';
 import * as layout from '../messages/email-layout.ts';
@@ -129,9 +131,10 @@ function describeDevice({ name, isBeforeService, probes, otherAlerts, pauses }: 
 
 function describeProbe(probe: Device['probes'][number], { language, time_zone: timeZone }: ReportSchedule): Fact[] {
   const t = REPORT_TEXTS[language];
-  const { unit, outOfRangeS, excursions, gaps, calibration, laterCalibration: later, isOverdue } = probe;
+  const { outOfRangeS, excursions, gaps, calibration, laterCalibration: later, isOverdue } = probe;
+  const { unit, convert } = displayIn(probe.unit, probe.displayUnit);
   const value = (number: number | null, digits: number) =>
-    number === null ? undefined : formatValue(number, unit, language, digits);
+    number === null ? undefined : formatValue(roundReading(convert(number), unit), unit, language, digits);
   const limits = probe.limits.map((band) => {
     const [min, max] = [value(band.min, READING_DIGITS), value(band.max, READING_DIGITS)];
     if (min && max) return t.range(min, max);
@@ -166,17 +169,20 @@ function describeProbe(probe: Device['probes'][number], { language, time_zone: t
 }
 
 function describeVoids(
-  { voids, unit }: Device['probes'][number],
+  { voids, unit: stored, displayUnit }: Device['probes'][number],
   language: ReportSchedule['language'],
   timeZone: string,
 ): Fact[] {
   if (voids === undefined) return [];
   const t = REPORT_TEXTS[language];
+  const { unit, convert } = displayIn(stored, displayUnit);
   const listed = voids.worst.map(
     ({ from, to, readings, min, max, out_of_range_s: outsideS, by, name, reason }): Fact => {
       const end = formatLocalMinute(to, timeZone);
       const time = from === null ? t.before(end) : t.range(formatLocalMinute(from, timeZone), end);
-      const [low, high] = [min, max].map((each) => (each === null ? undefined : formatValue(each, unit, language, 4)));
+      const [low, high] = [min, max].map((each) =>
+        each === null ? undefined : formatValue(roundReading(convert(each), unit), unit, language, 4),
+      );
       const extremes = low === high || low === undefined || high === undefined ? low : t.range(low, high);
       const outside = outsideS ? t.outOfRangeFor(formatDuration(outsideS * 1000)) : undefined;
       const hidden = joinNonEmpty([extremes, outside], ', ');

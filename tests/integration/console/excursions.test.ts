@@ -17,7 +17,15 @@ import { metricName, numberReading } from '../../../testbed/readings/packs.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { Registry } from '../../../testbed/registry/registry.ts';
 import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
-import { assertForEverybody, clickOn, openConsoleBrowser, press, textOf } from '../../support/console-browser.ts';
+import {
+  assertForEverybody,
+  choose,
+  clickOn,
+  openConsoleBrowser,
+  press,
+  shows,
+  textOf,
+} from '../../support/console-browser.ts';
 import { rateRule } from '../../support/detecting.ts';
 import { eventually } from '../../support/eventually.ts';
 import { differenceRule } from '../../support/formula-alerts.ts';
@@ -299,8 +307,45 @@ test('a device has a lane for each metric, and the pointer finds only real readi
   await assertForEverybody(page);
 });
 
-test('devices are compared in one chart, in the temperature unit that the user prefers', async () => {
-  await page.evaluate(`localStorage.setItem('telltale-temperature-unit', 'degF')`);
+test("the installation's temperature unit and a value's own are shown at once, and change no export or review", async () => {
+  const [from, to] = [-1, 1].map((days) => new Date(NOW_MS + days * 86_400_000).toISOString().slice(0, 10));
+  const loadReport = async () => {
+    const reply = await api.ask('GET', `/v1/readings/report?device=north-1&from=${from}&to=${to}`, { token });
+    return reportSchema.parse(reply.body).devices[0] ?? assert.fail();
+  };
+  const exportAlerts = async () => {
+    await browser.go(page, '/alerts?view=list');
+    await says(page, 'Lasted 11 min');
+    await page.evaluate('delete window.exported, URL.createObjectURL = (blob) => ((window.exported = blob), "data:,")');
+    await press(page, 'Export');
+    await page.waitForFunction('window.exported');
+    return String(await page.evaluate('exported.text()'));
+  };
+  const chooseForEverybody = async (unit: string) => {
+    await clickOn(page, '.user-menu summary');
+    await page.waitForSelector('.user-menu .field:last-of-type select:enabled');
+    await choose(page, 'Temperature unit for everybody', unit);
+    await page.keyboard.press('Escape');
+  };
+  const { digest } = await loadReport();
+  const csv = await exportAlerts();
+
+  await chooseForEverybody('°F');
+  await shows(page, 'Peak: 54.05 °F (limit: above 46.4 °F)');
+  await browser.go(page, '/');
+  await shows(page, /839 ppm/, '.chip');
+  await shows(page, /33.8 °F below 35.6 °F/, '.chip');
+  await clickOn(page, '.chip[data-metric="co2"]');
+  await choose(page, 'Unit', 'ppb');
+  await shows(page, /^839,000 ppb/, '.value-reading');
+  await assertForEverybody(page);
+  await page.keyboard.press('Escape');
+  await shows(page, /839,000 ppb/, '.chip');
+  assert.equal(await exportAlerts(), csv);
+  assert.equal((await loadReport()).digest, digest);
+  await browser.go(page, `/records?devices=north-1&from=${from}&to=${to}&show=report`);
+  await shows(page, /temperature \(°F\).*54\.05 °F.*46\.4 °F/is);
+
   await browser.load(page, '/compare?devices=north-1,south-1,nobody&metric=temperature');
   await says(page, 'Limit 46.4');
   await says(page, 'Not found, or no access: nobody');
@@ -313,7 +358,14 @@ test('devices are compared in one chart, in the temperature unit that the user p
     '39.56 °F',
   ]);
   await assertForEverybody(page);
-  await page.evaluate(`localStorage.removeItem('telltale-temperature-unit')`);
+  await chooseForEverybody('As each sensor');
+  await shows(page, '12.25 °C', '.compare tbody');
+  await browser.go(page, '/devices/north-1');
+  await press(page, 'CO2');
+  await choose(page, 'Unit', 'Default');
+  await shows(page, /^839 ppm/, '.value-reading');
+  await page.keyboard.press('Escape');
+  await shows(page, 'CO2 ppm', '.chart-lane > p');
 });
 
 test('a saved peak outlives the readings, and without either no peak is claimed', async () => {

@@ -11,12 +11,21 @@ import {
 } from '../../../console/components/chart/chart-model.ts';
 
 const readings = { from: new Date(0).toISOString(), step_s: null };
+const DISPLAY_UNITS: Record<string, string> = { co2: 'ppm', pressure: 'hPa', battery: '/100' };
 function laneOf(metric: string, unit: string | null, values: number[], at = values.map((_, index) => index * 1000)) {
-  const series = { metric, unit, at_ms: at, min: values, max: values, mean: values };
+  const series = {
+    metric,
+    unit,
+    display_unit: DISPLAY_UNITS[metric],
+    at_ms: at,
+    min: values,
+    max: values,
+    mean: values,
+  };
   return toChartLane([{ label: metric, readings, series }]);
 }
 
-test('an axis has distinct round ticks in a familiar unit, whatever the spread', () => {
+test('an axis has distinct round ticks in the display unit, whatever the spread', () => {
   const axisOf = (lane: ChartLane) => {
     const { ticks, decimals } = valueScaleOf(lane, 3);
     return [lane.unit, ...ticks.map((tick) => tick.toFixed(decimals))].join(' ');

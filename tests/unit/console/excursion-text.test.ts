@@ -40,7 +40,7 @@ test('every kind of rule has a threshold and a duration that counts from the cro
 test('an alert whose rule is no longer known takes its side from the value', () => {
   assert.equal(
     describe('threshold', null, 95_050, { limit: 96_000 }),
-    'Value when raised: 950.5 hPa (limit: below 960 hPa). Lasted 5 min.',
+    'Value when raised: 95,050 Pa (limit: below 96,000 Pa). Lasted 5 min.',
   );
 });
 

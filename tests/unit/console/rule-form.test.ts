@@ -81,25 +81,31 @@ test('renaming an input changes neither functions, numbers nor longer names in t
 });
 
 test('a new input gets a valid, unused name, and an input that is read keeps a unit that fits', () => {
-  const level = { name: 'level', unit: 'm', sent_unit: 'cm', numeric: true, devices: 1 };
+  const level = { name: 'level', unit: 'm', display_unit: 'cm', numeric: true, devices: 1 };
   const added = ['1.level', '1-level', 'or', 'pi'].reduce((draft, metric) => withInputAdded(draft, metric, level), {});
   assert.deepEqual(Object.keys(inputsOf(added)), ['x1_level', 'x1_level2', 'or2', 'pi2']);
   const tank = { formula: '2 - d', inputs: { d: { metric: 'distance', unit: 'm' } } };
   assert.deepEqual(inputsOf(withInputMetric(tank, 'd', 'level', level)), { d: { metric: 'level', unit: 'm' } });
-  const ratio = { name: 'full', unit: '/', numeric: true, devices: 1 };
-  const plain = { ...level, unit: null, sent_unit: undefined };
+  const ratio = { name: 'full', unit: '/', display_unit: '/100', numeric: true, devices: 1 };
+  const plain = { ...level, unit: null, display_unit: undefined };
   assert.deepEqual(inputsOf(withInputMetric(tank, 'd', 'level', plain)), { d: { metric: 'level', unit: 'm' } });
   assert.deepEqual(inputsOf(withInputMetric(tank, 'd', 'full', ratio)), { d: { metric: 'full', unit: '/100' } });
 });
 
 test('limits do not carry over to a metric of another quantity', () => {
-  const metric = (unit: string | null, name = 'x') => ({ name, unit, numeric: true, devices: 1 });
+  const metric = (unit: string | null, shown?: string) => ({
+    name: 'x',
+    unit,
+    display_unit: shown,
+    numeric: true,
+    devices: 1,
+  });
   const adapt = (draft: typeof RANGE, from: string | null, to: ReturnType<typeof metric>, wasBoolean = false) => {
     const { draft: next, limits } = adaptLimitsToMetric(draft, metric(from), to, wasBoolean);
     return [limits, next['unit'], next['limit'], next['or_below']];
   };
   assert.deepEqual(adapt(RANGE, 'Cel', metric('%')), ['cleared', '%', undefined, {}]);
-  assert.deepEqual(adapt(RANGE, 'Cel', metric('/', 'co2')), ['cleared', 'ppm', undefined, {}]);
+  assert.deepEqual(adapt(RANGE, 'Cel', metric('/', 'ppm')), ['cleared', 'ppm', undefined, {}]);
   for (const unit of ['K', null])
     assert.deepEqual(adapt(RANGE, 'Cel', metric(unit)), ['kept', 'Cel', 8, RANGE['or_below']]);
   const plain = { kind: 'threshold', when: 'above', limit: 0.5, clear_limit: 0.5 };

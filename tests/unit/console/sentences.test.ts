@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatMetricNames, formatReading } from '../../../console/format/measures.ts';
+import { formatMetricNames, formatDisplayValue } from '../../../console/format/measures.ts';
 import { describeQuorum, describePeakReading, formatAlertTitle } from '../../../console/components/alert-text.ts';
 import { formatRejectionDetail } from '../../../console/format/rejection-detail.ts';
 import { en } from '../../../console/i18n/en.ts';
@@ -105,10 +105,10 @@ test('each code by which a pack is refused has words and a way out, in each lang
 test('a reading keeps its sign and its decimals, without padding or floating-point noise', () => {
   const values = [-5.1, Math.fround(-18.4), 0, 1013.25, 0.00012, 12_345_678];
   assert.deepEqual(
-    values.map((value) => formatReading(value, null, 'en')),
+    values.map((value) => formatDisplayValue(value, null, 'en')),
     ['−5.1', '−18.4', '0', '1,013.25', '0.00012', '12,345,678'],
   );
-  assert.equal(said(formatReading(-5.1, 'Cel', 'es')), '−5,1 °C');
+  assert.equal(said(formatDisplayValue(-5.1, 'Cel', 'es')), '−5,1 °C');
 });
 
 test('a card names its device once, says which limit it shows, and explains a start long before the alert', () => {

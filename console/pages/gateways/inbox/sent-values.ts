@@ -67,13 +67,19 @@ function wordOf({ fields = [] }: NewSensor, field: string, { value }: HeardValue
   return typeof value === 'boolean' && typeof given === 'string' ? given : undefined;
 }
 
-/** Undoes the gateway's conversion to the stored unit. */
-function asSent({ metric, value, unit, raw }: HeardValue): Pick<HeardValue, 'value' | 'unit'> {
+/** Undoes the gateway's conversion to the stored unit. A gateway of 0.7.0 does not say which unit was sent. */
+export function asSent({
+  metric,
+  value,
+  unit,
+  raw,
+  stated_unit: stated,
+}: HeardValue): Pick<HeardValue, 'value' | 'unit'> {
   if (unit === null || typeof value !== 'number') return { value, unit };
-  const familiar = familiarUnitOf(unit, metric, Math.abs(value));
+  const familiar = familiarUnitOf(unit, metric, Math.abs(value) || undefined);
   const valueIn = (other: string): number => converterBetween(unit, other)?.convert(value) ?? value;
   const givesRaw = (other: string): boolean => raw !== undefined && Math.abs(valueIn(other) / raw - 1) < 1e-6;
-  const sent = [familiar, ...compatibleUnits(unit)].find(givesRaw) ?? familiar;
+  const sent = stated ?? [familiar, ...compatibleUnits(unit)].find(givesRaw) ?? familiar;
   return { value: valueIn(sent), unit: sent };
 }
 

@@ -31,7 +31,7 @@ export function ValueLine({ sensor, sent, limits, missed, onUnit }: ValueLinePro
   const t = gatewayTexts.value.inbox;
   const { metric, field, value, unit, isGuessed, word } = sent;
   const isNumber = typeof value === 'number';
-  const stored = isNumber ? formatSignificant(value, userLocale.value.locale) : formatValue(value, null, metric);
+  const stored = isNumber ? formatSignificant(value, userLocale.value.locale) : formatValue(value, { metric });
   const isReworded = word !== undefined && word.toLowerCase() !== stored;
   return (
     <div class={`metric${isGuessed ? ' guess' : ''}`}>

@@ -113,7 +113,7 @@ function describeInput({ input, status, reading, value = NaN, unit }: InputOutco
   const t = formulaTexts.value.statuses;
   switch (status) {
     case 'known':
-      if (typeof sent === 'boolean') return `${formatValue(sent, null, input.metric)} (${value})`;
+      if (typeof sent === 'boolean') return `${formatValue(sent, { metric: input.metric })} (${value})`;
       return withUnit(formatSignificant(value, userLocale.value.locale), unit ?? null);
     case 'missing':
       return typeof sent === 'string' ? t.text : t.missing;

@@ -3,7 +3,6 @@ import type { DeviceScopeSummary } from '../../../../contracts/api/device-scope.
 import { compileFormula } from '../../../../core/detection/formula/compile.ts';
 import { FORMULA_CONSTANTS } from '../../../../core/detection/formula/operations.ts';
 import { explainInvalidInputName } from '../../../../core/detection/rules/formula-rule.ts';
-import { familiarUnitOf } from '../../../../core/telemetry/value-unit.ts';
 import { converterBetween } from '../../../../core/telemetry/unit-conversion.ts';
 import { BOOLEAN_LIMIT } from '../../../../core/detection/rules/plan-limits.ts';
 import { getAtPath, isRecord, withValueAtPath, type RuleDraft } from '../definition.ts';
@@ -72,10 +71,9 @@ function suggestName(draft: RuleDraft, metric: string): string {
   return name;
 }
 
-/** The unit that devices send a metric in, as far as it is known: `cm`, although the values are stored in `m`. */
-export function suggestUnit({ name, unit, sent_unit: sentUnit }: ScopeMetric): string | undefined {
-  return unit === null ? undefined : (sentUnit ?? familiarUnitOf(unit, name));
-}
+/** The unit in which people read a metric: `cm`, although the values are stored in `m`. */
+export const suggestUnit = ({ unit, display_unit: shown }: ScopeMetric): string | undefined =>
+  shown ?? unit ?? undefined;
 
 /** @param known undefined if no device has sent the metric */
 export function withInputAdded(draft: RuleDraft, metric: string, known: ScopeMetric | undefined): RuleDraft {
