@@ -48,10 +48,19 @@ export async function exportAlerts(filter: QueryOf<typeof alertsApi.list>): Prom
   let after: string | undefined;
   do {
     const page = await callApi(alertsApi.list, { query: { ...filter, limit: PAGE_SIZE, after } });
-    rows.push(...page.items.map(toRow));
+    rows.push(...page.items.map(inExportUnit).map(toRow));
     after = page.next ?? undefined;
   } while (after !== undefined);
   downloadFile('telltale-alerts.csv', 'text/csv', formatCsv(rows));
+}
+
+/** Programs read the file, so it keeps the units of earlier releases whatever people choose to see. */
+function inExportUnit(alert: Alert): Alert {
+  const { excursion } = alert;
+  if (!excursion?.unit) return alert;
+  const size = Math.max(Math.abs(excursion.threshold ?? 0), Math.abs(excursion.value ?? 0)) || undefined;
+  const unit = familiarUnitOf(excursion.unit, excursion.metric ?? '', size);
+  return { ...alert, excursion: { ...excursion, display_unit: unit } };
 }
 
 function toRow(alert: Alert): (string | number)[] {
@@ -95,7 +104,6 @@ function formulaCells(formula: FormulaExcursion) {
   return [...period, condition, threshold, peak && Number(peak.value.toPrecision(9)), peak?.at, raised.unit];
 }
 
-/** Programs read the file, so its units do not follow the display unit. */
 function excursionCells(excursion: Excursion) {
   const {
     metric,
@@ -106,8 +114,7 @@ function excursionCells(excursion: Excursion) {
     threshold,
     peak,
   } = excursion;
-  const size = Math.max(Math.abs(threshold ?? 0), Math.abs(excursion.value ?? 0)) || undefined;
-  const display = displayIn(excursion.unit, familiarUnitOf(excursion.unit ?? '', metric ?? '', size));
+  const display = displayIn(excursion.unit, excursion.display_unit);
   const { unit, perS } = showExcursion(excursion, display.unit);
   const convert = excursion.measure === 'rate' ? (rate: number) => display.scale(rate) * perS : display.convert;
   const number = (value: number | null = null) => (value === null ? null : Number(convert(value).toPrecision(9)));

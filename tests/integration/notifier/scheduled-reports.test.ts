@@ -147,6 +147,17 @@ test('two processes send each missed week once, and a new schedule sends nothing
   assert.match(partOf(first, 'text/html'), /=Freezer; &quot;two&quot;/);
 });
 
+test('the email has the display unit', async () => {
+  await using site = await openSchedule();
+  await site.ask('PATCH', '/v1/devices/fridge-1/metrics/temperature', { display_unit: 'degF' });
+  await site.catchUp();
+  await site.send();
+  assert.match(
+    partOf(site.server.mails[0]!, 'text/plain'),
+    /Limits: at most 46.4 °F\s+Readings: 294\s+Minimum: 29.3 °F\s+Maximum: 52.25 °F.*11:00: 39.5 °F/s,
+  );
+});
+
 test('a report gives no MKT for a device that is no cold store', async () => {
   await using site = await openSchedule();
   await site.database.query(`UPDATE rules SET definition = definition || '{"limit": 30, "clear_limit": 30}'`);
