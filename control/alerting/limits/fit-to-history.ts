@@ -8,6 +8,7 @@ import { DAY_US } from '../../../core/time/units.ts';
 import { rollupsSql } from '../../../platform/postgres/readings/minutes.ts';
 import { formatTimestamptz } from '../../../platform/postgres/readings/series-query.ts';
 import { STATED_UNIT_SQL, UNIT_CHOICE_COLUMNS } from '../../fleet/metrics/value-units.ts';
+import { deviceAtSiteSql } from '../../fleet/zones/device-in-zone.ts';
 import { parseRuleRows, SELECT_RULES_SQL, type Queryable } from './load-limits.ts';
 
 const HISTORY_US = 7 * DAY_US;
@@ -45,9 +46,10 @@ export async function loadHistories(
 async function loadWatchedDevices(database: Queryable, rule: NumericLimit) {
   const { metrics, zones, devices } = rule.scope;
   const { rows } = await database.query<{ id: string; name: string; zones: string[]; unit: string | null }>(
-    `SELECT d.id, coalesce(d.name, d.id) AS name, array_remove(ARRAY[d.site], NULL) AS zones, m.unit
-     FROM metrics m JOIN devices d ON d.id = m.device_id WHERE m.name = ANY($1) AND NOT d.disabled
-       AND ($2::text[] IS NULL OR d.site = ANY($2)) AND (d.id = ANY($3) OR $3 IS NULL AND d.status = 'Actual') ORDER BY d.id`,
+    `SELECT d.id, coalesce(d.name, d.id) AS name, array_remove(ARRAY[z.id], NULL) AS zones, m.unit
+     FROM metrics m JOIN devices d ON d.id = m.device_id LEFT JOIN zones z ON ${deviceAtSiteSql()}
+     WHERE m.name = ANY($1) AND NOT d.disabled
+       AND ($2::text[] IS NULL OR z.id = ANY($2)) AND (d.id = ANY($3) OR $3 IS NULL AND d.status = 'Actual') ORDER BY d.id`,
     [metrics, zones, devices],
   );
   const others = await database.query<{ definition: unknown }>(

@@ -1,7 +1,7 @@
-import { ruleNamesOf, type HealthLanguage } from '../../../core/health/describe-finding.ts';
+import type { HealthLanguage } from '../../../core/health/describe-finding.ts';
 import type { Actor } from '../../actor.ts';
 import { coversZonesSql } from '../../zone-scope.ts';
-import { findRuleWarnings, toWarning } from '../../system/health/save-warnings.ts';
+import { findRuleWarnings, toRuleWarnings } from '../../system/health/save-warnings.ts';
 import { isExemption } from '../../../core/detection/rules/exceptions.ts';
 import { mutesAt } from '../../../core/detection/rules/active-hours.ts';
 import { lintRules } from '../rules/lint-rules.ts';
@@ -56,9 +56,7 @@ export async function findLimitWarnings(
   const isThreshold = rule.kind === 'threshold';
   if (isExemption(rule))
     return [...stillAlerting, ...(isThreshold && detectsSilence ? rule.scope.metrics.map(t.stopUnnoticed) : [])];
-  const subject = { type: 'rule', id: rule.id } as const;
-  const unfit = findings.map((finding) => toWarning({ ...finding, subject }, ruleNamesOf([rule]), language));
-  const own = [...unwatchedSides.map(t.unwatched), ...unfit];
+  const own = [...unwatchedSides.map(t.unwatched), ...toRuleWarnings(rule, findings, language)];
   if (isThreshold && shownIn !== undefined) own.push(t.otherUnit(rule.unit ?? '', shownIn));
   if (isUnitUnknown === true) own.push(t.noUnit);
   const { rows: routes } = await stores.database.query<{ name: string | null; rule: string }>(

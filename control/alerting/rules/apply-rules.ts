@@ -1,18 +1,23 @@
 import { isDeepStrictEqual } from 'node:util';
+import { isNumericLimit } from '../../../core/health/limit-fit.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { successResult } from '../../../core/result.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { checkRole, type Actor } from '../../actor.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
-import { findRuleWarnings } from '../../system/health/save-warnings.ts';
+import { findRuleWarnings, toRuleWarnings } from '../../system/health/save-warnings.ts';
 import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
+import { fitToHistory } from '../limits/fit-to-history.ts';
 import { loadActiveRules } from './active-rules.ts';
 import { checkRuleScope } from './check-scope.ts';
 import { lintRules } from './lint-rules.ts';
 import { trackWatchedValues } from './unwatched-values.ts';
 import { insertRuleVersions, type ExpectedRuleVersions } from './write-rules.ts';
 import { checkUnitsKnownEverywhere } from './check-new-units.ts';
+
+/** Each check reads a week of history, so health checks the rest of a larger file. */
+const MAX_CHECKED_LIMITS = 20;
 
 export interface AppliedRules {
   readonly applied: readonly string[];
@@ -59,6 +64,11 @@ export async function applyRules(
     return audit.ok ? successResult({ result: undefined, audit: audit.value }) : audit;
   });
   if (!applied.ok) return applied;
+  for (const limit of rules.filter(isNumericLimit).slice(0, MAX_CHECKED_LIMITS)) {
+    // A rule's recovery threshold stays as it is written.
+    const { findings } = await fitToHistory(stores.database, { ...limit, fixed_margin: true }, undefined);
+    warnings.push(...toRuleWarnings(limit, findings).map((warning) => ({ rule: limit.id, warning })));
+  }
   if (rescoped && findLosses) for (const warning of await findLosses()) warnings.push({ rule: rescoped.id, warning });
   return successResult({ ...applied.value, result: { applied: rules.map(({ id }) => id), warnings } });
 }

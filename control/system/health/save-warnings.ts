@@ -41,16 +41,20 @@ const NAME_CODES: ReadonlySet<FindingCode> = new Set([
 
 const fixLabel = (language?: HealthLanguage): string => (language === 'es' ? 'Solución' : 'Fix');
 
-export function toWarning(finding: Finding, ruleNames: RuleNames, language?: HealthLanguage): string {
+function toWarning(finding: Finding, ruleNames: RuleNames, language?: HealthLanguage): string {
   const { title, cause, fix } = describeFinding(finding, language, ruleNames);
   return `${title}: ${cause}. ${fixLabel(language)}: ${fix}`;
 }
 
+export const toRuleWarnings = (rule: Rule, findings: readonly Finding[], language?: HealthLanguage): string[] =>
+  findings.map((finding) =>
+    toWarning({ ...finding, subject: { type: 'rule', id: rule.id } }, ruleNamesOf([rule]), language),
+  );
+
 /** A mute is part of the rule, so its warning needs neither Redis nor a running worker. */
 function warnOfMute(rule: Rule, language?: HealthLanguage): readonly string[] {
   const finding = checkRuleActive(rule, Date.now());
-  if (finding?.code !== 'rule-muted') return [];
-  return [toWarning({ ...finding, subject: { type: 'rule', id: rule.id } }, ruleNamesOf([rule]), language)];
+  return finding?.code === 'rule-muted' ? toRuleWarnings(rule, [finding], language) : [];
 }
 
 /** Returns the warnings of each rule, by id, as if it were saved. A trigger rule gets the warnings of its quorums. */

@@ -307,6 +307,18 @@ test('an alert ends at the usual value, and at a bound of the quantity if there 
   assert.deepEqual(await findings(), []);
 });
 
+test("a site's limit is fitted to its devices although the site's name is not its id, and so is a limit in a file checked", async () => {
+  await using stores = await openWorkerStores();
+  const { set, send } = await openGrid(stores);
+  resultOf(await saveSite(stores, ADMIN, { id: 'barn', name: 'Old barn' }));
+  await send('north-1', 'frequency', 'Hz', 50);
+  const { rule, limit } = await set({ metric: 'frequency', site: 'barn', below: 49.5 });
+  assert.equal(limit.recovers_above, 49.75);
+  const saved = (await loadActiveRules(stores.database)).find(({ id }) => id === rule);
+  const { warnings } = resultOf(await applyRules(stores, ADMIN, [ruleSchema.parse({ ...saved, clear_limit: 51 })]));
+  assert.match(JSON.stringify(warnings), /may never end.* ends only at 51 Hz/);
+});
+
 test('health reports a limit that was set without history and cannot end, and its repair ends the alert', async () => {
   await using stores = await openWorkerStores();
   const { set, send, kindsOf, findings } = await openGrid(stores);

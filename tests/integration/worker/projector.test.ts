@@ -69,6 +69,10 @@ test('devices, keys, API keys, positions, zones, rules and metrics are in Redis 
           return [id, { public_key: Buffer.from(publicKey).toString('base64url'), thumbprint, ...validity }];
         }),
     ),
+    display_units: new Map([
+      ['constructor', 'Cel'],
+      ['x', 'm/s2'],
+    ]),
     metrics: new Map([
       ['x', 'm/s2'],
       ['constructor', 'Cel'],
