@@ -108,7 +108,9 @@ function findOutage(gateway: GatewayHealth, { states, nowMs }: GatewayCheckConte
 }
 
 function checkVersion({ version = '' }: GatewayHealth): Finding | undefined {
-  return RELEASE_WITHOUT_UNITS.test(version) ? { code: 'gateway-outdated', level: 'info', facts: { version } } : undefined;
+  return RELEASE_WITHOUT_UNITS.test(version)
+    ? { code: 'gateway-outdated', level: 'info', facts: { version } }
+    : undefined;
 }
 
 function checkQueue({ dropped, queueShare }: GatewayHealth, nowMs: number): Finding | undefined {

@@ -183,8 +183,13 @@ test('a limit alerts exactly when the number shown passes the number typed, and 
   );
 
   const loadValues = async () => {
-    const { items } = await admin.call<{ items: { id: string; metrics: Value[] }[] }>('GET', '/overview/sensors?all_metrics=true&limit=100');
-    return { get: (id: string): Value => items.find((item) => item.id === id)?.metrics[0] ?? assert.fail(`${id} has no value`) };
+    const { items } = await admin.call<{ items: { id: string; metrics: Value[] }[] }>(
+      'GET',
+      '/overview/sensors?all_metrics=true&limit=100',
+    );
+    return {
+      get: (id: string): Value => items.find((item) => item.id === id)?.metrics[0] ?? assert.fail(`${id} has no value`),
+    };
   };
   const textOnHome = (value: Value): string =>
     formatInUnit(value.value, displayUnitOfProbe({ ...value, metric: value.name }), 'en').replace('\u00a0', ' ');

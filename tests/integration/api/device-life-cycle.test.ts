@@ -237,9 +237,7 @@ describe('a change that leaves a value unwatched', () => {
     const { warnings } = resultOf(await applyRules(api.stores, ADMIN, [narrowed]));
     assert.match(JSON.stringify(warnings), /Fridge: no rule watches damp any more/);
     await setLimit({ metric: 'damp', site: 'attic', above: 70 });
-    resultOf(
-      await muteRule(api.stores, ADMIN, 'limit-damp-attic', { for_s: 600 }),
-    );
+    resultOf(await muteRule(api.stores, ADMIN, 'limit-damp-attic', { for_s: 600 }));
     const muted = /Fridge: the limit or rule that now watches damp is muted/;
     assert.match(await patch({ site: 'Attic' }), muted);
     const enable = (enabled: boolean) =>

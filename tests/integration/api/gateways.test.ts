@@ -137,8 +137,26 @@ test('a heard sensor becomes a device only by adoption, with the settings that i
 
   await adopt('farm', { sensor: 'shake', model: 'RS4D' });
   assert.deepEqual((await gateway.sync({ revision })).body['adopted'], [
-    { sensor: 'shake', device: 'barn', model: 'RS4D', fields: null, key_id: null, metrics: {}, voided: [], stated_units: {} },
-    { sensor: 'eui-1', device: 'eui-1', model: null, fields, key_id: null, metrics: {}, voided: [], stated_units: { temperature: 'Cel' } },
+    {
+      sensor: 'shake',
+      device: 'barn',
+      model: 'RS4D',
+      fields: null,
+      key_id: null,
+      metrics: {},
+      voided: [],
+      stated_units: {},
+    },
+    {
+      sensor: 'eui-1',
+      device: 'eui-1',
+      model: null,
+      fields,
+      key_id: null,
+      metrics: {},
+      voided: [],
+      stated_units: { temperature: 'Cel' },
+    },
   ]);
   const { body: device } = await ask('GET', '/v1/devices/eui-1');
   assert.deepEqual([device['name'], device['gateway']], ['Silo', 'farm']);
