@@ -144,7 +144,7 @@ test('a cold store gets rows with all values and alerts, which the API also list
   await browser.load(page, '/');
   await says(page, 'Kitchen');
   await shows(page, /^south-1 Temperature −5\.1 °C below 2 °C for \d/, '[data-device=south-1]');
-  await shows(page, /^north-1 Temperature 41 °F Door Open/, '[data-device=north-1]');
+  await shows(page, /^north-1 Temperature 5 °C Door Open/, '[data-device=north-1]');
   await shows(page, 'Waiting for the first reading', '[data-device=nowhere-1]');
   assert.deepEqual(await attributes('.device', 'data-device'), ['north-1', 'south-1', 'nowhere-1']);
   assert.equal(await page.$('.map'), null);
