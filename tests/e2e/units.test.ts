@@ -273,7 +273,7 @@ test('a limit alerts exactly when the number shown passes the number typed, and 
         Number.parseFloat(text.replaceAll(',', '')) > typedBy(sensor) === (sideOf(sensor) === 'above');
       assert.deepEqual([passes(textOnHome(within.get(sensor.id))), passes(home)], [false, true], home);
       const message = await eventually(() => {
-        const texts = phone.posts.map((each) => `${jsonOf(each)['title']}\n${jsonOf(each)['message']}`);
+        const texts = phone.posts.map(jsonOf).map(({ title, message: text }) => [title, text].join('\n'));
         assert.equal(raisedFor(sensor).length, 1, JSON.stringify(sensor));
         return texts.find((text) => text.includes(`${sensor.id},`)) ?? assert.fail(texts.join('\n'));
       });

@@ -15,6 +15,6 @@ export async function checkUnitsKnownEverywhere(
 }
 
 function unitsOf(rule: Rule): readonly (string | undefined)[] {
-  if (rule.kind === 'formula') return Object.values(rule.inputs ?? {}).map(({ unit }) => unit);
+  if (rule.kind === 'formula') return Object.values(rule.inputs).map(({ unit }) => unit);
   return 'unit' in rule ? [rule.unit] : [];
 }
