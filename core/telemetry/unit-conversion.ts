@@ -32,7 +32,7 @@ const US_GALLON_L = 3.785411784;
 const CUBIC_FOOT_M3 = 0.028316846592;
 
 /** Further units that sensors state. Release 0.7.0 knows neither these nor the prefixed ones in a rule. */
-const RARE_UNITS: ReadonlyMap<string, UnitConversion> = new Map<string, UnitConversion>([
+export const RARE_UNITS: ReadonlyMap<string, UnitConversion> = new Map<string, UnitConversion>([
   ['d', { unit: 's', multiply: 86_400 }],
   ['gal', { unit: 'l', multiply: US_GALLON_L }],
   ['ft3', { unit: 'm3', multiply: CUBIC_FOOT_M3 }],

@@ -2,11 +2,13 @@ import { alertStartedAt, periodOf } from '../../../contracts/alerts/alert-period
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import { listAlerts } from '../../../control/alerting/alerts/list-alerts.ts';
 import { END_REASON_WORDS } from '../../../core/text/end-reason-words.ts';
+import { showExcursion } from '../../../core/text/shown-numbers.ts';
 import { localOperator } from '../../operator.ts';
 import { formatTable } from '../../output/table.ts';
 import { printResult, type OutputOptions } from '../../output/print.ts';
 import { withDatabaseAndRedis } from './operate-alerts.ts';
 import { parseLimit } from '../../options/parse-limit.ts';
+import { spellUnit } from '../../output/show-reading.ts';
 
 const MAX_LIMIT = 1000;
 
@@ -51,6 +53,6 @@ function formatPeak({ excursion, formula }: Alert): string {
   if (formula?.peak && typeof formula.raised.value !== 'boolean')
     return format(formula.peak.value, formula.raised.unit);
   if (!excursion?.peak || excursion.measure === 'boolean') return '';
-  const { peak, measure, unit } = excursion;
-  return format(peak.value, measure === 'rate' ? `${unit ?? ''}/s` : unit);
+  const { show, unit } = showExcursion(excursion, excursion.display_unit);
+  return `${show(excursion.peak.value)} ${spellUnit(unit)}`.trimEnd();
 }

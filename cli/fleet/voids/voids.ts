@@ -1,5 +1,6 @@
 import { voidParams } from '../../../contracts/api/endpoints/voids.ts';
 import { newVoidSchema, type ReadingVoid, type VoidCheck } from '../../../contracts/api/voids.ts';
+import { loadDisplayUnits } from '../../../control/fleet/metrics/value-units.ts';
 import { addVoid, undoVoid } from '../../../control/fleet/voids/change-voids.ts';
 import { checkVoid } from '../../../control/fleet/voids/check-void.ts';
 import { listDeviceVoids } from '../../../control/fleet/voids/list-voids.ts';
@@ -10,6 +11,7 @@ import { printConfirmation, printNotice, printResult, printWarnings, type Output
 import { formatTable } from '../../output/table.ts';
 import { withCommandStores, withDatabaseAndOptionalRedis } from '../../stores/with-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
+import { readingCells } from '../../output/show-reading.ts';
 
 export interface VoidOptions extends OutputOptions {
   readonly from?: string;
@@ -33,8 +35,9 @@ export async function deleteReadings(device: string, metric: string, options: Vo
     return timeUs === undefined ? undefined : new Date(timeUs / 1000).toISOString();
   });
   const input = unwrapOutcome(parseInput(newVoidSchema, { metric, from, to, reason: options.reason }), FIELD_NAMES);
+  const findUnit = await withCommandStores(({ database }) => loadDisplayUnits(database, [device]));
   const describe = (check: VoidCheck): string =>
-    `${describeHidden(check)} of ${device} ${metric} ${describeTime(check)}`;
+    `${describeHidden(check, findUnit(device, metric))} of ${device} ${metric} ${describeTime(check)}`;
   if (options.dryRun === true) {
     const check = unwrapOutcome(
       await withDatabaseAndOptionalRedis((stores) => checkVoid(stores, localOperator(), device, input)),
@@ -51,11 +54,13 @@ export async function deleteReadings(device: string, metric: string, options: Vo
   printNotice(`to undo it: telltale voids undo ${device} ${added.id}`);
 }
 
-function describeHidden({ readings, min, max, unit }: VoidCheck): string {
+function describeHidden({ readings, min, max, unit }: VoidCheck, displayUnit: string | undefined): string {
   const count = `${readings} ${readings === 1 ? 'reading' : 'readings'}`;
   if (min === null) return count;
-  const values = min === max ? `${min}` : `${min} to ${max}`;
-  return unit === null ? `${count} (value ${values})` : `${count} (${values} ${unit})`;
+  const [low, shownUnit] = readingCells(min, unit, displayUnit);
+  const [high] = readingCells(max, unit, displayUnit);
+  const values = low === high ? low : `${low} to ${high}`;
+  return unit === null ? `${count} (value ${values})` : `${count} (${values} ${shownUnit})`;
 }
 
 function printWhatStays({ alerts, warnings }: VoidCheck): void {

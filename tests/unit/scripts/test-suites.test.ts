@@ -47,7 +47,7 @@ test('the gate always has the upgrade and rollback tests, and every test that st
   const gate = selectGateFiles([]);
   const upgrades = release.filter((file) => /e2e\/upgrade(?!-from-older)|previous-release/.test(file));
   const missing = [...quick, ...full, ...upgrades].filter((file) => !gate.includes(file));
-  assert.equal(upgrades.length, 4);
+  assert.equal(upgrades.length, 5);
   assert.deepEqual(
     missing.filter((file) => !file.startsWith('tests/e2e/') || upgrades.includes(file)),
     [],

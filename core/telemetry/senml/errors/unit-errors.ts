@@ -1,5 +1,5 @@
 import { fahrenheitToCelsius } from '../../number-text.ts';
-import { conversionOf, converterBetween, suggestUnit } from '../../unit-conversion.ts';
+import { converterBetween, RARE_UNITS, suggestUnit } from '../../unit-conversion.ts';
 import { findUnitIgnoringCase, isCaseVariantOf } from '../../units.ts';
 
 /** Common unit spellings, in lower case, and their SenML names. */
@@ -90,7 +90,7 @@ function explainConversion(text: string): string | undefined {
   const other = OTHER_CONVERSIONS.get(text.toLowerCase().replace(/^[µμ]/u, 'u'));
   if (other !== undefined) return other;
   const unit = suggestUnit(text) ?? text;
-  const target = UNITS_TO_SEND.get(unit) ?? conversionOf(unit)?.unit;
+  const target = UNITS_TO_SEND.get(unit) ?? RARE_UNITS.get(unit)?.unit;
   if (target === undefined) return undefined;
   const factor = converterBetween(unit, target)?.scale(1) ?? 1;
   const rounded = (value: number): number => Number(value.toPrecision(FACTOR_DIGITS));
