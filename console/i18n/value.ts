@@ -33,6 +33,7 @@ const en = {
   },
   margin: 'Margin',
   defaultMargin: 'auto',
+  onceSaved: 'Once saved:',
   ends: {
     atMost: (highest: string) => `An alert ends at ${highest} or less.`,
     atLeast: (lowest: string) => `An alert ends at ${lowest} or more.`,
@@ -176,6 +177,7 @@ const es: typeof en = {
   },
   margin: 'Margen',
   defaultMargin: 'auto',
+  onceSaved: 'Una vez guardado:',
   ends: {
     atMost: (highest) => `Una alerta termina en ${highest} o menos.`,
     atLeast: (lowest) => `Una alerta termina en ${lowest} o más.`,

@@ -1,6 +1,8 @@
 /** Turns the misfits of a limit's devices into one finding of each kind, with the requests that repair it. */
 import type { DeviceRule } from '../detection/rules/rule.ts';
+import { fixedMarginOf } from '../detection/rules/plan-limits.ts';
 import { groupBy } from '../group-by.ts';
+import { isSameNumber } from '../telemetry/unit-conversion.ts';
 import { valueSymbol } from '../text/unit-symbol.ts';
 import type { DeviceStates } from './device-states.ts';
 import { truncateDeviceList, type Finding, type FleetDevice, type LimitRepair } from './finding.ts';
@@ -23,13 +25,23 @@ function repairOf(action: LimitRepair['action'], rule: NumericLimit, from?: stri
   return { action, limit: format([...sides.values()], to), input };
 }
 
+interface CheckedDevice {
+  readonly device: Pick<FleetDevice, 'id' | 'name'>;
+  readonly displayUnit: string | null | undefined;
+  readonly misfits: readonly Misfit[];
+}
+
 /** @param active the active alerts, as `<rule>|<device>` */
 export function checkLimitFit(
   rule: NumericLimit,
-  devices: readonly { readonly device: Pick<FleetDevice, 'id' | 'name'>; readonly misfits: readonly Misfit[] }[],
+  devices: readonly CheckedDevice[],
   active?: ReadonlySet<string>,
 ): Finding[] {
-  const all = devices.flatMap(({ device, misfits }) => misfits.map((misfit) => ({ ...misfit, device })));
+  // In a mixed fleet, a limit in the unit of some of its devices was probably meant for them.
+  const isUnitInUse = devices.some(({ displayUnit }) => displayUnit && isSameNumber(rule.unit ?? '', displayUnit));
+  const all = devices
+    .flatMap(({ device, misfits }) => misfits.map((misfit) => ({ ...misfit, device })))
+    .filter(({ code }) => code !== 'limit-wrong-unit' || !isUnitInUse);
   return [...groupBy(all, ({ code }) => code).values()].flatMap((misfits) => {
     // The texts describe the first, which needs the narrowest margin.
     const [first] = misfits.sort((a, b) => (a.margin ?? 0) - (b.margin ?? 0));
@@ -38,7 +50,9 @@ export function checkLimitFit(
     const unit = rule.unit ?? first.unit ?? undefined;
     const displayUnit = first.displayUnit ?? unit;
     const show = (number: number): string => format([convertValue(number, unit, displayUnit)], displayUnit);
-    const meant = repairOf('meant', rule, statedUnit ?? unit, statedUnit ?? unit);
+    const reread = repairOf('meant', rule, statedUnit ?? unit, statedUnit ?? unit);
+    // A margin was typed in the same unit as its limit.
+    const meant = { ...reread, input: { ...reread.input, margin: fixedMarginOf(rule, rule.unit) } };
     const keep = repairOf('keep', rule, unit, displayUnit);
     const saved = repairOf('refit', rule, unit, unit);
     const refit = { ...saved, input: { ...saved.input, margin: devices.length > MAX_FITTED_DEVICES ? margin : null } };
@@ -57,6 +71,10 @@ export function checkLimitFit(
 export function checkLimitHistory(rule: DeviceRule, devices: readonly FleetDevice[], states: DeviceStates): Finding[] {
   const known = states.limitMisfits?.get(rule.id);
   if (known === undefined || !isNumericLimit(rule)) return [];
-  const checked = devices.map((device) => ({ device, misfits: known.get(device.id)?.misfits ?? [] }));
+  const checked = devices.map((device) => ({
+    device,
+    displayUnit: device.display_units?.get(rule.scope.metrics[0] ?? ''),
+    misfits: known.get(device.id)?.misfits ?? [],
+  }));
   return checkLimitFit(rule, checked, states.rules?.active);
 }

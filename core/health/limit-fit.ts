@@ -131,7 +131,10 @@ export function withFittedMargins(rule: NumericLimit, histories: readonly ValueH
 /** The usual value in the limit's unit, if the limit's numbers suit it better when they are read in the stated unit. */
 function findUsualValueAsMeant(rule: NumericLimit, history: ValueHistory): number | undefined {
   const { statedUnit, displayUnit } = history;
-  if (rule.unit === undefined || statedUnit === null) return undefined;
+  if (statedUnit === null) return undefined;
+  // Nobody has chosen the stored unit for a limit without one, so any other stated unit questions it.
+  if (rule.unit === undefined)
+    return convertValue(1, history.unit, statedUnit) === 1 ? undefined : history.hours.at(-1)?.[1];
   if ([statedUnit, displayUnit].some((unit) => convertValue(1, rule.unit, unit) === 1)) return undefined;
   const sides = sidesOf(rule);
   const usual = findUsualValue(sides, statedUnit, history);

@@ -10,6 +10,7 @@ import { isKeyValidAt } from '../identity/key-validity.ts';
 import type { DeviceStates } from './device-states.ts';
 import { truncateDeviceList, warnOfDevices, type Finding, type FleetDevice, type ReadingGap } from './finding.ts';
 import { checkBooleanThreshold, checkOverdueMetrics } from './unmonitored-devices.ts';
+import { isLimit } from '../detection/rules/exceptions.ts';
 
 /** Ingest may accept a revoked key until the revocation reaches it. */
 const REVOCATION_DELAY_MS = 10_000;
@@ -94,6 +95,8 @@ function checkDuration(rule: DeviceRule, devices: readonly FleetDevice[], states
 
 /** Only a warning: the limits may be meant in the stored unit. */
 export function checkImpliedUnit(rule: DeviceRule, devices: readonly FleetDevice[]): Finding[] {
+  // `limit-wrong-unit` says this of a limit, and has its repairs.
+  if (isLimit(rule)) return [];
   const code = rule.kind === 'deviation' ? 'unit-unspecified-floor' : 'unit-unspecified';
   for (const metric of namedMetricsOf(rule)) {
     const series = devices.flatMap(({ metrics, stated_units: units }) => {

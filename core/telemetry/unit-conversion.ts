@@ -151,6 +151,10 @@ export function isSameScale(first: string | null, second: string | null): boolea
   return first === second || (PERCENT_UNITS.has(first ?? '') && PERCENT_UNITS.has(second ?? ''));
 }
 
+/** Whether a conversion between two units leaves numbers as they are, as that between `hPa` and `mbar` does. */
+export const isSameNumber = (first: string, second: string): boolean =>
+  converterBetween(first, second)?.convert(1) === 1;
+
 const converters = new Map<string, UnitConverter | undefined>();
 
 /** Returns undefined if either unit is unknown or they measure different quantities. */

@@ -5,9 +5,11 @@ import { ratePeriodOf, unitSymbol } from './unit-symbol.ts';
 
 /** Significant digits for rates, scores and other computed values. */
 export const COMPUTED_DIGITS = 3;
-const SHOWN_DIGITS = 6;
-/** A conversion between °C and °F adds digits that the sensor did not measure. */
-const TEMPERATURE_DECIMALS = 2;
+/** A number that has no more significant digits than this is shown as it is. A 32-bit float's noise begins beyond them. */
+const EXACT_DIGITS = 6;
+const EXACT_TOLERANCE = 1e-7;
+/** A conversion adds digits that the sensor did not measure. Temperatures never get more. */
+const ROUNDED_DECIMALS = 2;
 const MAX_EXTRA_DIGITS = 9;
 
 /**
@@ -16,9 +18,12 @@ const MAX_EXTRA_DIGITS = 9;
  */
 export function roundReading(value: number, unit: string | null, limit?: number | null): number {
   const isTemperature = unit === 'Cel' || unit === 'degF';
-  const digits = Math.max(SHOWN_DIGITS, Math.abs(value).toFixed(0).length);
+  const isExact = Math.abs(Number(value.toPrecision(EXACT_DIGITS)) - value) <= Math.abs(value) * EXACT_TOLERANCE;
+  const integerDigits = Math.abs(value).toFixed(0).length;
+  const wanted = isExact ? EXACT_DIGITS : Math.min(EXACT_DIGITS, integerDigits + ROUNDED_DECIMALS);
+  const digits = Math.max(wanted, integerDigits);
   for (let extra = 0; extra <= MAX_EXTRA_DIGITS; extra += 1) {
-    const text = isTemperature ? value.toFixed(TEMPERATURE_DECIMALS + extra) : value.toPrecision(digits + extra);
+    const text = isTemperature ? value.toFixed(ROUNDED_DECIMALS + extra) : value.toPrecision(digits + extra);
     // Adding 0 turns -0 into 0.
     const rounded = Number(text) + 0;
     if (typeof limit !== 'number' || Math.sign(rounded - limit) === Math.sign(value - limit)) return rounded;

@@ -124,7 +124,7 @@ export async function listLimits(options: TargetOptions): Promise<void> {
   const rows = shown.map((limit) => [
     limit.metric ?? OFFLINE_SWITCH,
     describeTarget(limit),
-    limit.enabled ? `${describeCondition(limit)}${describeMute(limit)}` : 'never (disabled)',
+    limit.enabled ? `${describeCondition(limit)}${describeMute(limit)}${describeEnd(limit)}` : 'never (disabled)',
     limit.exempt ? '' : limit.severity,
     limit.headline,
     limit.rule,

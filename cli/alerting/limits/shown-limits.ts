@@ -30,6 +30,10 @@ export async function toShownLimits(
     const { unit, convert } = displayIn(limit.unit, shown);
     if (convert(1) === 1) return limit;
     const show = (side: number | null) => (side === null ? null : roundReading(convert(side), unit));
-    return { ...limit, unit, above: show(limit.above), below: show(limit.below) };
+    const ends = {
+      recovers_below: show(limit.recovers_below ?? null) ?? undefined,
+      recovers_above: show(limit.recovers_above ?? null) ?? undefined,
+    };
+    return { ...limit, unit, above: show(limit.above), below: show(limit.below), ...ends };
   });
 }

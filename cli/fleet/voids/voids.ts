@@ -92,4 +92,5 @@ export async function restoreReadings(device: string, id: string, options: Outpu
     await withCommandStores((stores) => undoVoid(stores, localOperator(), device, Number(params.void))),
   );
   printConfirmation(options, undone, `undid void ${id} of ${device} ${undone.metric} ${describeTime(undone)}`);
+  printWarnings(undone.warnings);
 }

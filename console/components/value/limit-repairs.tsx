@@ -1,7 +1,8 @@
 import { limitsApi } from '../../../contracts/api/endpoints/rules.ts';
 import type { Limit, LimitInput } from '../../../contracts/api/limits.ts';
-import { callApi } from '../../api/api.ts';
+import { callApi, changeWarnings } from '../../api/api.ts';
 import { showToast } from '../../app/toast.tsx';
+import { language } from '../../i18n/texts.ts';
 import { valueTexts } from '../../i18n/value.ts';
 import { capitalise, health, refreshHealth } from '../../live/health.ts';
 import { Icon } from '../icon.tsx';
@@ -13,7 +14,7 @@ export function LimitRepairs({ limit, onRepaired }: { readonly limit: Limit | nu
   const t = valueTexts.value;
   const action = useAction(describeFailure);
   const save = async (body: LimitInput): Promise<void> => {
-    await callApi(limitsApi.set, { query: {}, body });
+    changeWarnings.value = (await callApi(limitsApi.set, { query: { language: language.value }, body })).warnings;
     showToast(t.saved.limit);
     refreshHealth();
     onRepaired();

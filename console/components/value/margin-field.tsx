@@ -1,5 +1,6 @@
 import type { Limit } from '../../../contracts/api/limits.ts';
 import { displayIn } from '../../../core/telemetry/value-unit.ts';
+import { roundReading } from '../../../core/text/shown-numbers.ts';
 import { valueSymbol } from '../../../core/text/unit-symbol.ts';
 import { valueTexts } from '../../i18n/value.ts';
 import { problemOf, type LimitDraft } from './limit-draft.ts';
@@ -26,7 +27,9 @@ export function MarginField({ probe, draft, checked, onChange }: MarginFieldProp
             class="input"
             value={
               draft.margin ??
-              (checked?.margin === undefined ? '' : displayIn(checked.unit, draft.unit).scale(checked.margin))
+              (checked?.margin === undefined
+                ? ''
+                : roundReading(displayIn(checked.unit, draft.unit).scale(checked.margin), draft.unit))
             }
             placeholder={t.defaultMargin}
             autocomplete="off"
@@ -36,7 +39,7 @@ export function MarginField({ probe, draft, checked, onChange }: MarginFieldProp
           {valueSymbol(draft.unit)}
         </label>
       </p>
-      <p class="soft">{checked && describeEnd(checked, probe)}</p>
+      <p class="soft">{checked && `${t.onceSaved} ${describeEnd(checked, probe)}`}</p>
     </div>
   );
 }

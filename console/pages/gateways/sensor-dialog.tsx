@@ -34,7 +34,7 @@ const COMMON_METRICS = [
   'co2',
 ];
 export const COMMON_UNITS =
-  'Cel degF K %RH % V mV A W kW kWh Pa hPa bar psi m cm mm in m/s km/h lx ppm ug/m3 dBm'.split(' ');
+  'Cel degF K %RH % V mV A W kW kWh Hz Pa hPa bar psi l/min gal/min m cm mm in m/s km/h lx ppm ug/m3 dBm'.split(' ');
 
 /** The options of a row in the inbox, and the settings of an adopted sensor. */
 export function SensorDialog({ title, heard, initial, isNew, onSubmit, onClose }: SensorDialogProps) {

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { declareEndpoints } from '../endpoint.ts';
+import { declareEndpoints, withWarnings } from '../endpoint.ts';
 import { addedVoidSchema, newVoidSchema, voidCheckSchema, voidSchema, voidSelectionSchema } from '../voids.ts';
 import { deviceParams as params } from './devices.ts';
 
@@ -27,6 +27,6 @@ export const voidsApi = {
   }),
   undo: admin('DELETE /v1/devices/:id/voids/:void', 'Undo a void, so that its readings count again', {
     params: voidParams,
-    reply: voidSchema,
+    ...withWarnings(voidSchema),
   }),
 };

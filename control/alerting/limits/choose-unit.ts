@@ -1,7 +1,7 @@
 /** Decides the unit that a limit's numbers are meant in. */
 import type { LimitRequest } from '../../../core/detection/rules/plan-limits.ts';
 import { successResult } from '../../../core/result.ts';
-import { converterBetween, storedUnitOf, suggestUnit } from '../../../core/telemetry/unit-conversion.ts';
+import { converterBetween, isSameNumber, storedUnitOf, suggestUnit } from '../../../core/telemetry/unit-conversion.ts';
 import { displayUnitOf, explainMisfit, type ValueUnit } from '../../../core/telemetry/value-unit.ts';
 import { listSeries, readLatestReadings } from '../../../platform/postgres/readings/read-series.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
@@ -59,8 +59,6 @@ async function loadSeriesGroups(database: Queryable, { zones }: Actor, { metric,
   );
   return rows.map((row) => ({ ...row, unit: storedUnitOf(row.unit ?? '')?.unit ?? row.unit }));
 }
-
-const isSameNumber = (first: string, second: string): boolean => converterBetween(first, second)?.convert(1) === 1;
 
 /** Refuses a limit that none of its devices could ever cross, or whose unit is in doubt. */
 export async function chooseUnit(

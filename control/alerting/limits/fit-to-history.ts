@@ -74,6 +74,7 @@ export async function fitToHistory(database: Queryable, planned: LimitRule, befo
   const rule = withFittedMargins(planned, histories, before);
   const misfits = histories.map((history, index) => ({
     device: devices[index] ?? { id: '' },
+    displayUnit: history.displayUnit,
     misfits: findMisfits(rule, history),
   }));
   return { rule, findings: checkLimitFit(rule, misfits) };

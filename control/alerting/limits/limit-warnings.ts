@@ -16,7 +16,7 @@ const TEXTS = {
     unwatched: ({ side, limit }: UnwatchedSide) =>
       `Values ${side} ${limit} no longer alert there, because a limit replaces both sides of the earlier one. Fix: give both sides`,
     noUnit:
-      'The limit has no unit, so it will be compared with stored numbers, such as °C for °F, or 0.001 for 1000 ppm. Fix: give the unit, if the value has one',
+      'The limit has no unit, and no sensor has stated one yet. If the sensor sends °F, ppm or l/min, for example, the limit will be wrong. Fix: give the unit, if the value has one',
     otherUnit: (unit: string, shown: string) =>
       `The limit is in ${unit}, but the value is shown in ${shown}. Fix: give the unit that you mean`,
     stopUnnoticed: (metric: string) =>
@@ -33,7 +33,7 @@ const TEXTS = {
     unwatched: ({ side, limit }: UnwatchedSide) =>
       `Los valores por ${side === 'above' ? 'encima' : 'debajo'} de ${limit} ya no avisan ahí, porque un límite sustituye ambos lados del anterior. Solución: indique los dos lados`,
     noUnit:
-      'El límite no tiene unidad, así que se comparará con los números almacenados, como °C en lugar de °F, o 0,001 en lugar de 1000 ppm. Solución: indique la unidad, si el valor tiene una',
+      'El límite no tiene unidad, y ningún sensor ha indicado una todavía. Si el sensor envía °F, ppm o l/min, por ejemplo, el límite será incorrecto. Solución: indique la unidad, si el valor tiene una',
     otherUnit: (unit: string, shown: string) =>
       `El límite está en ${unit}, pero el valor se muestra en ${shown}. Solución: indique la unidad que desea`,
     stopUnnoticed: (metric: string) =>

@@ -16,6 +16,7 @@ import { writeDeviceRegistrations } from '../devices/register-devices.ts';
 import { findMergedSensor, findRefusedDevices, readGatewayReports, watchGatewayInventory } from './gateway-reports.ts';
 import { warnOfRemovedEntries } from './removed-entries.ts';
 import { warnOfRenamedMetrics } from './rename-warnings.ts';
+import { warnOfUnitlessLimits } from './unitless-limits.ts';
 import { withStoredMetricNames } from './resumed-metric-names.ts';
 import {
   findGatewayToChange,
@@ -109,10 +110,10 @@ export async function adoptSensor(
       [id, gateway, input.sensor, settings.model, settings.fields && JSON.stringify(settings.fields)],
     );
     // A limit may be saved before the gateway's next report.
-    const stated = [...statedUnitsOf(heard?.values ?? [], settings.fields)];
+    const stated = statedUnitsOf(heard?.values ?? [], settings.fields);
     await writeDescriptions(
       client,
-      stated.map(([metric, unit]) => ({ device: id, metric, unit, isStated: true })),
+      [...stated].map(([metric, unit]) => ({ device: id, metric, unit, isStated: true })),
       version,
     );
     if (previous !== undefined && previous.sensor !== input.sensor) {
@@ -134,7 +135,8 @@ export async function adoptSensor(
     }
     const change = { heard, before: previous?.fields ?? {}, after: settings.fields ?? {} };
     const renames = previous === undefined ? [] : await warnOfRenamedMetrics(client, id, change);
-    const warnings = [...renames, ...warnOfRemovedEntries(change.before, change.after)];
+    const unitless = await warnOfUnitlessLimits(client, id, stated);
+    const warnings = [...renames, ...unitless, ...warnOfRemovedEntries(change.before, change.after)];
     return successResult({ result: { device: id, ...(warnings.length > 0 && { warnings }) }, audit });
   });
 }

@@ -32,7 +32,7 @@ export interface SeriesUnits {
 export async function loadValueUnits(database: Queryable, devices: readonly string[]): Promise<SeriesUnits[]> {
   const { rows } = await database.query<Omit<SeriesUnits, 'displayUnit'> & UnitChoices>(
     `SELECT m.device_id AS device, m.name, m.unit, ${STATED_UNIT_SQL} AS "statedUnit", ${UNIT_CHOICE_COLUMNS}
-     FROM metrics m WHERE m.device_id = ANY($1) AND m.unit IS NOT NULL`,
+     FROM metrics m WHERE m.device_id = ANY($1) AND m.unit IS NOT NULL ORDER BY m.device_id, m.metric_id`,
     [devices],
   );
   return rows.map((row) => {

@@ -1,17 +1,29 @@
 import { MAX_VOIDS_PER_SERIES, type AddedVoid, type NewVoid, type ReadingVoid } from '../../../contracts/api/voids.ts';
+import { findVoidAt } from '../../../core/records/voids.ts';
 import { successResult } from '../../../core/result.ts';
+import { listSeries, readLatestReadings } from '../../../platform/postgres/readings/read-series.ts';
 import { formatTimestamptz } from '../../../platform/postgres/readings/series-query.ts';
 import { refreshVoidedHours } from '../../../platform/postgres/readings/voided-rollups.ts';
 import type { Actor } from '../../actor.ts';
+import type { Warned } from '../../alerting/rules/unwatched-values.ts';
 import { changeRegistry } from '../../change-registry.ts';
 import { errorOutcome, type Outcome } from '../../outcome.ts';
 import { deviceAuditSubject } from '../../security/audit/audit-entry.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { findDeviceAndCheckVersion } from '../devices/change-device.ts';
 import { touchDevices } from '../devices/write-devices.ts';
+import { listWatchingRules } from '../metrics/watching-rules.ts';
+import { loadSeriesAs } from '../readings/series-views.ts';
 import type { RecordStores } from '../records/retention-limits.ts';
 import { planVoid } from './check-void.ts';
 import { listVoids, periodOfVoid } from './list-voids.ts';
+
+const STILL_UNKNOWN = {
+  en: (metric: string) =>
+    `limits and rules do not see the restored value of ${metric}: it cannot alert until its next reading`,
+  es: (metric: string) =>
+    `los límites y las reglas no ven el valor restaurado de ${metric}: no puede alertar hasta su próxima lectura`,
+};
 
 /** Deletes readings, or without bounds a metric. Nothing leaves storage, and no alert changes. */
 export async function addVoid(
@@ -55,7 +67,7 @@ export async function undoVoid(
   actor: Actor,
   device: string,
   id: number,
-): Promise<Outcome<ReadingVoid>> {
+): Promise<Outcome<Warned<ReadingVoid>>> {
   const changed = await changeRegistry(stores, actor, { needs: 'admin' }, async (client, version) => {
     const known = await findDeviceAndCheckVersion(client, actor, device);
     if (!known.ok) return known;
@@ -75,7 +87,18 @@ export async function undoVoid(
       audit: [{ action: 'reading.restore', subject: deviceAuditSubject(device), before, after: null }],
     });
   });
-  return changed.ok ? successResult(changed.value.result) : changed;
+  if (!changed.ok) return changed;
+  const { result } = changed.value;
+  if (!(await isUnknownToRules(stores, device, result))) return successResult(result);
+  return successResult({ ...result, warnings: [STILL_UNKNOWN[actor.language ?? 'en'](result.metric)] });
+}
+
+/** Whether an undone void had the newest reading of a watched metric. Detection does not get that value back. */
+async function isUnknownToRules({ database }: DatabaseStore, device: string, undone: ReadingVoid): Promise<boolean> {
+  const series = await loadSeriesAs(database, await listSeries(database, [device], [undone.metric]), 'kept');
+  const [newest] = await readLatestReadings(database, series);
+  const isRestored = newest !== undefined && findVoidAt([periodOfVoid(undone)], newest.timeUs) !== undefined;
+  return isRestored && (await listWatchingRules(database, device, undone.metric)).length > 0;
 }
 
 const describeForAudit = ({ id, metric, from, to, reason }: ReadingVoid) => ({ void: id, metric, from, to, reason });

@@ -77,6 +77,11 @@ function redactQuorum(health: RuleHealth): RuleHealth {
 }
 
 function withOwnZones(finding: Finding, own: readonly string[]): Finding {
+  if ('repairs' in finding.facts) {
+    // Saving a limit for all devices needs access to all zones.
+    const repairs = finding.facts.repairs.filter(({ input }) => (input.site ?? input.device) !== undefined);
+    return { ...finding, facts: { ...finding.facts, repairs } } as Finding;
+  }
   if (!('zones' in finding.facts)) return finding;
   const zones = finding.facts.zones?.filter((zone) => own.includes(zone)) ?? null;
   return { ...finding, facts: { ...finding.facts, zones } } as Finding;

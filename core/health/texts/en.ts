@@ -24,6 +24,8 @@ import {
   type FindingTextContext,
 } from './catalogue.ts';
 
+const REPAIR_NEEDS_ALL_ZONES = 'ask an operator of all zones to repair this limit';
+
 const list = (items: readonly (string | number)[], total?: number, limit?: number): string =>
   formatTruncatedList(items, (count) => `and ${count} more`, total, limit);
 const names = ({ names: some, total }: TruncatedDeviceList): string => list(some, total);
@@ -551,7 +553,8 @@ export const englishFindingTexts: FindingTranslations = {
   'limit-wrong-unit': (facts, { subject }) => [
     `the limit ${subject} may be in the wrong unit`,
     `it is ${facts.limit}, and the usual value is ${facts.value} (${names(facts)})`,
-    facts.repairs.map((each) => `if you meant ${each.limit}, run "${formatRepairCommand(each)}"`).join('; '),
+    facts.repairs.map((each) => `if you meant ${each.limit}, run "${formatRepairCommand(each)}"`).join('; ') ||
+      REPAIR_NEEDS_ALL_ZONES,
   ],
   'limit-far': ({ limit, value, ...devices }, { subject }) => [
     `the limit ${subject} is far from any reading`,
@@ -563,7 +566,9 @@ export const englishFindingTexts: FindingTranslations = {
   'limit-cannot-end': ({ recovery, value, repairs, ...devices }, { subject }) => [
     `an alert of the limit ${subject} may never end, which would hide the next one`,
     `it ends only at ${recovery}, ${value === undefined ? 'which is impossible' : `and the usual value is ${value} (${names(devices)})`}`,
-    `save the limit again with a narrower margin: "${repairs.map(formatRepairCommand).join()}"`,
+    repairs.length === 0
+      ? REPAIR_NEEDS_ALL_ZONES
+      : `save the limit again with a narrower margin: "${repairs.map(formatRepairCommand).join()}"`,
   ],
   'formula-input-unsent': ({ inputs }, context) => [
     fires(context),

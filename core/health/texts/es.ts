@@ -24,6 +24,8 @@ import {
   type FindingTextContext,
 } from './catalogue.ts';
 
+const REPAIR_NEEDS_ALL_ZONES = 'pida a un operador de todas las zonas que corrija este límite';
+
 const list = (items: readonly (string | number)[], total?: number, limit?: number): string =>
   formatTruncatedList(items, (count) => `y ${count} más`, total, limit);
 const names = ({ names: some, total }: TruncatedDeviceList): string => list(some, total);
@@ -555,7 +557,8 @@ export const spanishFindingTexts: FindingTranslations = {
   'limit-wrong-unit': (facts, { subject }) => [
     `el límite ${subject} puede estar en otra unidad`,
     `es ${facts.limit}, y el valor habitual es ${facts.value} (${names(facts)})`,
-    facts.repairs.map((each) => `si quería decir ${each.limit}, ejecute "${formatRepairCommand(each)}"`).join('; '),
+    facts.repairs.map((each) => `si quería decir ${each.limit}, ejecute "${formatRepairCommand(each)}"`).join('; ') ||
+      REPAIR_NEEDS_ALL_ZONES,
   ],
   'limit-far': ({ limit, value, ...devices }, { subject }) => [
     `el límite ${subject} está lejos de todas las lecturas`,
@@ -567,7 +570,9 @@ export const spanishFindingTexts: FindingTranslations = {
   'limit-cannot-end': ({ recovery, value, repairs, ...devices }, { subject }) => [
     `una alerta del límite ${subject} podría no terminar nunca, y ocultaría la siguiente`,
     `solo termina en ${recovery}, ${value === undefined ? 'lo cual es imposible' : `y el valor habitual es ${value} (${names(devices)})`}`,
-    `guarde el límite de nuevo con un margen menor: "${repairs.map(formatRepairCommand).join()}"`,
+    repairs.length === 0
+      ? REPAIR_NEEDS_ALL_ZONES
+      : `guarde el límite de nuevo con un margen menor: "${repairs.map(formatRepairCommand).join()}"`,
   ],
   'formula-input-unsent': ({ inputs }, context) => [
     fires(context),

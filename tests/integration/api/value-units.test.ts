@@ -61,8 +61,14 @@ test('a number without a unit keeps its meaning for programs, and a person is as
 test('a limit that is saved just after an adoption has the stated unit, and a gateway describes only its own', async () => {
   const gateway = await GatewayClient.enrol(api, 'hall');
   const co2 = { metric: 'co2', value: 0.0006, unit: '/', stated_unit: 'ppm' };
-  await gateway.announce(heardSensor('office', { values: [co2] }));
-  assert.equal((await ask('POST', '/v1/gateways/hall/adoptions', { sensor: 'office' })).status, 200);
+  const flow = { metric: 'flow', value: 0.00075, unit: 'm3/s', stated_unit: 'l/min' };
+  await gateway.announce(heardSensor('office', { values: [co2, flow] }));
+  await saveLimit({ metric: 'flow', below: 20 });
+  const adopted = await ask('POST', '/v1/gateways/hall/adoptions', { sensor: 'office' });
+  assert.match(
+    String(adopted.body['warnings']),
+    /^the limit limit-flow has no unit, so its numbers count as m3\/s, but flow is sent in l\/min/,
+  );
   assert.equal((await saveLimit({ metric: 'co2', device: 'office', above: 1000 }))['limit']?.['unit'], 'ppm');
 
   await store('meter', 'power', 2000, 'W');

@@ -83,9 +83,16 @@ test('a voided excursion stays in the report with its peak, and the review shows
   const { blockers } = await planRollbackTo('0.6.0', api.stores.database);
   assert.ok(blockers.some(({ object }) => object === `void ${added.id} of the device fridge-1`));
 
-  assert.equal((await ask('DELETE', `${VOIDS}/${added.id}`)).status, 200);
+  const undone = await ask('DELETE', `${VOIDS}/${added.id}`);
+  assert.deepEqual([undone.status, undone.body['warnings']], [200, undefined]);
   assert.equal((await report()).reviews[0]?.changed, false);
   assert.equal((await ask('DELETE', `${VOIDS}/${added.id}`)).status, 404);
+});
+
+test('undoing the deletion of the newest reading warns that rules do not get it back', async () => {
+  const added = await addVoid({ metric: 'temperature', reason: 'Test' });
+  const { stderr } = await telltale('voids', 'undo', 'fridge-1', String(added.id));
+  assert.match(stderr, /warning: limits and rules do not see the restored value of temperature/);
 });
 
 test('a void that could hide the wrong readings is refused', async () => {

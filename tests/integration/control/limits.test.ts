@@ -335,6 +335,7 @@ test('health reports a limit that was set without history and cannot end, and it
   assert.match(finding.fix, /"telltale limits set frequency --below 49.5 --unit Hz --margin default"/);
   const [own] = await findings(actorWith({ role: 'viewer', zones: ['barn'] }));
   assert.deepEqual(own?.device_names, ['north-1']);
+  assert.deepEqual([own.repairs, own.fix], [[], 'ask an operator of all zones to repair this limit']);
   assert.deepEqual(await kindsOf('north-1'), ['raised']);
 
   assert.equal((await set({ metric: 'frequency', below: 49.5 })).limit.recovers_above, 49.75);

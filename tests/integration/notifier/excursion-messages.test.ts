@@ -56,6 +56,7 @@ before(async () => {
       'boiler-1',
       'boiler-2',
       'tested-1',
+      'tested-2',
     ].map((id) => deviceRegistration(id)),
   );
   await region.project();
@@ -386,6 +387,21 @@ test("a reminder's latest value is not a deleted reading, but the all-clear's pe
   assert.match(content.text, /^Since /);
   await sendAt(10, 4);
   await eventually(async () => assert.match((await messageOf('resolved')).content.text, /999/));
+});
+
+test('a reading that was deleted before an alert is neither its start nor its peak', async () => {
+  const sendAt = (timeMs: number, value: number) =>
+    region.send({ device: 'tested-2', readings: [numberReading('oven', timeMs * 1000, value, 'Cel')] });
+  await sendAt(agoMs(240), 151);
+  await deleteReading('tested-2', 'oven', 240);
+  await new Registry(stores.database).applyRules([
+    thresholdRule({ ...WARM, id: 'oven', scope: { metrics: ['oven'] } }),
+  ]);
+  await region.project();
+  const realMs = Date.now();
+  await sendAt(realMs, 35);
+  const excursion = await measureExcursion(stores.database, (await alertOf('tested-2')).stored);
+  assert.deepEqual([excursion?.started_ms, excursion?.peak?.value], [realMs, 35]);
 });
 
 test("a formula's reminder computes the current result without deleted readings", async () => {

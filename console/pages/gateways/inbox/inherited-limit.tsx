@@ -1,5 +1,5 @@
 import type { Limit } from '../../../../contracts/api/limits.ts';
-import { converterBetween } from '../../../../core/telemetry/unit-conversion.ts';
+import { converterBetween, storedUnitOf } from '../../../../core/telemetry/unit-conversion.ts';
 import { Icon } from '../../../components/icon.tsx';
 import { formatBoolean } from '../../../format/booleans.ts';
 import { formatDisplayValue } from '../../../format/measures.ts';
@@ -8,9 +8,9 @@ import { limitTexts } from '../../../i18n/limits.ts';
 import { texts, userLocale } from '../../../i18n/texts.ts';
 import type { SentValue } from './sent-values.ts';
 
-/** Converts from the limit's unit to the value's. As in detection, a missing unit is taken to be the other one. */
+/** Converts from the limit's unit to the value's. As in detection, a limit without one is in the stored unit, and a value in the limit's. */
 const converterOf = (limit: Limit, { unit }: SentValue) =>
-  converterBetween(limit.unit ?? unit ?? '', unit ?? limit.unit ?? '');
+  converterBetween(limit.unit ?? storedUnitOf(unit ?? '')?.unit ?? unit ?? '', unit ?? limit.unit ?? '');
 
 function describeLimit(limit: Limit, sent: SentValue): string {
   const t = gatewayTexts.value.inbox;

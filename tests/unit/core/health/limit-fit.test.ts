@@ -38,7 +38,11 @@ function weekOf(unit: string, ...hours: (number | [number, number, number])[]): 
 const codesOf = (rule: NumericLimit, history: ValueHistory) => findMisfits(rule, history).map(({ code }) => code);
 
 function findingsOf(rule: NumericLimit, ...histories: ValueHistory[]) {
-  const devices = histories.map((each, index) => ({ device: { id: `d${index}` }, misfits: findMisfits(rule, each) }));
+  const devices = histories.map((each, index) => ({
+    device: { id: `d${index}` },
+    displayUnit: each.displayUnit,
+    misfits: findMisfits(rule, each),
+  }));
   return checkLimitFit(rule, devices).map((finding) => ({ level: finding.level, ...describeFinding(finding) }));
 }
 
@@ -166,8 +170,17 @@ test('a limit whose number suits the stated unit better is questioned, with a co
   );
   for (const above of [40, 104]) assert.deepEqual(codesOf(limitOf({ above, unit: 'degF' }), fridge), []);
   assert.deepEqual(codesOf(limitOf({ above: 1000, unit: '/' }), weekOf('ppm', 600)), ['limit-wrong-unit']);
+  // A limit without a unit is questioned even while the value is beyond it.
+  for (const ppm of [600, 1800])
+    assert.deepEqual(codesOf(limitOf({ above: 1000 }), weekOf('ppm', ppm)), ['limit-wrong-unit']);
   assert.deepEqual(codesOf(limitOf({ above: 60, unit: 'Cel' }), weekOf('degF', 70, 72, 55)), []);
   assert.deepEqual(codesOf(limitOf({ above: 40, unit: 'Cel' }), { ...fridge, displayUnit: 'Cel' }), []);
+});
+
+test('a limit is not questioned if some of its devices use its unit, and its repair keeps the number of its margin', () => {
+  assert.deepEqual(findingsOf(limitOf({ above: 80, unit: 'Cel' }), weekOf('Cel', 60), weekOf('degF', 70)), []);
+  const [finding] = findingsOf(limitOf({ above: 40, unit: 'Cel', margin: 3 }), weekOf('degF', 36));
+  assert.match(finding?.fix ?? '', /--above 40 --unit degF --margin 3"/);
 });
 
 test('a limit that is saved in another unit keeps the severities that are still beyond it', () => {
