@@ -5,9 +5,10 @@ import { ratePeriodOf, unitSymbol } from './unit-symbol.ts';
 
 /** Significant digits for rates, scores and other computed values. */
 export const COMPUTED_DIGITS = 3;
-/** A number that has no more significant digits than this is shown as it is. A 32-bit float's noise begins beyond them. */
+/** A number that has no more significant digits than this is shown as it is. */
 const EXACT_DIGITS = 6;
-const EXACT_TOLERANCE = 1e-7;
+/** Relative errors. Many a converted value is within a 32-bit float's error of six digits, so that one is allowed only five. */
+const ERROR = { float64: 1e-12, float32: 1e-7 };
 /** A conversion adds digits that the sensor did not measure. Temperatures never get more. */
 const ROUNDED_DECIMALS = 2;
 const MAX_EXTRA_DIGITS = 9;
@@ -18,7 +19,9 @@ const MAX_EXTRA_DIGITS = 9;
  */
 export function roundReading(value: number, unit: string | null, limit?: number | null): number {
   const isTemperature = unit === 'Cel' || unit === 'degF';
-  const isExact = Math.abs(Number(value.toPrecision(EXACT_DIGITS)) - value) <= Math.abs(value) * EXACT_TOLERANCE;
+  const hasDigits = (digits: number, error: number): boolean =>
+    Math.abs(Number(value.toPrecision(digits)) - value) <= Math.abs(value) * error;
+  const isExact = hasDigits(EXACT_DIGITS, ERROR.float64) || hasDigits(EXACT_DIGITS - 1, ERROR.float32);
   const integerDigits = Math.abs(value).toFixed(0).length;
   const wanted = isExact ? EXACT_DIGITS : Math.min(EXACT_DIGITS, integerDigits + ROUNDED_DECIMALS);
   const digits = Math.max(wanted, integerDigits);

@@ -8,6 +8,7 @@ const UNIT_SYMBOLS: Readonly<Record<string, string>> = {
   deg: '°',
   degF: '°F',
   '/100': '%',
+  '/1000': '‰',
   '%EL': '%',
   count: '',
 };

@@ -20,10 +20,10 @@ export function LimitRepairs({ limit, onRepaired }: { readonly limit: Limit | nu
     onRepaired();
   };
   const findings = health.value?.findings.filter(({ subject, repairs }) => repairs && subject?.id === limit?.rule);
-  return findings?.map(({ code, title, cause, repairs = [] }) => (
+  return findings?.map(({ code, title, cause, fix, repairs = [] }) => (
     <div key={code} class="value-notes" role="status">
       <p class="flagged">
-        <Icon name="moderate" /> {capitalise(title)}: {cause}.
+        <Icon name="moderate" /> {capitalise(title)}: {cause}. {repairs.length === 0 && `${capitalise(fix)}.`}
       </p>
       <div class="value-presets">
         {repairs.map((repair) => (
