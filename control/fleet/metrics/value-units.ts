@@ -1,6 +1,6 @@
 /** Stores and loads what `displayUnitOf` chooses from. */
 import type { Pool } from 'pg';
-import { parseMetricName } from '../../../core/telemetry/reading.ts';
+import { MAX_METRICS_PER_DEVICE, parseMetricName } from '../../../core/telemetry/reading.ts';
 import { isKnownUnit } from '../../../core/telemetry/unit-conversion.ts';
 import { displayUnitOf, type UnitChoices } from '../../../core/telemetry/value-unit.ts';
 import type { Queryable } from '../../../platform/postgres/readings/series-query.ts';
@@ -59,12 +59,16 @@ export interface MetricDescription {
   readonly isStated: boolean;
 }
 
+/** A gateway could name metrics without end. Some descriptions outlast a mapping, or never get a reading. */
+const MAX_DESCRIPTIONS_PER_DEVICE = 4 * MAX_METRICS_PER_DEVICE;
+
 const NEW_DESCRIPTIONS = `
   SELECT DISTINCT ON (device, metric) device, metric, given.unit, "isStated"
   FROM jsonb_to_recordset($1) AS given (device text, metric text, unit text, "isStated" boolean)
   WHERE EXISTS (SELECT FROM devices WHERE id = device) AND NOT EXISTS (
     SELECT FROM metric_descriptions u WHERE u.device_id = device AND u.metric = given.metric
       AND (NOT "isStated" OR u.is_stated AND u.unit = given.unit))
+    AND (SELECT count(*) FROM metric_descriptions u WHERE u.device_id = device AND u.metric <> given.metric) < ${MAX_DESCRIPTIONS_PER_DEVICE}
   ORDER BY device, metric, "isStated" DESC`;
 
 /** Leaves out what a gateway has made up, or knows from a later release. */

@@ -22,6 +22,7 @@ test('the client’s README fetches a pushed alert and its device’s values', a
       metric: 'temperature',
       value: 4,
       unit: 'Cel',
+      display_unit: 'Cel',
       time: '2025-10-27T22:50:00.000000Z',
       stale: true,
     },

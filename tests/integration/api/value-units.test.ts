@@ -79,6 +79,17 @@ test('a limit that is saved just after an adoption has the stated unit, and a ga
   ];
   assert.equal((await gateway.sync({ descriptions })).status, 200);
   assert.deepEqual([await shownUnitOf('meter', 'power'), await shownUnitOf('office', 'co2')], ['W', 'ppm']);
+
+  for (const round of ['a', 'b', 'c']) {
+    const invented = Array.from({ length: 200 }, (_, index) => ({
+      device: 'office',
+      metric: `${round}${index}`,
+      unit: 'W',
+    }));
+    await gateway.sync({ descriptions: invented });
+  }
+  const { rowCount } = await api.stores.database.query(`SELECT FROM metric_descriptions WHERE metric ~ '^c\\d'`);
+  assert.equal(rowCount, 0, 'a gateway cannot fill the table');
 });
 
 test('a chosen unit must fit, and correcting the stored unit resets it', async () => {

@@ -18,9 +18,8 @@ const BOUNDED =
   push_subscriptions recovery_codes registry_state report_emails report_schedules resident_push_key resident_push_subscribers
   routes rules schema_migrations sessions sign_in_links spatial_ref_sys stopped_mails
   former_positions former_statuses premises public_page sample_rates station_codes street_map data_centres subscribers zones
-  catalogue_events doubted_alerts track_record_settings erased_devices installation reading_voids voided_hours`.split(
-    /\s+/,
-  );
+  catalogue_events doubted_alerts track_record_settings erased_devices installation reading_voids voided_hours
+  metric_descriptions`.split(/\s+/);
 
 test('every table has a retention policy or is bounded', async () => {
   await using stores = await openWorkerStores();
