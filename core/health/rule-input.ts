@@ -93,17 +93,21 @@ function checkDuration(rule: DeviceRule, devices: readonly FleetDevice[], states
   return warnOfDevices('duration-unmeasured', irregular).map((each) => ({ ...each, isTotal }));
 }
 
+/** Lazy, because most rules name their unit, and then no device is visited. */
+function* statedSeriesOf(devices: readonly FleetDevice[], metric: string) {
+  for (const { metrics, stated_units: units } of devices) {
+    const stated = units?.get(metric);
+    if (stated !== undefined) yield { unit: metrics.get(metric) ?? null, stated: [stated] };
+  }
+}
+
 /** Only a warning: the limits may be meant in the stored unit. */
 export function checkImpliedUnit(rule: DeviceRule, devices: readonly FleetDevice[]): Finding[] {
   // `limit-wrong-unit` says this of a limit, and has its repairs.
   if (isLimit(rule)) return [];
   const code = rule.kind === 'deviation' ? 'unit-unspecified-floor' : 'unit-unspecified';
   for (const metric of namedMetricsOf(rule)) {
-    const series = devices.flatMap(({ metrics, stated_units: units }) => {
-      const stated = units?.get(metric);
-      return stated === undefined ? [] : { unit: metrics.get(metric) ?? null, stated: [stated] };
-    });
-    const implied = findImpliedUnit(rule, metric, series);
+    const implied = findImpliedUnit(rule, metric, statedSeriesOf(devices, metric));
     if (implied) return [{ code, level: 'warning', facts: { ...implied, rule: rule.id } }];
   }
   return [];

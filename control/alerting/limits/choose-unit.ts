@@ -23,7 +23,6 @@ const NEAR_FACTOR = 10;
 interface SeriesGroup extends ValueUnit {
   readonly statedUnit: string | null;
   readonly isNumber: boolean;
-  readonly isOwn: boolean;
   readonly exampleDevice: string;
 }
 
@@ -48,13 +47,14 @@ export interface LimitUnit {
 async function loadSeriesGroups(database: Queryable, { zones }: Actor, { metric, site, device }: LimitRequest) {
   const { rows } = await database.query<SeriesGroup>(
     `SELECT m.name, m.unit, m.is_number IS NOT false AS "isNumber", ${STATED_UNIT_SQL} AS "statedUnit", ${UNIT_CHOICE_COLUMNS},
-       d.id = coalesce($3, d.id) AND ${deviceVisibleSql('$4')} AS "isOwn", min(d.id) AS "exampleDevice"
+       min(d.id) AS "exampleDevice"
      FROM (SELECT device_id, name, unit, is_number, display_unit FROM metrics
            UNION ALL SELECT device_id, metric, unit, true, NULL FROM metric_descriptions u
            WHERE NOT EXISTS (SELECT FROM metrics WHERE device_id = u.device_id AND name = u.metric)) m
      JOIN devices d ON d.id = m.device_id
      WHERE m.name = $2 AND d.retired_at IS NULL AND ${deviceVisibleSql('$1')}
-     GROUP BY 1, 2, 3, 4, 5, 6, 7, 8 ORDER BY count(*) DESC, 2, 4`,
+       AND ($3::text IS NULL OR m.device_id = $3) AND ${deviceVisibleSql('$4')}
+     GROUP BY 1, 2, 3, 4, 5, 6, 7 ORDER BY count(*) DESC, 2, 4`,
     [zones, metric, device ?? null, site === undefined ? null : [site]],
   );
   return rows.map((row) => ({ ...row, unit: storedUnitOf(row.unit ?? '')?.unit ?? row.unit }));
@@ -68,8 +68,9 @@ export async function chooseUnit(
   { inherited, isTyped = false, formerlySent = [] }: UnitHints,
 ): Promise<Outcome<LimitUnit>> {
   const { metric, state, above, unit } = request;
-  const all = await loadSeriesGroups(database, actor, request);
-  const own = all.filter((series) => series.isOwn);
+  const own = await loadSeriesGroups(database, actor, request);
+  // A target without any devices has the units of the others.
+  const known = own.length > 0 ? own : await loadSeriesGroups(database, actor, { metric });
   const isAlways = (has: (series: SeriesGroup) => boolean): boolean => own.length > 0 && own.every(has);
   if (state !== undefined) {
     if (!isAlways((series) => series.isNumber && series.unit !== null)) return successResult({ unit: undefined });
@@ -84,8 +85,7 @@ export async function chooseUnit(
   }
   const fits = (wanted: string): boolean =>
     !isAlways((series) => series.unit !== null && converterBetween(series.unit, wanted) === undefined);
-  // A target without any devices has the units of the others.
-  const groups = (own.length > 0 ? own : all).flatMap((series) =>
+  const groups = known.flatMap((series) =>
     series.unit === null ? [] : { ...series, unit: series.unit, shown: displayUnitOf(series) ?? series.unit },
   );
   if (unit !== undefined) {
@@ -106,7 +106,7 @@ export async function chooseUnit(
   });
   const isInherited = inherited !== undefined && fits(inherited);
   const chosen = isInherited ? inherited : sent[0];
-  if (chosen === undefined) return successResult({ unit: undefined, isUnitUnknown: all.length === 0 });
+  if (chosen === undefined) return successResult({ unit: undefined, isUnitUnknown: known.length === 0 });
   if (!isInherited && !sent.every((other) => isSameNumber(chosen, other)))
     return fieldErrorOutcome(
       'unit',
