@@ -27,7 +27,7 @@ export interface LimitSide extends RuleBound {
 export interface Misfit extends Omit<ValueHistory, 'hours'> {
   readonly code: 'limit-wrong-unit' | 'limit-far' | 'limit-cannot-end';
   readonly side: LimitSide;
-  /** The usual value, or for `limit-far` the week's extreme. Undefined if the quantity's own range is the cause. */
+  /** The usual value, or for `limit-far` the week's extreme. Undefined if a physical bound, such as 100 %, is the cause. */
   readonly value?: number | undefined;
   /** For `limit-cannot-end`: a margin with which the alert can end. */
   readonly margin?: number;
@@ -51,7 +51,7 @@ const POSSIBLE_RANGES = [
 export const isNumericLimit = (rule: Rule): rule is NumericLimit =>
   rule.kind === 'threshold' && isLimit(rule) && !isExemption(rule) && stateOf(rule) === undefined;
 
-/** As in rules, a number without a unit counts as being in the other one. */
+/** Returns the value unchanged if either unit is missing, as detection does. */
 export const convertValue = (value: number, from: string | null | undefined, to: string | null | undefined): number =>
   converterBetween(from ?? '', to ?? '')?.convert(value) ?? value;
 

@@ -22,7 +22,7 @@ export function withVoidsCutOff<Series extends { readonly voids?: readonly VoidP
 export const findVoidAt = <Void extends Period>(voids: readonly Void[] | undefined, timeUs: number): Void | undefined =>
   voids?.find(({ fromUs, toUs }) => fromUs <= timeUs && timeUs < toUs);
 
-/** A void as rules and gateways know it. It ends when it was recorded, at the latest. Unix milliseconds. */
+/** A deleted time range, in Unix milliseconds, for detection and gateways. It never extends past the time of the deletion. */
 export const voidedRangeSchema = z.object({ metric: z.string(), from_ms: z.number(), to_ms: z.number() });
 export type VoidedRange = z.infer<typeof voidedRangeSchema>;
 

@@ -27,7 +27,7 @@ interface Unit {
   /** As limits spell it. */
   readonly name: string;
   readonly symbol: string;
-  /** As a sensor spells it. */
+  /** The unit's text in a sensor's message. */
   readonly spelling: string;
   readonly isSenml: boolean;
   /** From the quantity's first unit. The product's tables are not used, so that they are checked too. */

@@ -66,7 +66,7 @@ function convertBounds({ unit: from, above, below }: Bounds, unit: string | null
   return { unit, above: above === null ? null : convert(above), below: below === null ? null : convert(below) };
 }
 
-/** The numbers to save: in the draft's unit, unless neither was edited. */
+/** The bounds to save. If neither was edited, they keep their original numbers and unit, so that rounding cannot move them. */
 function boundsOf(draft: LimitDraft): Bounds {
   const opened = withBounds(draft, draft.exact, draft.unit);
   const edited = SIDES.filter((side) => parseBound(draft[side]) !== parseBound(opened[side]));
