@@ -7,6 +7,7 @@ import {
   severitySchema,
   transitionKindSchema,
 } from '../../core/alerts/alert.ts';
+import { recurrenceFieldsSchema } from '../../core/alerts/recurrence.ts';
 import { parseJsonWithSchema } from '../../core/text/parse-json-with.ts';
 
 /** Field of a Redis stream entry that holds the transition as JSON. The entry id is the cursor. */
@@ -33,6 +34,7 @@ export const transitionSchema = z.object({
   actor: z.string(),
   incident: z.string().optional().describe("The id of the incident's first alert. Absent before release 0.7.0"),
   follows: z.string().optional().describe('The id of the alert that this one takes over or continues'),
+  ...recurrenceFieldsSchema.shape,
   end_reason: endReasonSchema.optional().describe('Why the alert ended. Only on its last transition'),
   end_cause: endCauseSchema.optional().describe('Why the alert ended. Only in the public view, which hides the actor'),
   /** Who acknowledged the alert. Repeated in all later transitions. */

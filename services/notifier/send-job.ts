@@ -1,5 +1,6 @@
 import type { StoredChannel } from '../../control/notifications/channels/stored-channel.ts';
 import type { Delivery, SendResult } from '../../core/notifications/delivery.ts';
+import type { GroupFacts } from '../../core/notifications/group-facts.ts';
 import type { TrackedAlert } from '../../core/notifications/tracked-alert.ts';
 import type { OutgoingMessage } from './messages/message.ts';
 
@@ -10,6 +11,8 @@ export interface SendJobAlertItem extends Pick<Delivery, 'alert' | 'kind' | 'rea
   readonly reach: readonly string[] | null;
   /** For the end of an earthquake: true if the recipient was warned of another one that is still active. */
   readonly hasOtherEarthquake?: boolean | undefined;
+  /** Set if the message is about the alert's whole group. The alert may then be in any state. */
+  readonly group?: GroupFacts | undefined;
 }
 
 export interface SendJobDelivery extends Pick<

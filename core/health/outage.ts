@@ -1,0 +1,44 @@
+/** An outage is one cause that silences several devices. Each device keeps its alert. Times are Unix milliseconds. */
+
+/** The first four go from the narrowest to the widest. A `telltale` outage is a gap in ingest, and groups no alerts. */
+export const OUTAGE_CAUSES = ['gateway', 'broker', 'site', 'network', 'telltale'] as const;
+export type OutageCause = (typeof OUTAGE_CAUSES)[number];
+
+export interface OutageMember {
+  readonly device: string;
+  readonly name: string;
+  readonly zones: readonly string[];
+  /** Its last message before the outage. */
+  readonly silentSinceMs: number;
+  /** How long it may take to report: one and a half intervals. */
+  readonly allowedMs: number;
+  readonly backMs?: number | undefined;
+  /** From then on, an alert of the device that is still active is sent by itself. It may lie in the future. */
+  readonly releaseMs?: number | undefined;
+  /** It was disabled, removed or put into maintenance before it came back. */
+  readonly isUnwatched?: boolean | undefined;
+}
+
+export interface OutageAcknowledgement {
+  readonly by: string;
+  readonly atMs: number;
+  /** It covers the members in these zones; null for all. */
+  readonly zones: readonly string[] | null;
+  readonly note?: string | undefined;
+}
+
+export interface Outage {
+  readonly id: string;
+  readonly cause: OutageCause;
+  /** The gateway, also for its broker, or the site. */
+  readonly subject: { readonly id: string; readonly name: string } | null;
+  readonly beganMs: number;
+  /** Since when the cause has been gone. It is removed if the cause returns before the end. */
+  readonly recoveredMs?: number | undefined;
+  /** When the all-clear became due. An outage that has ended never opens again. */
+  readonly endedMs?: number | undefined;
+  readonly members: readonly OutageMember[];
+  readonly acknowledgements: readonly OutageAcknowledgement[];
+  /** When an acknowledgement was last withdrawn. Escalation counts from then. */
+  readonly withdrawnMs?: number | undefined;
+}
