@@ -848,6 +848,10 @@ CREATE TABLE public.alerts (
     incident_id uuid,
     follows uuid,
     end_reason text,
+    recurrence_id uuid,
+    crossing integer,
+    settles_at timestamp with time zone,
+    incident_acknowledged jsonb,
     CONSTRAINT alerts_cause_check CHECK (((cause <> ''::text) AND (length(cause) <= 100))),
     CONSTRAINT alerts_evidence_check CHECK ((evidence = ANY (ARRAY['due'::text, 'begun'::text, 'kept'::text]))),
     CONSTRAINT alerts_state_check CHECK ((state = ANY (ARRAY['active'::text, 'cleared'::text, 'cancelled'::text]))),
@@ -2910,10 +2914,22 @@ CREATE INDEX alerts_incident ON public.alerts USING btree (incident_id) WHERE (f
 CREATE INDEX alerts_raised ON public.alerts USING btree (raised_at);
 
 --
+-- Name: alerts_recurrence; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX alerts_recurrence ON public.alerts USING btree (recurrence_id, crossing) WHERE (recurrence_id IS NOT NULL);
+
+--
 -- Name: alerts_subject; Type: INDEX; Schema: public; Owner: -
 --
 
 CREATE INDEX alerts_subject ON public.alerts USING btree (rule_id, subject, raised_at DESC);
+
+--
+-- Name: alerts_unsettled; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX alerts_unsettled ON public.alerts USING btree (settles_at) WHERE (settles_at IS NOT NULL);
 
 --
 -- Name: api_blocks_address; Type: INDEX; Schema: public; Owner: -
