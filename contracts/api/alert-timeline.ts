@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { capStatusSchema, endReasonSchema, severitySchema } from '../../core/alerts/alert.ts';
+import { causeFields, concernField } from './alert-causes.ts';
 import { alertSchema, alertsQuerySchema, alertStateSchema } from './alerts.ts';
 import { namedRefSchema, timestampSchema } from './common.ts';
 
@@ -16,11 +17,12 @@ export const timelineQuerySchema = alertsQuerySchema.pick({ status: true, zone: 
   to: timestampSchema.optional(),
   /** How many lanes with incidents to return. Those of rules are chosen first, and then the most urgent. */
   lanes: z.coerce.number().int().min(1).max(MAX_LANES).default(DEFAULT_LANES),
+  group: z.literal('cause').optional().describe('Lists and counts an outage or a recurrence as one incident'),
 });
 
 /** Only the 40 most urgent incidents of a timeline have `excursion`, `formula`, `near` and `magnitude`. */
 const timelineIncidentSchema = alertSchema.pick({ excursion: true, formula: true }).extend({
-  /** The first of its alerts that the caller may see. */
+  /** The first of its alerts that the caller may see. For a `telltale` outage, which has none, the outage. */
   id: z.string(),
   headline: z.string(),
   state: alertStateSchema,
@@ -38,6 +40,9 @@ const timelineIncidentSchema = alertSchema.pick({ excursion: true, formula: true
   /** For an alert without a device: the nearest town or named place. */
   near: z.string().optional(),
   magnitude: z.number().optional(),
+  ...concernField,
+  outage: causeFields.outage,
+  crossings: causeFields.crossings,
 });
 export type TimelineIncident = z.infer<typeof timelineIncidentSchema>;
 
@@ -46,8 +51,11 @@ const briefIncidentSchema = z.tuple([z.number(), z.number().nullable(), severity
 export type BriefIncident = z.infer<typeof briefIncidentSchema>;
 
 const timelineLaneSchema = namedRefSchema.extend({
-  /** A rule's lane has the incidents that are not about one device that the caller may see. Its name is their headline. */
-  kind: z.enum(['device', 'rule']),
+  /**
+   * A rule's lane has the incidents that are not about one device that the caller may see. Its name is their headline.
+   * With `group=cause`, each gateway or site with outages has an `outage` lane. The lanes `network` and `telltale` are named by their ids.
+   */
+  kind: z.enum(['device', 'rule', 'outage']),
   /**
    * Set on a rule's lane if all its incidents are about devices that the caller can no longer see, because they were
    * deleted or have left the caller's zones.
@@ -78,7 +86,7 @@ export const timelineSchema = z.object({
     devices: z.int(),
     devices_with_incidents: z.int(),
   }),
-  /** Rules first, then devices by site and name. Devices without incidents are listed if there are at most 50 devices. */
+  /** Rules and outages first, then devices by site and name. Devices without incidents are listed if there are at most 50 devices. */
   lanes: z.array(timelineLaneSchema),
   omitted_lanes: z.int(),
   /** The period has more than 20,000 incidents, and the oldest are neither listed nor counted. */

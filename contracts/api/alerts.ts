@@ -18,6 +18,7 @@ import {
   repeatableQueryParam,
   tokenNameField,
 } from './common.ts';
+import { causeFields, concernField } from './alert-causes.ts';
 import { displayUnitField } from './metrics.ts';
 
 /** `/v1/alerts` */
@@ -42,8 +43,11 @@ export const alertsQuerySchema = pageQuerySchema.extend({
   text: z.string().trim().max(100).optional(),
   /** Only the alerts of the incident with this id. */
   incident: z.uuid().optional(),
-  /** `incident` keeps only each incident's newest matching alert. `state`, `acknowledged`, `from` and `to` then apply to that. */
-  group: z.literal('incident').optional(),
+  /**
+   * `incident` keeps only each incident's newest matching alert. `state`, `acknowledged`, `from` and `to` then apply to that.
+   * `cause` also keeps one alert for an outage or a recurrence, which is `active` until it ends or settles.
+   */
+  group: z.enum(['incident', 'cause']).optional(),
 });
 
 /** Query of `GET /v1/alerts/days`, which counts the matching alerts per day. */
@@ -232,10 +236,13 @@ export const alertSchema = z.object({
   follows: z.string().optional(),
   /** Why the alert ended. Absent while it is active, and in the public view. */
   end_reason: endReasonSchema.optional(),
-  /** With `group=incident`: the earliest start of the incident's alerts that the caller may see. */
+  /** With `group`: the earliest start of the incident's alerts that the caller may see. */
   incident_started_at: timestampSchema.optional(),
-  /** With `group=incident`: the number of those alerts. */
+  /** With `group`: the number of those alerts. */
   incident_alerts: z.int().optional(),
+  muted_until: timestampSchema.optional().describe('Present while its rule is muted for its device. Not in webhooks.'),
+  ...concernField,
+  ...causeFields,
 });
 export type Alert = z.infer<typeof alertSchema>;
 export const alertsSchema = pageSchemaOf(alertSchema);

@@ -48,6 +48,10 @@ export const deviceLimitsSchema = z.object({
       band: z.object({ min: z.number().nullable(), max: z.number().nullable() }).nullable(),
       at_once: z.literal(true).optional().describe('Present if a rule with both limits alerts without a delay.'),
       detects_silence: z.boolean(),
+      muted_until: z.iso
+        .datetime()
+        .optional()
+        .describe('Present while a rule that watches it is muted for this device'),
       limit: limitSchema.nullable().describe('The nearest limit. Ordinary rules may narrow the band further.'),
     }),
   ),

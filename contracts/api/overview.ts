@@ -170,6 +170,7 @@ const tileMetricSchema = z.object({
   band: z.object({ min: z.number().nullable(), max: z.number().nullable() }).nullable(),
   /** Whether an enabled rule can alert on the metric's values. */
   watched: z.boolean(),
+  muted_until: timestampSchema.optional().describe('Present while a rule that watches it is muted for this device'),
   /** The last 24 hours, for up to two numeric metrics per device, or eight with `all_metrics`. A bucket without readings is null. */
   history: z.object({ from: timestampSchema, step_s: z.number(), min: bucketsSchema, max: bucketsSchema }).nullable(),
 });

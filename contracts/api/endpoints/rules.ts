@@ -62,7 +62,11 @@ export const rulesApi = {
     reply: mutedRuleSchema,
     status: 201,
   }),
-  unmute: operator('DELETE /v1/rules/:id/mutes', 'Unmute a rule', { params, reply: mutedRuleSchema }),
+  unmute: operator('DELETE /v1/rules/:id/mutes', 'Unmute a rule', {
+    params,
+    query: z.object({ device: z.string().optional().describe('Ends the mute only for this device') }),
+    reply: mutedRuleSchema,
+  }),
   addSet: operator('POST /v1/rule-sets', 'Add several rules, such as those of a template: all or none', {
     body: ruleSetSchema,
     reply: addedRuleSetSchema,

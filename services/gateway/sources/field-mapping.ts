@@ -1,9 +1,8 @@
 /** Maps JSON fields to metrics as a person has configured them. The LoRaWAN, rtl_433 and Shelly presets build on it. */
+import { ALARM_METRIC } from '../../../core/alerts/concern.ts';
 import type { FieldMap } from './decoder.ts';
 import { fieldByName } from './json-fields.ts';
 import { quote, withLabelInName, type SkippedField, type SourceContext, type SourceValue } from './source.ts';
-
-export const ALARM_METRIC = /^(?:smoke|water_leak|moisture|gas|carbon_monoxide)(?:_|$)/;
 
 export interface MappingInput {
   readonly payload: unknown;

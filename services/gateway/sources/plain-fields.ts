@@ -1,9 +1,10 @@
 /** Reads the fields of flat JSON and line protocol, whose senders announce nothing: each field is a metric. */
+import { ALARM_METRIC } from '../../../core/alerts/concern.ts';
 import { guessMappedUnit, guessUnit } from '../../../core/telemetry/guessed-unit.ts';
 import { namesStateTexts } from '../../../core/telemetry/state-texts.ts';
 import type { FieldMap } from './decoder.ts';
 import type { DropCode } from './drop-codes.ts';
-import { ALARM_METRIC, applyMapping, toMappedValue, type ReadFields } from './field-mapping.ts';
+import { applyMapping, toMappedValue, type ReadFields } from './field-mapping.ts';
 import { presetOf } from './rtl-433.ts';
 import type { SkippedField, SourceField, SourceValue } from './source.ts';
 import { findStatedUnits, mayStateUnit, TEMPERATURE } from './stated-units.ts';
