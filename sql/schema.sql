@@ -1632,6 +1632,35 @@ CREATE TABLE public.newest_positions (
 );
 
 --
+-- Name: outage_devices; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.outage_devices (
+    outage_id uuid NOT NULL,
+    device_id text NOT NULL,
+    zones text[] DEFAULT '{}'::text[] NOT NULL,
+    silent_since timestamp with time zone NOT NULL,
+    back_at timestamp with time zone,
+    release_at timestamp with time zone,
+    is_unwatched boolean DEFAULT false NOT NULL
+);
+
+--
+-- Name: outages; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.outages (
+    id uuid NOT NULL,
+    cause text NOT NULL,
+    subject text,
+    subject_name text,
+    began_at timestamp with time zone NOT NULL,
+    recovered_at timestamp with time zone,
+    ended_at timestamp with time zone,
+    acknowledgements jsonb DEFAULT '[]'::jsonb NOT NULL
+);
+
+--
 -- Name: packed_ranges; Type: TABLE; Schema: public; Owner: -
 --
 
@@ -2588,6 +2617,20 @@ ALTER TABLE ONLY public.newest_positions
     ADD CONSTRAINT newest_positions_pkey PRIMARY KEY (device_id);
 
 --
+-- Name: outage_devices outage_devices_pkey; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.outage_devices
+    ADD CONSTRAINT outage_devices_pkey PRIMARY KEY (outage_id, device_id);
+
+--
+-- Name: outages outages_pkey; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.outages
+    ADD CONSTRAINT outages_pkey PRIMARY KEY (id);
+
+--
 -- Name: packed_ranges packed_ranges_pkey; Type: CONSTRAINT; Schema: public; Owner: -
 --
 
@@ -3154,6 +3197,18 @@ CREATE UNIQUE INDEX erased_devices_unfinished ON public.erased_devices USING btr
 CREATE INDEX ip_blocks_registry_version ON public.ip_blocks USING btree (registry_version);
 
 --
+-- Name: outage_devices_device; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX outage_devices_device ON public.outage_devices USING btree (device_id, silent_since);
+
+--
+-- Name: outages_period; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX outages_period ON public.outages USING btree (began_at, id);
+
+--
 -- Name: push_subscriptions_account; Type: INDEX; Schema: public; Owner: -
 --
 
@@ -3451,6 +3506,20 @@ ALTER TABLE ONLY public.machine_tokens
 
 ALTER TABLE ONLY public.metric_descriptions
     ADD CONSTRAINT metric_descriptions_device_id_fkey FOREIGN KEY (device_id) REFERENCES public.devices(id) ON DELETE CASCADE;
+
+--
+-- Name: outage_devices outage_devices_device_id_fkey; Type: FK CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.outage_devices
+    ADD CONSTRAINT outage_devices_device_id_fkey FOREIGN KEY (device_id) REFERENCES public.devices(id) ON DELETE CASCADE;
+
+--
+-- Name: outage_devices outage_devices_outage_id_fkey; Type: FK CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.outage_devices
+    ADD CONSTRAINT outage_devices_outage_id_fkey FOREIGN KEY (outage_id) REFERENCES public.outages(id) ON DELETE CASCADE;
 
 --
 -- Name: push_subscriptions push_subscriptions_account_id_fkey; Type: FK CONSTRAINT; Schema: public; Owner: -

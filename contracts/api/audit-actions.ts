@@ -58,6 +58,8 @@ export const AUDIT_ACTIONS = [
   'alert.cancel',
   'alert.comment',
   'alert.explain',
+  'outage.acknowledge',
+  'outage.release',
   'partition.drop',
   'storage.change',
   'installation.change',

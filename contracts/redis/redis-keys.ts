@@ -143,6 +143,10 @@ export const redisKeys = {
   brokerFailure: 'tt:{alerts}:broker-failure',
   /** JSON: which health problems admins have been notified of. See core/health/notices.ts. */
   healthNotices: 'tt:{alerts}:health-notices',
+  /** Hash: outage id to its record, written by the coordinator. See platform/redis/outages.ts. */
+  outages: 'tt:{alerts}:outages',
+  /** Hash: outage id to its acknowledgements, written by operators. */
+  outageAcknowledgements: 'tt:{alerts}:outage-acknowledgements',
   /** Set: the overdue calibrations that admins know of. */
   overdueNotices: 'tt:{alerts}:overdue-notices',
   /** Hash: the counts of recent earthquakes and drills. See platform/redis/tallies.ts. */

@@ -42,3 +42,31 @@ export interface Outage {
   /** When an acknowledgement was last withdrawn. Escalation counts from then. */
   readonly withdrawnMs?: number | undefined;
 }
+
+/** An outage as the health check knows it. */
+export interface FoundOutage extends Omit<Outage, 'acknowledgements' | 'withdrawnMs'> {
+  /** None of its members has had an alert, so nobody knows of it. */
+  readonly isTentative?: boolean | undefined;
+}
+
+/** `not-due`: the outage has ended, and the device reports too rarely to tell whether it is back. */
+export const MEMBER_STATES = ['offline', 'back', 'not-due', 'unwatched'] as const;
+
+export function memberStateOf(
+  { backMs, releaseMs = 0, isUnwatched }: OutageMember,
+  { endedMs = Infinity }: Pick<Outage, 'endedMs'>,
+): (typeof MEMBER_STATES)[number] {
+  if (backMs !== undefined) return 'back';
+  if (isUnwatched === true) return 'unwatched';
+  return releaseMs <= endedMs ? 'offline' : 'not-due';
+}
+
+/** @param scope null for all zones */
+export const isMemberIn = ({ zones }: Pick<OutageMember, 'zones'>, scope: readonly string[] | null): boolean =>
+  scope === null || zones.some((zone) => scope.includes(zone));
+
+/** The first acknowledgement that covers any of these members, provided that each of them is covered by one. */
+export function acknowledgementOf({ members, acknowledgements }: Pick<Outage, 'members' | 'acknowledgements'>) {
+  if (!members.every((member) => acknowledgements.some(({ zones }) => isMemberIn(member, zones)))) return undefined;
+  return acknowledgements.find(({ zones }) => members.some((member) => isMemberIn(member, zones)));
+}

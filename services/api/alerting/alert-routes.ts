@@ -1,5 +1,6 @@
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import { alertsApi } from '../../../contracts/api/endpoints/alerts.ts';
+import { outagesApi } from '../../../contracts/api/endpoints/outages.ts';
 import type { Actor } from '../../../control/actor.ts';
 import { loadAlertCapXml, type CapSender } from '../../../control/alerting/alerts/alert-cap.ts';
 import { addComment } from '../../../control/alerting/alerts/comments.ts';
@@ -8,6 +9,8 @@ import { countAlertsByDay, listAlerts } from '../../../control/alerting/alerts/l
 import { acknowledgeAlert, cancelAlert, unacknowledgeAlert } from '../../../control/alerting/alerts/operate-alerts.ts';
 import { setAlertCause } from '../../../control/alerting/alerts/set-alert-cause.ts';
 import { loadWaveforms } from '../../../control/alerting/alerts/station-evidence.ts';
+import { acknowledgeOutage, unacknowledgeOutage } from '../../../control/alerting/outages/acknowledge-outage.ts';
+import { findOutage, listOutages } from '../../../control/alerting/outages/list-outages.ts';
 import { loadTimeline } from '../../../control/alerting/timeline/load-timeline.ts';
 import type { Outcome } from '../../../control/outcome.ts';
 import type { Stores } from '../../../control/stores.ts';
@@ -36,5 +39,11 @@ export function addAlertRoutes(operations: OperationRouter, stores: Stores, send
       andThen(setAlertCause(stores, actor, id, body.text), () => findAlert(stores, actor, id)),
     cancel: ({ actor, params, body, expectedVersion }) =>
       alertAfter(actor, cancelAlert(stores, actor, params.id, { note: body.reason }, expectedVersion)),
+  });
+  operations.bind(outagesApi, {
+    list: ({ actor, query }) => listOutages(stores, actor, query),
+    get: ({ actor, params }) => findOutage(stores, actor, params.id),
+    acknowledge: ({ actor, params, body }) => acknowledgeOutage(stores, actor, params.id, body),
+    unacknowledge: ({ actor, params }) => unacknowledgeOutage(stores, actor, params.id),
   });
 }
