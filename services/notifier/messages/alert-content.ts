@@ -2,6 +2,7 @@ import type { Alert } from '../../../contracts/api/alerts.ts';
 import { alertStartedAt } from '../../../contracts/alerts/alert-period.ts';
 import type { TransitionKind } from '../../../core/alerts/alert.ts';
 import type { NotificationReason } from '../../../core/notifications/delivery.ts';
+import type { GroupFacts } from '../../../core/notifications/group-facts.ts';
 import { ALERT_TEXTS } from './alert-texts.ts';
 import type { ContentSlots } from './content-slots.ts';
 import { describeEarlierPeak } from './describe-course.ts';
@@ -24,7 +25,9 @@ import { urgencyOf, type Urgency } from './urgency.ts';
 
 /** The localized content of a notification about one alert. Each channel type formats it. */
 export interface AlertMessageContent extends ContentSlots {
+  /** For a group: the alert that carries the message, with the group's state. */
   readonly alert: RecipientAlert;
+  readonly group?: GroupFacts;
   /** The event type for machine receivers: `raised` for the first one that they get, whatever the version. */
   readonly kind: TransitionKind;
   readonly reason: NotificationReason;
@@ -59,6 +62,9 @@ export interface AlertMessageContent extends ContentSlots {
   /** The recipient's own way to see and acknowledge this alert without a sign-in. Only email and ntfy disclose it. */
   readonly link?: { readonly token: string; readonly pageUrl: string; readonly postUrl: string };
 }
+
+/** What later messages replace or cancel this one by. */
+export const tagOf = ({ group, alert }: AlertMessageContent): string => group?.id ?? alert.id;
 
 export type AlertDraft = Omit<AlertMessageContent, 'text'>;
 

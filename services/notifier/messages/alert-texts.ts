@@ -12,6 +12,7 @@ const en = {
     missed: 'Already resolved',
     past: 'Past alert',
     'other-limit': 'Still out of range',
+    'none-back': 'Recovery not confirmed',
   },
   /** A program may match the title, so it keeps that of earlier releases. */
   machineOutcomes: { maintenance: END_REASON_WORDS.en.unwatched, limits_changed: 'Ended by a rule change' },
@@ -26,6 +27,7 @@ const en = {
     'This alert ended because the probe’s calibration offset changed. With the earlier offset, the value would not be back to normal: check the new one.',
   'other-limit':
     'This alert ended because the value is now beyond the other limit of the range. A new alert follows if it stays there.',
+  'none-back': 'This is not an all-clear.',
   replaced:
     'This is not an all-clear. The limits changed while the value was beyond them, and the alert of another rule took over.',
   takesOver: 'This continues an earlier alert, under another limit.',
@@ -111,6 +113,7 @@ const es: typeof en = {
     missed: 'Ya resuelta',
     past: 'Alerta pasada',
     'other-limit': 'Sigue fuera de rango',
+    'none-back': 'Recuperación sin confirmar',
   },
   machineOutcomes: { maintenance: END_REASON_WORDS.es.unwatched, limits_changed: 'Terminada por un cambio de regla' },
   subjectPrefixes: { reminder: 'Recordatorio', escalation: 'Sin reconocer' },
@@ -125,6 +128,7 @@ const es: typeof en = {
     'Esta alerta terminó porque cambió la corrección de calibración de la sonda. Con la anterior, el valor no se habría normalizado: compruebe la nueva.',
   'other-limit':
     'Esta alerta terminó porque el valor ha rebasado el otro límite del rango. Si se mantiene así, habrá una nueva alerta.',
+  'none-back': 'Esto no significa que esté resuelto.',
   replaced:
     'Esto no significa que esté resuelta. Los límites cambiaron con el valor fuera de ellos, y la alerta de otra regla tomó el relevo.',
   takesOver: 'Es la continuación de una alerta anterior, con otro límite.',

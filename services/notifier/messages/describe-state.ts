@@ -11,12 +11,13 @@ import { excursionOf, isFullAlert, siteOf, type RecipientAlert } from './recipie
 import { NOTIFICATION_TEXTS, type Language } from './texts.ts';
 
 /** The end reason, or a circumstance of a recovery that the recipient must know first. */
-type AlertEndOutcome = EndReason | 'missed' | 'past' | 'other-limit';
+type AlertEndOutcome = EndReason | 'missed' | 'past' | 'other-limit' | 'none-back';
 
 export function alertEndOutcomeOf(end: AlertEndDetails, reason: NotificationReason): AlertEndOutcome {
   if (end.isPast === true) return 'past';
   if (!hasRecovered(end)) return end.reason;
   if (end.isBeyondOtherLimit === true) return 'other-limit';
+  if (end.isNoneBack === true) return 'none-back';
   return reason === 'missed' ? 'missed' : end.reason;
 }
 
@@ -24,7 +25,7 @@ export const hasRecovered = (end: AlertEndDetails): boolean => end.reason === 'r
 
 /** A past alert is over too, but it is news of a problem and not of its end. */
 export const isAllClearEnd = (end: AlertEndDetails | undefined): boolean =>
-  end !== undefined && hasRecovered(end) && end.isPast !== true && end.isBeyondOtherLimit !== true;
+  end !== undefined && alertEndOutcomeOf(end, 'resolved') === 'recovered';
 
 /** What a message calls an alert. */
 export interface AlertNaming {

@@ -54,6 +54,8 @@ export interface AlertEndDetails {
   readonly isPast?: boolean | undefined;
   /** The value left one side of a range for the other. */
   readonly isBeyondOtherLimit?: boolean | undefined;
+  /** An outage has ended, but none of the recipient's devices has reported again. */
+  readonly isNoneBack?: boolean;
 }
 
 export type ExcursionTimes = Pick<Excursion, 'started_at' | 'ended_after' | 'duration_s'>;

@@ -71,8 +71,11 @@ export class MessageComposer {
       hasSilentSensor ? context.registry.readOfflineGateways() : new Map<string, number>(),
       context.registry.refresh(),
     ]);
-    const measured = all.every((alert) => chooseComposer(context, alert).mayWaitForReadings) ? all : [];
     const items = messages.flatMap((message) => ('items' in message ? message.items : []));
+    // A group's message uses no stored readings.
+    const ungrouped = new Set(items.filter(({ group }) => group === undefined).map(({ alert }) => alert));
+    const mayWait = all.every((alert) => chooseComposer(context, alert).mayWaitForReadings);
+    const measured = all.filter(({ id }) => mayWait && ungrouped.has(id));
     const hasFirstMessage = items.some(({ reason }) => reason === 'raised' || reason === 'missed');
     const withOtherNews = new Set(items.filter(({ reason }) => reason !== 'raised').map(({ alert }) => alert));
     const repeated = new Set(items.filter(({ reason }) => isFollowUpReason(reason)).map(({ alert }) => alert));
@@ -133,8 +136,9 @@ export class MessageComposer {
     const linkRecipient = { route, channel, accountId: account?.id, email };
     return {
       id,
-      // A resent escalation or reminder reports the end instead, if the alert has ended.
-      purpose: purpose !== 'summary' && rendered[0]?.content.alert.state !== 'active' ? 'alert' : purpose,
+      // A resent escalation or reminder reports the end instead, if all its alerts have ended.
+      purpose:
+        purpose === 'summary' || rendered.some(({ content }) => content.alert.state === 'active') ? purpose : 'alert',
       dueMs,
       language,
       timeZone,
@@ -148,7 +152,7 @@ export class MessageComposer {
       contents: rendered.map(({ content }) => withAlertLink(content, linkRecipient, this.#context)),
       unsubscribeUrl: unsubscribeToken && `${publicUrl}/leave/${unsubscribeToken}`,
       ...rendered[0]?.attachments,
-      ...(purpose === 'summary' && { drawMap: undefined }),
+      ...((purpose === 'summary' || rendered.length > 1) && { drawMap: undefined }),
     };
   }
 
@@ -158,7 +162,7 @@ export class MessageComposer {
     return id === undefined || lastSeenMs === undefined ? undefined : { id, lastSeenMs };
   }
 
-  #sourcesOf({ alert, rights, subscriber }: ComposeRequest): ComposeSources {
+  #sourcesOf({ item, alert, rights, subscriber }: ComposeRequest): ComposeSources {
     const { directory, registry } = this.#context;
     const { definition: rule, rule: parsedRule } = registry.rules.get(alert.rule) ?? {};
     return {
@@ -167,7 +171,7 @@ export class MessageComposer {
       parsedRule,
       named: filterPlacesByZones(registry.places, subscriber ? null : rights),
       cause: directory.causes.get(alert.id) ?? null,
-      ...this.#registry.excursions.get(alert.id),
+      ...(item.group === undefined && this.#registry.excursions.get(alert.id)),
       offlineGateway: this.#offlineGatewayOf(alert),
     };
   }
@@ -181,8 +185,8 @@ export class MessageComposer {
       reason: item.reason,
       publicUrl: this.#context.publicUrl,
       nowMs: this.#nowMs,
-      lateByMs: latenessMs(message, snapshot.decidedMs, this.#nowMs, limitMs),
-      detectionDelayMs: alert.detectionDelayMs,
+      lateByMs: latenessMs(message, item.group ? message.dueMs : snapshot.decidedMs, this.#nowMs, limitMs),
+      detectionDelayMs: item.group ? undefined : alert.detectionDelayMs,
       isMachine: channelTraitsOf(channel.configuration).isMachine,
       ...locale,
     };

@@ -11,8 +11,8 @@ import { PERSON_TEXTS } from './person-texts.ts';
 
 interface Labelled extends Pick<AlertDraft, 'title'> {
   readonly alert: Alert;
-  /** The rule's title in the recipient's language. */
-  readonly headline: string;
+  /** The rule's title in the recipient's language; undefined for an outage. */
+  readonly headline: string | undefined;
   /** For an all-clear whose title does not say so: an SMS has no tick. */
   readonly saysResolved: boolean;
 }
@@ -34,6 +34,7 @@ export function labelAlert(
   const texts = PERSON_TEXTS[language];
   const { outcomes, peak } = ALERT_TEXTS[language];
   const severity = NOTIFICATION_TEXTS[language].severities[end?.peakSeverity ?? alert.severity];
+  if (headline === undefined) return end ? undefined : texts.severity(severity);
   const name = stripControlCharacters(headline);
   const labelled = (label: string): string => `${label}: ${name} (${severity.toLowerCase()}).`;
   const isRedundant = hasRedundantHeadline(alert);

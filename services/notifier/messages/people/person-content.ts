@@ -29,42 +29,66 @@ import { hasRedundantHeadline, labelAlert } from './label-alert.ts';
 import { PERSON_TEXTS } from './person-texts.ts';
 import { formatMinute, formatReading, metricOf, type Description, type Scene } from './scene.ts';
 
+/** What a message says about one alert or one group. */
+export interface Story extends Omit<Description, 'statement'> {
+  /** The place and a statement. If undefined, the title is the rule's. */
+  readonly name?: string | undefined;
+  /** The rule's title; undefined for an outage, which has no rule. */
+  readonly headline?: string;
+  readonly began: string;
+  /** Follows the rule's instruction, which an SMS must not lose to it. */
+  readonly advice?: string;
+  readonly scene?: Scene | undefined;
+}
+
 export function buildPersonContent(
   alert: Alert,
   facts: NotificationDetails,
   context: AlertContentContext,
 ): AlertMessageContent {
-  const { language, timeZone, reason } = context;
+  const { language } = context;
   const { end, measurement } = facts;
   const headline = headlineOf(alert, facts, context);
   const began = formatStart(alert, facts, context);
   const duration = end && describeDuration(alert, end, facts, language, 'minute');
   const scene = measurement && { alert, facts, measurement, context, texts: PERSON_TEXTS[language], began, duration };
   const description = scene && end?.reason !== 'false_alarm' ? describeCondition(headline, scene) : undefined;
+  // After any other end, a value in the title could be mistaken for the current one, or for a recovery.
+  const statement = end === undefined || isAllClearEnd(end) ? description?.statement : undefined;
+  const name = statement && `${placeOf(alert)}: ${statement}`;
+  const course = description ?? describeTimes(began, duration, facts, context);
+  const sentences = [...course.sentences, ...describeCaveats(alert, facts, context)];
+  return layOutStory({ ...course, name, headline, began, sentences, scene }, alert, facts, context);
+}
+
+export function layOutStory(
+  { name, headline, began, sentences, details, advice, scene }: Story,
+  alert: Alert,
+  facts: NotificationDetails,
+  context: AlertContentContext,
+): AlertMessageContent {
+  const { language, timeZone, reason } = context;
+  const { end, measurement } = facts;
   const outcome = end && alertEndOutcomeOf(end, reason);
   const isAllClear = isAllClearEnd(end);
-  // After any other end, a value in the title could be mistaken for the current one, or for a recovery.
-  const statement = end === undefined || isAllClear ? description?.statement : undefined;
-  const naming = nameAlert({ ...alert, headline }, context);
-  const name = statement === undefined ? naming.name : `${placeOf(alert)}: ${statement}`;
-  const course = description ?? describeTimes(began, duration, facts, context);
-  const evidenceText = joinSentences([...course.sentences, ...describeCaveats(alert, facts, context)]);
-  const draft = draftAlertContent(alert, facts, context, { ...naming, name, evidenceText });
+  const naming = nameAlert({ ...alert, headline: headline ?? '' }, context);
+  const evidenceText = joinSentences(sentences);
+  const draft = draftAlertContent(alert, facts, context, { ...naming, name: name ?? naming.name, evidenceText });
   const remark = writeRemark(alert, facts, context, scene);
-  const story = [evidenceText, course.details && stripControlCharacters(course.details)];
+  const story = [evidenceText, details && stripControlCharacters(details)];
   const isRemarkFirst = end !== undefined && !isAllClear && outcome !== 'past';
   const lines = isRemarkFirst ? [remark, ...story] : [...story, remark];
   const labelOf = (saysResolved: boolean) =>
     labelAlert({ alert, title: draft.title, headline, saysResolved }, facts, context);
   const textWith = (label: string | undefined): string =>
-    joinNonEmpty([draft.exerciseNote, ...lines, draft.instruction, label], '\n');
-  const statesRecovery = isAllClear && statement !== undefined;
+    joinNonEmpty([draft.exerciseNote, ...lines, draft.instruction, advice, label], '\n');
+  const statesRecovery = isAllClear && name !== undefined;
   // An email's heading already starts with "Resolved".
   const emailLabel = labelOf(statesRecovery && outcome !== 'recovered');
   const formula = measurement?.result?.text?.replace(/\s+/g, ' ');
   const footnote = formula && PERSON_TEXTS[language].formula(formula);
   // A tick and the statement say that it is resolved.
-  const isPlainAllClear = outcome === 'recovered' && statement !== undefined && alert.status === 'Actual';
+  const isPlainAllClear = outcome === 'recovered' && name !== undefined && alert.status === 'Actual';
   return {
     ...draft,
     began,
@@ -79,7 +103,7 @@ export function buildPersonContent(
       body: [
         ...emailParagraphs(...lines),
         ...(draft.instruction === undefined ? [] : [emailCallout(draft.instruction)]),
-        ...emailParagraphs(emailLabel, footnote),
+        ...emailParagraphs(advice, emailLabel, footnote),
       ],
       sentAt: formatTime(sentMs, timeZone, language, true, 'minute'),
     }),
@@ -89,9 +113,9 @@ export function buildPersonContent(
 const joinSentences = (sentences: readonly (string | undefined)[]): string | undefined =>
   stripControlCharacters(joinNonEmpty(sentences, ' ')) || undefined;
 
-const placeOf = ({ device, site }: Alert): string => joinNonEmpty([...new Set([device?.name, site])], ', ');
+export const placeOf = ({ device, site }: Alert): string => joinNonEmpty([...new Set([device?.name, site])], ', ');
 
-function headlineOf(
+export function headlineOf(
   alert: Alert,
   { end, measurement }: NotificationDetails,
   { language }: AlertContentContext,
@@ -128,7 +152,7 @@ function describeCaveats(alert: Alert, { end, measurement }: NotificationDetails
   ];
 }
 
-const toWholeMinutes = (ms: number): number => (ms < MINUTE_MS ? ms : Math.round(ms / MINUTE_MS) * MINUTE_MS);
+export const toWholeMinutes = (ms: number): number => (ms < MINUTE_MS ? ms : Math.round(ms / MINUTE_MS) * MINUTE_MS);
 
 function writeRemark(
   alert: Alert,

@@ -29,7 +29,9 @@ export interface Description {
   readonly details?: string | undefined;
 }
 
-export const formatMinute = (ms: number, context: AlertContentContext): string =>
+export type Clock = Pick<AlertContentContext, 'language' | 'timeZone' | 'nowMs'>;
+
+export const formatMinute = (ms: number, context: Clock): string =>
   formatTimestamp(ms, context, context.nowMs, 'minute');
 
 /** Adds the time to a value that the reader could otherwise mistake for the current one. */
