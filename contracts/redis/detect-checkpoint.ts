@@ -182,6 +182,9 @@ const stateSchemas = {
     staleAfterUs: z.int().optional(),
     resumedUs: z.int().optional(),
     isOffline: z.boolean().optional(),
+    delay: z
+      .object({ usualUs: z.number(), backlog: z.object({ delayUs: z.number(), arrivedUs: z.number() }).optional() })
+      .optional(),
   }),
   rate: z.object({
     kind: z.literal('rate'),

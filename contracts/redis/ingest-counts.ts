@@ -15,9 +15,9 @@ export const quarterHourStartS = (ms: number): number => Math.floor(ms / 1000 / 
 /** JSON value in a shard's `contacts` hash, keyed by device id. */
 const contactSchema = z.tuple([z.number(), z.number(), z.number().nullable(), z.int(), z.int()]).rest(z.unknown());
 
-export function serialiseLastSeen({ atUs, newestUs, periodUs, packs, readings }: LastSeen): string {
+export function serialiseLastSeen({ atUs, newestUs, periodUs, packs, readings, isLearning }: LastSeen): string {
   const columns: z.infer<typeof contactSchema> = [atUs, newestUs, periodUs ?? null, packs, readings];
-  return JSON.stringify(columns);
+  return JSON.stringify(isLearning === true ? [...columns, true] : columns);
 }
 
 /** Skips corrupt values, so those devices' counts restart from zero. */
@@ -26,8 +26,9 @@ export function parseLastSeenByDevice(hash: Readonly<Record<string, string>>): M
   for (const [device, json] of Object.entries(hash)) {
     const columns = parseJsonWithSchema(contactSchema, json);
     if (columns === undefined) continue;
-    const [atUs, newestUs, periodUs, packs, readings] = columns;
-    contacts.set(device, { atUs, newestUs, periodUs: periodUs ?? undefined, packs, readings });
+    const [atUs, newestUs, periodUs, packs, readings, isLearning] = columns;
+    const contact = { atUs, newestUs, periodUs: periodUs ?? undefined, packs, readings };
+    contacts.set(device, isLearning === true ? { ...contact, isLearning } : contact);
   }
   return contacts;
 }

@@ -53,6 +53,7 @@ const cadenceSchema = z.object({
   gapsUs: numbers,
   heartbeat: z.object({ intervalUs: z.number(), unseenUs: z.number() }).optional(),
   slower: z.object({ intervalUs: z.number(), fasterUs: z.number() }).optional(),
+  progress: z.number().optional(),
 });
 const reportsSchema = cadenceSchema.extend({
   metric: z.string(),

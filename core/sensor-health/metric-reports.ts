@@ -3,6 +3,7 @@ import { staleAfterS } from '../telemetry/stale.ts';
 import {
   updateReportCadence,
   hasRegularInterval,
+  hasShownRhythm,
   learnedIntervalUs,
   REGULAR_GAPS,
   type ReportCadence,
@@ -65,7 +66,7 @@ export function sendsOnlyChanges({ value, gapsUs, repeatUs }: MetricReportHistor
  */
 export function checkMetricOverdue(reports: MetricReportHistory, nowUs: number): OverdueMetric | undefined {
   const { metric, lastUs, gapsUs, repeatUs, missed } = reports;
-  if (missed < OVERDUE_REPORTS) return undefined;
+  if (missed < OVERDUE_REPORTS || !hasShownRhythm(reports)) return undefined;
   const intervalUs = metricIntervalUs(reports);
   const silentUs = nowUs - lastUs;
   const isOverdue =

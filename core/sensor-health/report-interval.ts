@@ -4,7 +4,9 @@ import {
   learnHeartbeat,
   MIN_RUN,
   MISSED_REPORTS,
+  showsInterval,
   UNKNOWN_INTERVAL_US,
+  UNSEEN_HEARTBEAT_US,
   type Heartbeat,
 } from '../telemetry/expected-interval.ts';
 
@@ -17,6 +19,8 @@ export interface ReportCadence {
   readonly heartbeat?: Heartbeat | undefined;
   /** Does the same for an irregular sender, which has no heartbeat. */
   readonly slower?: SlowerRhythm | undefined;
+  /** The share of the learning time that has passed, up to 1. Release 0.7.0 does not store it. */
+  readonly progress?: number | undefined;
 }
 
 /** The interval from before the device became faster, and how long it has been faster. */
@@ -37,6 +41,8 @@ const ON_CHANGE_INTERVAL_US = 8 * 3600e6;
 export const REGULAR_GAPS = 5;
 /** Faster devices need no heartbeat: it would only delay their offline state. */
 const MIN_HEARTBEAT_US = 120e6;
+/** How long a device must report before its intervals count as its rhythm, and not as a set-up or a few events. */
+const LEARNING_US = { regular: 120e6, irregular: MISSED_REPORTS * UNSEEN_HEARTBEAT_US };
 
 export function updateReportCadence(before: ReportCadence | undefined, newestUs: number): ReportCadence {
   if (before === undefined) return { lastUs: newestUs, gapsUs: [] };
@@ -48,11 +54,29 @@ export function updateReportCadence(before: ReportCadence | undefined, newestUs:
     before.slower === undefined
       ? findSlowerRhythm(before.gapsUs, gapUs)
       : ageSlowerRhythm(before.slower, gapsUs, gapUs);
-  if (before.heartbeat === undefined && gapUs < MIN_HEARTBEAT_US) return { lastUs: newestUs, gapsUs, slower };
-  const count = gapsUs.slice(-MIN_RUN).filter((each) => isSimilar(each, gapUs)).length;
-  const run = { count, quiet: 0, intervalUs: gapUs, durationUs: gapUs };
-  return { lastUs: newestUs, gapsUs, slower, heartbeat: learnHeartbeat(before.heartbeat, run) };
+  const progress = before.progress === 1 ? 1 : Math.min(1, progressOf(before) + progressFrom(gapsUs, gapUs));
+  if (before.heartbeat === undefined && gapUs < MIN_HEARTBEAT_US) return { lastUs: newestUs, gapsUs, slower, progress };
+  const run = { count: countRun(gapsUs, gapUs), quiet: 0, intervalUs: gapUs, durationUs: gapUs };
+  return { lastUs: newestUs, gapsUs, slower, progress, heartbeat: learnHeartbeat(before.heartbeat, run) };
 }
+
+const countRun = (gapsUs: readonly number[], gapUs: number): number =>
+  gapsUs.slice(-MIN_RUN).filter((each) => isSimilar(each, gapUs)).length;
+
+/** What the last of the intervals adds. A single pause counts only as much as the longest interval before it. */
+function progressFrom(gapsUs: readonly number[], gapUs: number): number {
+  if (countRun(gapsUs, gapUs) === MIN_RUN) return gapUs / LEARNING_US.regular;
+  return Math.min(gapUs, Math.max(0, ...gapsUs.slice(0, -1))) / LEARNING_US.irregular;
+}
+
+/** Without a stored share, a short list of intervals is the whole history, and a full one counts as learned. */
+function progressOf({ progress, gapsUs }: ReportCadence): number {
+  if (progress !== undefined || gapsUs.length === MAX_GAPS) return progress ?? 1;
+  return gapsUs.reduce((sum, gapUs, index) => sum + progressFrom(gapsUs.slice(0, index + 1), gapUs), 0);
+}
+
+export const hasShownRhythm = (cadence: ReportCadence): boolean =>
+  showsInterval(cadence.gapsUs.length) && progressOf(cadence) >= 1;
 
 /** The rhythm that a much shorter interval interrupts. One or two long intervals are outages, and no rhythm. */
 function findSlowerRhythm(earlierUs: readonly number[], gapUs: number): SlowerRhythm | undefined {
@@ -97,10 +121,17 @@ function recentIntervalUs(gapsUs: readonly number[]): number {
  *
  * @param hasSwitch the device has an on/off metric, so it may report only changes
  */
-export function learnedIntervalUs({ gapsUs, heartbeat, slower }: ReportCadence, hasSwitch: boolean): number {
-  if (hasSwitch && !hasRegularInterval(gapsUs)) return ON_CHANGE_INTERVAL_US;
+export function learnedIntervalUs(cadence: ReportCadence, hasSwitch: boolean): number {
+  const { gapsUs, heartbeat, slower } = cadence;
+  if (hasSwitch && !hasTimer(cadence)) return ON_CHANGE_INTERVAL_US;
   if (gapsUs.length === 0) return UNKNOWN_INTERVAL_US;
   return Math.max(heartbeat?.intervalUs ?? 0, slower?.intervalUs ?? 0, recentIntervalUs(gapsUs));
+}
+
+/** Similar intervals between much longer ones come from no timer: a door is open for about as long each time. */
+function hasTimer(cadence: ReportCadence): boolean {
+  const shortestUs = recentIntervalUs(cadence.gapsUs) / MISSED_REPORTS;
+  return hasShownRhythm(cadence) && hasRegularInterval(cadence.gapsUs.filter((gapUs) => gapUs >= shortestUs));
 }
 
 /** Whether an interval is one of the placeholders for a device whose own is unknown. */

@@ -19,7 +19,7 @@ import {
   type OverdueMetric,
 } from './metric-reports.ts';
 import { updateAccelerometerHealth, type AccelerometerHealth } from './accelerometer-health.ts';
-import { updateReportCadence, learnedIntervalUs, type ReportCadence } from './report-interval.ts';
+import { hasShownRhythm, updateReportCadence, learnedIntervalUs, type ReportCadence } from './report-interval.ts';
 import { findSensorProblems, type SensorProblem, type SensorUsage } from './sensor-problems.ts';
 import { SkippedReadingCounter, type SkippedReadings } from './skipped-readings.ts';
 
@@ -143,7 +143,9 @@ export class SensorHealthMonitor {
   }
 
   get hasShownInterval(): boolean {
-    return showsInterval(this.#cadence?.gapsUs.length ?? 0);
+    if (this.#cadence === undefined) return false;
+    // An accelerometer streams from its start, and does not sleep after a burst.
+    return this.#axes === undefined ? hasShownRhythm(this.#cadence) : showsInterval(this.#cadence.gapsUs.length);
   }
 
   /** The regular metrics that rules read, and that the device has gone on without. */

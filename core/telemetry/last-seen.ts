@@ -13,6 +13,8 @@ export interface LastSeen {
   readonly newestUs: number;
   /** Its learned reporting interval: see core/sensor-health/report-interval.ts. */
   readonly periodUs: number | undefined;
+  /** It has not shown its interval yet. Release 0.7.0 does not store this. */
+  readonly isLearning?: boolean | undefined;
   /** Total since the device was first seen. */
   readonly packs: number;
   readonly readings: number;
@@ -23,16 +25,18 @@ export interface ReceivedPack {
   readonly newestUs: number;
   readonly readings: number;
   readonly periodUs: number | undefined;
+  readonly isLearning?: boolean | undefined;
 }
 
 export function updateLastSeen(
   before: LastSeen | undefined,
-  { receivedUs, newestUs, readings, periodUs }: ReceivedPack,
+  { receivedUs, newestUs, readings, periodUs, isLearning }: ReceivedPack,
 ): LastSeen {
   return {
     atUs: latestUs(before?.atUs ?? 0, receivedUs),
     newestUs,
     periodUs: periodUs ?? before?.periodUs,
+    ...((isLearning ?? before?.isLearning) === true && { isLearning: true }),
     packs: (before?.packs ?? 0) + 1,
     readings: (before?.readings ?? 0) + readings,
   };
@@ -61,6 +65,7 @@ export function connectionStatusOf(
 
 /** Whether a device is too new for its silence to mean an outage. The offline switch waits as long for it. */
 export function isTooNewToMiss(lastSeen: LastSeen | undefined, nowUs: number, expected: ExpectedReporting): boolean {
-  if (lastSeen === undefined || expected.intervalUs !== undefined || showsInterval(lastSeen.packs - 1)) return false;
-  return nowUs - lastSeen.atUs < staleAfterS(UNSEEN_HEARTBEAT_US) * 1e6;
+  if (lastSeen === undefined || expected.intervalUs !== undefined) return false;
+  const isNew = lastSeen.isLearning ?? !showsInterval(lastSeen.packs - 1);
+  return isNew && nowUs - lastSeen.atUs < staleAfterS(UNSEEN_HEARTBEAT_US) * 1e6;
 }

@@ -57,21 +57,24 @@ export class OfflineShard {
 
   /** Sends the values at `from`, and then `every` so many minutes up to `to`. */
   async send(values: Values, from: number, to = from, every = 1): Promise<void> {
-    for (let minute = from; minute <= to; minute += every) {
-      await this.until(minute);
-      const { detector } = this.#worker;
-      const atUs = minuteUs(minute);
-      const readings = Object.entries(values).map(([metric, value]) => ({
-        metric: metricName(metric),
-        timeUs: atUs,
-        value,
-      }));
-      const pack = packOf({ device: DEVICE, receivedUs: atUs, createdUs: atUs, readings });
-      const id = `${atUs / 1000}-${(this.#entries += 1)}`;
-      this.#publish(detector.evaluate(id, pack, this.#cache.record, this.#cache.rules()));
-      this.#stats.count(pack, [], atUs / 1000, undefined);
-      detector.advance(id);
-    }
+    for (let minute = from; minute <= to; minute += every) await this.upload(values, minute, minute);
+  }
+
+  /** Sends at `minute` the values that were measured at `measured`. A gateway signs them when it uploads them. */
+  async upload(values: Values, measured: number, minute: number, signed = minute): Promise<void> {
+    await this.until(minute);
+    const { detector } = this.#worker;
+    const atUs = minuteUs(minute);
+    const readings = Object.entries(values).map(([metric, value]) => ({
+      metric: metricName(metric),
+      timeUs: minuteUs(measured),
+      value,
+    }));
+    const pack = packOf({ device: DEVICE, receivedUs: atUs, createdUs: minuteUs(signed), readings });
+    const id = `${Math.floor(atUs / 1000)}-${(this.#entries += 1)}`;
+    this.#publish(detector.evaluate(id, pack, this.#cache.record, this.#cache.rules()));
+    this.#stats.count(pack, [], atUs / 1000, undefined);
+    detector.advance(id);
   }
 
   /** Lets time pass without a message. */

@@ -12,16 +12,16 @@ import { clockToleranceS } from './clock-tolerance.ts';
 import { withoutDeletedReadings } from './deleted-readings.ts';
 import type { TransitionWithReadingIndex } from './rule-evaluator.ts';
 import { freshReadingCutoffUs, readingStalenessOf } from '../state/reading-age.ts';
-import type { ReadingColumns } from '../state/reading-columns.ts';
 import { POSITION_METRIC } from '../state/reading-evaluation.ts';
 import type { RuleIndex, RuleTargetDevice } from './rule-index.ts';
 import type { DeviceRuleEngine } from './device-rule-engine.ts';
+import type { OfflineMessage } from './offline-message.ts';
 import { trackSenderClock, type SenderClock } from './sender-clock.ts';
 import { ARRIVAL_GRACE_US } from '../evaluation/timers.ts';
 import type { TimerCausedTransition } from './timer-caused-transition.ts';
 
 /** One message of a device as detection receives it. Times are Unix microseconds. */
-export interface IncomingPack {
+export interface IncomingPack extends OfflineMessage {
   /** Time of the log entry. Timers count from it. */
   readonly arrivedUs: number;
   readonly receivedUs: number;
@@ -29,7 +29,6 @@ export interface IncomingPack {
   readonly createdUs: number;
   /** Undefined if the signing key is unknown, as in a backtest. */
   readonly clock?: SenderClock | undefined;
-  readonly readings: ReadingColumns;
   /** The metric of each reading that has no numeric value (a string, or only a sum). */
   readonly nonNumeric?: readonly string[] | undefined;
   /** The metrics that have a boolean value. */

@@ -5,7 +5,7 @@ import { deviceStaleAfterUs } from '../kinds/offline-switch.ts';
 import { withActivePeriodClosed } from '../late/late-reading-evaluator.ts';
 import type { DeviceRule } from '../rules/rule.ts';
 import { withoutOutageDelay } from '../evaluation/known-until.ts';
-import { absenceStateOf, evaluateOfflineSwitches } from './offline-message.ts';
+import { absenceStateOf, evaluateOfflineSwitches, type OfflineMessage } from './offline-message.ts';
 import { reconcile, type ReconcileTime } from './reconcile.ts';
 import type { KnownDevice, RuleChanges } from './rule-changes.ts';
 import { SeriesStore } from '../series/series-store.ts';
@@ -121,7 +121,7 @@ export class DeviceRuleEngine {
   evaluateOffline(
     target: RuleTargetDevice,
     rules: RuleIndex,
-    { readings, arrivedUs: nowUs }: { readonly readings: ReadingColumns; readonly arrivedUs: number },
+    { readings, newestUs = readings.newestUs, arrivedUs: nowUs }: OfflineMessage,
     sensor: SensorHealthMonitor,
   ): readonly TransitionWithReadingIndex[] {
     if (rules.offlineSwitchesFor(target).length === 0) return NO_TRANSITIONS;
@@ -131,6 +131,7 @@ export class DeviceRuleEngine {
       target,
       rules,
       readings,
+      newestUs,
       sensor,
       nowUs,
     });

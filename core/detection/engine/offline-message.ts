@@ -3,6 +3,7 @@ import type { SensorHealthMonitor } from '../../sensor-health/sensor-monitor.ts'
 import { isRemovedProbe, type ProbeState } from '../kinds/absence-state.ts';
 import { buildAbsenceTransition, type AbsenceEvaluation } from '../kinds/absence.ts';
 import { deviceStaleAfterUs, hasStopped, isOffline, stoppedProbesOf } from '../kinds/offline-switch.ts';
+import { trackReadingDelay } from '../kinds/reading-delay.ts';
 import { NO_TRANSITIONS, toTransitionList, type AbsenceRuleState } from '../kinds/rule-state.ts';
 import { isRuleScheduledAndUnmuted } from '../rules/active-hours.ts';
 import type { AbsenceRule } from '../rules/rule.ts';
@@ -12,9 +13,17 @@ import { commit, type CommitContext } from './commit.ts';
 import { withTransitions, type TransitionWithReadingIndex } from './rule-evaluator.ts';
 import type { RuleStateRecord } from './rule-state-store.ts';
 
+export interface OfflineMessage {
+  readonly readings: ReadingColumns;
+  readonly arrivedUs: number;
+  /** Time of the newest reading, if the message has texts, which are not among `readings`. */
+  readonly newestUs?: number | undefined;
+}
+
 /** `nowUs` is the message's arrival. `sensor` and `series` have already seen it. */
 export interface OfflineMessageContext extends CommitContext {
   readonly readings: ReadingColumns;
+  readonly newestUs: number;
   readonly sensor: SensorHealthMonitor;
   readonly series: SeriesStore;
 }
@@ -42,17 +51,22 @@ function evaluateOfflineSwitch(
   before: AbsenceRuleState,
   context: OfflineMessageContext,
 ): AbsenceEvaluation {
-  const { target, rules, sensor, readings, nowUs } = context;
+  const { target, rules, sensor, readings, newestUs, nowUs } = context;
   const { device } = target;
+  const heardUs = Math.max(nowUs, before.heardUs ?? nowUs);
+  const staleAfterUs = deviceStaleAfterUs(sensor, rules.reportIntervalUsOf(device));
+  // Half of three intervals. The earlier value, because the gaps in a backlog may have lengthened the interval.
+  const overdueUs = (before.staleAfterUs ?? staleAfterUs) / 2;
+  const delay = trackReadingDelay(before.delay, { newestUs, arrivedUs: nowUs }, overdueUs);
+  if (delay.backlog !== undefined) {
+    if (isOffline(before)) return { state: { ...before, delay } };
+    // The rule waits again, so that a long upload of a live device raises no alert.
+    const lastSeenUs = Math.max(before.lastSeenUs ?? before.heardUs ?? 0, Math.round(newestUs + delay.usualUs));
+    return { state: { ...before, heardUs, lastSeenUs, delay } };
+  }
   const silentUs = nowUs - (before.lastSeenUs ?? before.heardUs ?? nowUs);
   const resumedUs = silentUs > (before.staleAfterUs ?? Infinity) ? nowUs : before.resumedUs;
-  const online: AbsenceRuleState = {
-    kind: 'absence',
-    raised: false,
-    heardUs: Math.max(nowUs, before.heardUs ?? nowUs),
-    staleAfterUs: deviceStaleAfterUs(sensor, rules.reportIntervalUsOf(device)),
-    resumedUs,
-  };
+  const online: AbsenceRuleState = { kind: 'absence', raised: false, heardUs, staleAfterUs, resumedUs, delay };
   const stopped = findStopped(rule, resumedUs, context);
   if (!before.raised && stopped.length === 0) return { state: online };
 

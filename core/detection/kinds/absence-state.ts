@@ -1,12 +1,13 @@
 /** The state of an absence rule. With `per_metric`, a device has one alert, which lasts while any probe is silent. */
 import type { AbsenceRule } from '../rules/rule.ts';
+import type { ReadingDelay } from './reading-delay.ts';
 
 export interface AbsenceState {
   readonly kind: 'absence';
   readonly raised: boolean;
   /** Arrival time of the newest reading, Unix microseconds by the server's clock; undefined before the first. */
   readonly heardUs?: number | undefined;
-  /** Arrival of the device's last message, if `heardUs` is only when the rule began to apply to it. */
+  /** Arrival of the device's last message, if `heardUs` is only when the rule began to apply to it, or a backlog. */
   readonly lastSeenUs?: number | undefined;
   /** The last reading received, for the alert's evidence. */
   readonly last?: { readonly metric: string; readonly timeUs: number; readonly value: number } | undefined;
@@ -18,6 +19,8 @@ export interface AbsenceState {
   readonly resumedUs?: number | undefined;
   /** For an offline switch: the alert is about the device as a whole. */
   readonly isOffline?: boolean | undefined;
+  /** For an offline switch: how old the device's readings are on arrival. */
+  readonly delay?: ReadingDelay | undefined;
 }
 
 /** Moves the deadline for the next message after `heardUs`. */

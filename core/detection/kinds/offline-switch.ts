@@ -2,6 +2,7 @@
  * An offline switch is an absence rule for `*`. A device has one alert, for either of two reasons:
  *
  * - It is offline: it has sent no message for three of its intervals, and for `absent_s`. A timer finds that.
+ *   A backlog does not end it: see reading-delay.ts.
  * - A watched value has stopped. A value is stale only once its device has gone on without it, so a message finds that.
  *   A device that dies therefore never has an alert that names a value.
  *

@@ -338,7 +338,7 @@ export class DetectionLoop {
       if (caused !== EMPTY_DETECTION_OUTPUT) publisher.publish({ lease: shard, token }, caused, pack.received_us);
     }
     if (pack !== undefined && device?.removed !== true) {
-      intake.count(pack, device?.zones ?? [], Date.now(), detector.sensors.find(pack.device)?.intervalUs);
+      intake.count(pack, device?.zones ?? [], Date.now(), detector.sensors.find(pack.device));
     }
     detector.advance(id);
     return { deviceZones: device?.zones ?? [], tookMs };

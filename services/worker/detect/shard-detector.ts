@@ -42,6 +42,7 @@ import { AdoptedAlerts, type LoggedAlerts } from './adopted-alerts.ts';
 import { answerLookups, type DeviceLookup, type DeviceLookups } from './device-lookups.ts';
 import type { TriggerAppendRequest } from '../triggers/trigger-log.ts';
 import { ReadingColumns } from '../../../core/detection/state/reading-columns.ts';
+import { newestReadingTimeUs } from '../../../core/telemetry/chunk/pack-columns.ts';
 
 /** Cause indexes reserved for the transitions of one rule and device at one reading. */
 const CAUSES_PER_READING = 4096;
@@ -128,13 +129,15 @@ export class ShardDetector {
     arrivedUs = transitionCauseOf(entryId, 0).entryMs * 1000,
   ): DetectionOutput {
     const target = targetOf(device);
+    const nonNumeric = nonNumericMetricsOf(pack);
     const arrived: IncomingPack = {
       arrivedUs,
       receivedUs: pack.received_us,
       createdUs: pack.created_us,
       clock: clockOf(pack),
       readings: fillReadingColumns(pack, this.#readings),
-      nonNumeric: nonNumericMetricsOf(pack),
+      nonNumeric,
+      newestUs: nonNumeric && newestReadingTimeUs(pack),
       switches: booleanMetricsOf(pack),
       isMobile: device.class === 'mobile',
     };

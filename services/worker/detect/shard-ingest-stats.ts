@@ -8,6 +8,7 @@ import {
 } from '../../../contracts/redis/ingest-counts.ts';
 import { updateLastSeen, type LastSeen } from '../../../core/telemetry/last-seen.ts';
 import { countReadings, newestReadingTimeUs } from '../../../core/telemetry/chunk/pack-columns.ts';
+import type { SensorHealthMonitor } from '../../../core/sensor-health/sensor-monitor.ts';
 
 /**
  * A message that waited longer is counted as if it had arrived this long ago, because older quarter-hours are closed.
@@ -42,18 +43,14 @@ export class ShardIngestStats {
     return this.#contacts;
   }
 
-  /**
-   * @param zones the sending device's zones
-   * @param periodUs the device's learned reporting interval
-   */
-  count(pack: AdmittedPack, zones: readonly string[], nowMs: number, periodUs: number | undefined): void {
+  /** @param zones the sending device's zones */
+  count(pack: AdmittedPack, zones: readonly string[], nowMs: number, sensor: SensorHealthMonitor | undefined): void {
     const { device, received_us: receivedUs } = pack;
     const newestUs = newestReadingTimeUs(pack);
     const readings = countReadings(pack);
-    this.#contacts.set(
-      device,
-      updateLastSeen(this.#contacts.get(device), { receivedUs, newestUs, readings, periodUs }),
-    );
+    const isLearning = sensor && !sensor.hasShownInterval;
+    const received = { receivedUs, newestUs, readings, periodUs: sensor?.intervalUs, isLearning };
+    this.#contacts.set(device, updateLastSeen(this.#contacts.get(device), received));
     this.#changedContacts.add(device);
 
     const fromS = quarterHourStartS(Math.max(receivedUs / 1000, nowMs - MAX_BACKDATING_MS));

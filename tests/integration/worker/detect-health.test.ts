@@ -203,12 +203,12 @@ test('the worker records which metrics are booleans, and which have stopped', as
   await using stores = await openWorkerStores();
   await projectRule(stores.redis, thresholdRule({ scope: { metrics: ['wet'] } }));
   await projectDevice(stores.redis, 'dev-1');
-  const startMs = Date.now() - 130_000;
-  for (let index = 0; index < 12; index += 1) {
+  const startMs = Date.now() - 210_000;
+  for (let index = 0; index < 20; index += 1) {
     const atMs = startMs + index * 10_000;
-    const wet = index < 7 ? [{ metric: metricName('wet'), timeUs: atMs * 1000, value: false }] : [];
+    const wet = index < 15 ? [{ metric: metricName('wet'), timeUs: atMs * 1000, value: false }] : [];
     await admit(stores, atMs, { device: 'dev-1', readings: [numberReading('battery', atMs * 1000, 90), ...wet] });
-    if (index === 6 || index === 11) await detect(stores);
+    if (index === 14 || index === 19) await detect(stores);
   }
   const states = await readDeviceStates(stores.redis, new Map(), ['dev-1']);
   assert.deepEqual([...states.overdue], [['dev-1', [{ metric: 'wet', isPeriodic: true }]]]);

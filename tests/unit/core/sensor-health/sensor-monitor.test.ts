@@ -162,7 +162,17 @@ test('outages do not slow a steady sensor for longer than nine reports', () => {
 test('a device with an on/off metric is expected once a day unless it has a heartbeat', () => {
   assert.equal(learnedS([], true), 8 * 3600);
   assert.equal(learnedS([4, 30, 5, 12, 6, 90], true), 8 * 3600);
-  assert.equal(learnedS([10, 10, 3, 7, 10, 10, 10], true), 10);
+  assert.equal(learnedS([10, 10, 3, 7, 10, 10, 10], true), 8 * 3600);
+  assert.equal(learnedS([...repeated(14, 10), 3, 7, 10, 10, 10], true), 10);
+});
+
+test('a state stored by release 0.7.0 has shown its interval, unless it holds only a short burst', () => {
+  const hasShown = (gapsS: readonly number[]): boolean => {
+    const cadence = { lastUs: 0, gapsUs: gapsS.map((gapS) => gapS * 1e6) };
+    const stored = JSON.stringify({ atUs: 0, cadence, clockMs: [], skipped: [], problems: [] });
+    return new SensorHealthMonitor(parseSensorStates({ a: stored }).get('a')).hasShownInterval;
+  };
+  assert.deepEqual([repeated(9, 2), repeated(4, 3600), repeated(5, 2)].map(hasShown), [true, true, false]);
 });
 
 /** A battery reading each minute, with a reading of the probe where there is a value. Returns the overdue problems at the end. */

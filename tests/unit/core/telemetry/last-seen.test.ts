@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { parseLastSeenByDevice, serialiseLastSeen } from '../../../../contracts/redis/ingest-counts.ts';
 import { SensorHealthMonitor } from '../../../../core/sensor-health/sensor-monitor.ts';
 import {
   connectionStatusOf,
+  isTooNewToMiss,
   updateLastSeen as meetWith,
   type LastSeen,
   type ReceivedPack,
@@ -20,7 +22,7 @@ function meet(before: LastSeen | undefined, pack: Omit<ReceivedPack, 'periodUs'>
   const { receivedUs, newestUs: timeUs } = pack;
   const monitor = (before && monitors.get(before)) ?? new SensorHealthMonitor();
   monitor.observe({ createdUs: receivedUs, receivedUs, readings: columnsOf([{ metric: 'x', timeUs, value: 1 }]) });
-  const contact = meetWith(before, { ...pack, periodUs: monitor.intervalUs });
+  const contact = meetWith(before, { ...pack, periodUs: monitor.intervalUs, isLearning: !monitor.hasShownInterval });
   monitors.set(contact, monitor);
   return contact;
 }
@@ -108,4 +110,11 @@ test('platform downtime is not silence', () => {
 test('last seen follows a server clock that is set back', () => {
   const ahead = meet(undefined, { receivedUs: START_US + 3600 * SECOND_US, newestUs: START_US, readings: 1 });
   assert.equal(meet(ahead, { receivedUs: START_US, newestUs: START_US, readings: 1 }).atUs, START_US);
+});
+
+test('a device is too new to miss after a burst, and no longer once it has shown its interval', () => {
+  const isTooNew = (contact: LastSeen): boolean =>
+    isTooNewToMiss(parseLastSeenByDevice({ a: serialiseLastSeen(contact) }).get('a'), contact.atUs + 600e6, {});
+  assert.equal(isTooNew(hearEvery(2, 6)), true);
+  assert.equal(isTooNew(hearEvery(10, 16)), false);
 });

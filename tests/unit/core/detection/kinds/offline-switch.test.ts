@@ -195,3 +195,119 @@ history(
   },
   ['14.5 all raised humidity since 6'],
 );
+
+const SECOND = 1 / 60;
+
+history(
+  'a burst during set-up teaches no interval, and neither does the first pause after it',
+  [ALL, limitOn('humidity')],
+  async (shard) => {
+    await shard.send(BOTH, 0, 13 * SECOND, 2 * SECOND);
+    await shard.send(TEMPERATURE, 60, 300, 60);
+    await shard.until(400);
+  },
+  // The humidity of the burst is not missed either.
+  [],
+);
+
+history(
+  'a contact that sends numbers, and was opened a few times, keeps the allowance of a new device',
+  [ALL],
+  async (shard) => {
+    for (const [index, minute] of [0, 0.1, 1, 1.2, 4, 4.1, 6, 7].entries())
+      await shard.send({ door: index % 2 }, minute);
+    await shard.until(99);
+  },
+  ['82 all raised offline since 7'],
+);
+
+for (const [how, minutes] of Object.entries({
+  'in an even burst': [0, 0.05, 0.1, 0.15, 0.2, 0.25, 0.3, 240],
+  'for the same few seconds each time': [0, 0.1, 30, 30.1, 80, 80.1, 120, 120.1, 239.9, 240],
+})) {
+  history(
+    `a door that was opened ${how} may be silent for a day`,
+    [ALL],
+    async (shard) => {
+      for (const [index, minute] of minutes.entries()) await shard.send({ door: index % 2 === 0 }, minute);
+      await shard.until(9999);
+    },
+    ['1680 all raised offline since 240'],
+  );
+}
+
+history(
+  'an interval of 10 s is learned within three minutes',
+  [ALL],
+  async (shard) => {
+    for (let second = 0; second <= 150; second += 10) await shard.send(BOTH, second * SECOND);
+    await shard.until(99);
+  },
+  ['7.5 all raised offline since 2.5'],
+);
+
+history(
+  'an irregular sender is learned after 75 minutes',
+  [ALL],
+  async (shard) => {
+    for (let minute = 0; minute <= 81; minute += 3) await shard.send(BOTH, minute, minute + 1);
+    await shard.until(999);
+  },
+  ['88 all raised offline since 82'],
+);
+
+history(
+  'the backlog of a dead sensor neither ends its alert nor moves its start, however slowly it is uploaded',
+  [ALL],
+  async (shard) => {
+    await shard.send(BOTH, 0, 6);
+    for (let measured = 7; measured <= 20; measured += 1) await shard.upload(BOTH, measured, 26.5 + measured / 2);
+    await shard.upload({ mode: 'idle' }, 21, 37);
+    // A broker has queued this one, so its signature is as old as its reading.
+    await shard.upload(BOTH, 36, 40, 36);
+    await shard.send(BOTH, 99);
+  },
+  ['11 all raised offline since 6', '99 all cleared offline since 6'],
+);
+
+history(
+  'the backlog of a live sensor gives one all-clear, when it has caught up',
+  [ALL],
+  async (shard) => {
+    await shard.send(BOTH, 0, 6);
+    for (let measured = 7; measured <= 29; measured += 1) await shard.upload(BOTH, measured, measured < 20 ? 29 : 30);
+    await shard.send(BOTH, 31, 40);
+  },
+  ['11 all raised offline since 6', '30 all cleared offline since 6'],
+);
+
+history(
+  'a backlog that arrives before the alert dates the silence from its last reading',
+  [ALL],
+  async (shard) => {
+    await shard.send(BOTH, 0, 6);
+    await shard.upload(BOTH, 7, 10);
+    await shard.until(99);
+  },
+  ['15 all raised offline since 7'],
+);
+
+history(
+  'a device whose readings are always late is judged by their arrival',
+  [ALL],
+  async (shard) => {
+    for (let minute = 0; minute <= 50; minute += 10) await shard.upload(BOTH, minute - 120, minute);
+    await shard.upload(BOTH, 200 - 128, 200);
+  },
+  ['80 all raised offline since 50', '200 all cleared offline since 50'],
+);
+
+history(
+  'a sensor that returns with a wrong clock is online once its readings keep the same delay',
+  [ALL],
+  async (shard) => {
+    await shard.send(BOTH, 0, 6);
+    for (let minute = 20; minute <= 40; minute += 1) await shard.upload(BOTH, minute - 60, minute);
+  },
+  ['11 all raised offline since 6', '21 all cleared offline since 6'],
+);
