@@ -9,6 +9,7 @@ import type {
 } from '../../../../core/notifications/group-facts.ts';
 import { BOOLEAN_WORDS, isOpening } from '../../../../core/text/boolean-words.ts';
 import { capitaliseClause } from '../../../../core/text/capitalise-clause.ts';
+import { GROUP_TEXTS } from '../../../../core/text/group-texts.ts';
 import type { AlertMessageContent } from '../alert-content.ts';
 import { ALERT_TEXTS } from '../alert-texts.ts';
 import { isBooleanExcursion } from '../describe-boolean.ts';
@@ -17,7 +18,6 @@ import { formatDuration, joinNonEmpty } from '../format.ts';
 import type { AlertContentContext, AlertEndDetails, NotificationDetails } from '../notification-details.ts';
 import { describeCondition } from './describe-condition.ts';
 import { wordSwitch } from './describe-switch.ts';
-import { GROUP_TEXTS } from './group-texts.ts';
 import { headlineOf, layOutStory, placeOf, toWholeMinutes, type Story } from './person-content.ts';
 import { PERSON_TEXTS } from './person-texts.ts';
 import { formatMinute, showNumbers, withMetricName, type Clock, type Scene } from './scene.ts';

@@ -1,5 +1,4 @@
-import type { Language } from '../texts.ts';
-
+/** The words for outages and recurrences, in messages and in the console. */
 const en = {
   places: {
     gateway: (name: string) => `Gateway ${name}`,
@@ -80,4 +79,4 @@ const es: typeof en = {
   suggestDelay: 'Si es el uso normal, añada un retardo al límite.',
 };
 
-export const GROUP_TEXTS: Readonly<Record<Language, typeof en>> = { en, es };
+export const GROUP_TEXTS = { en, es };
