@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { evidenceSchema, severitySchema } from '../../core/alerts/alert.ts';
 import type { AlertState } from '../../core/alerts/alert-state.ts';
 import { pausedAlertSchema } from '../../core/alerts/continuation.ts';
+import { recurrenceStateSchema } from '../../core/alerts/decide-recurrence.ts';
 
 /** JSON value in the `redisKeys.alertState` hash. */
 const alertStateSchema = z
@@ -15,6 +16,7 @@ const alertStateSchema = z
     paused: pausedAlertSchema.optional(),
     began_us: z.number().optional(),
     incident: z.string().optional(),
+    recurrence: recurrenceStateSchema.optional(),
     cause: z.tuple([z.int(), z.int(), z.int()]),
   })
   .transform(
@@ -28,6 +30,7 @@ const alertStateSchema = z
       paused,
       began_us: beganUs,
       incident,
+      recurrence,
       cause: [entryMs, entrySeq, index],
     }): AlertState => ({
       alertId,
@@ -39,6 +42,7 @@ const alertStateSchema = z
       ...(paused && { paused }),
       ...(beganUs !== undefined && { beganUs }),
       ...(incident !== undefined && { incident }),
+      ...(recurrence && { recurrence }),
       cause: { entryMs, entrySeq, index },
     }),
   );
@@ -57,6 +61,7 @@ export function serialiseAlertState({
   paused,
   beganUs,
   incident,
+  recurrence,
   cause,
 }: AlertState): string {
   return JSON.stringify({
@@ -69,6 +74,7 @@ export function serialiseAlertState({
     paused,
     began_us: beganUs,
     incident,
+    recurrence,
     cause: [cause.entryMs, cause.entrySeq, cause.index],
   });
 }

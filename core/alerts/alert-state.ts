@@ -1,5 +1,6 @@
 import { alertIdOf, type Severity, type TransitionKind } from './alert.ts';
 import type { PausedAlert } from './continuation.ts';
+import type { RecurrenceState } from './decide-recurrence.ts';
 import type { RecordedStart } from './incident.ts';
 
 /**
@@ -29,6 +30,8 @@ export interface AlertState {
   readonly beganUs?: number | undefined;
   /** Id of the incident's first alert. Absent if release 0.6.0 or earlier has written the state. */
   readonly incident?: string | undefined;
+  /** Kept after the alert's end if another crossing may follow. Release 0.7.0 drops it, which breaks the chain. */
+  readonly recurrence?: RecurrenceState | undefined;
   readonly cause: ReadingLogPosition;
 }
 
@@ -77,12 +80,15 @@ export function decideOperatorTransition(
 ): NextTransition | undefined {
   if (before?.active !== true) return undefined;
   const version = before.version + 1;
-  const { alertId, incident, cause } = before;
+  const { alertId, incident, recurrence, cause } = before;
   const state = { alertId, version, ...beganField(before.beganUs), ...(incident !== undefined && { incident }), cause };
   return {
     alertId,
     version,
-    state: kind === 'updated' ? { ...state, active: true } : { ...state, active: false, cancelled: true },
+    state:
+      kind === 'updated'
+        ? { ...state, active: true, ...(recurrence && { recurrence }) }
+        : { ...state, active: false, cancelled: true },
   };
 }
 

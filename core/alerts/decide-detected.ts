@@ -1,7 +1,7 @@
 /** What the alert log appends for a transition that detection requests, given what it already has of that alert. */
 import { isSeverityAtLeast } from '../notifications/route-match.ts';
 import { decideTransition, type AlertState, type NextTransition, type ReadingLogPosition } from './alert-state.ts';
-import type { Evidence, Severity, TransitionKind } from './alert.ts';
+import type { TransitionKind } from './alert.ts';
 import {
   acknowledgementFields,
   asContinuation,
@@ -9,24 +9,22 @@ import {
   pausedAlertSchema,
   type PausedAlert,
 } from './continuation.ts';
-import { endReasonField, inheritStart, linkTo, recordedStartOf, type IncidentFields } from './incident.ts';
+import { decideRecurrence, DEFAULT_RECURRENCE_WINDOW_S, type Crossing } from './decide-recurrence.ts';
+import { endReasonField, inheritStart, linkTo, recordedStartOf } from './incident.ts';
 import { accumulateEvidence } from './warned-area.ts';
 import type { Position } from '../geo/position.ts';
 
-interface RequestedVersion extends IncidentFields {
+interface RequestedVersion extends Crossing {
   readonly rule: string;
-  readonly rule_kind: string;
   readonly subject: string;
   readonly kind: TransitionKind;
-  readonly severity: Severity;
-  readonly at_us: number;
   readonly actor: string;
   readonly position: Position | null;
   readonly zones: readonly string[];
-  readonly evidence: Evidence;
 }
 
-type PublishedVersion = PausedAlert & Pick<RequestedVersion, 'kind' | 'zones' | 'follows'>;
+type PublishedVersion = PausedAlert &
+  Pick<RequestedVersion, 'kind' | 'zones' | 'follows' | 'at_us'> & { readonly decided_us: number };
 
 export interface DetectedTransition<Version extends RequestedVersion> {
   readonly cause: ReadingLogPosition;
@@ -75,6 +73,7 @@ export function decideDetectedTransition<Version extends RequestedVersion>(
   request: DetectedTransition<Version>,
   known: KnownAlert,
   nowUs: number,
+  windowS = DEFAULT_RECURRENCE_WINDOW_S,
 ): { readonly next: NextTransition; readonly transition: Version } | undefined {
   const { cause, isByMaintenance = false } = request;
   const { state, previous } = known;
@@ -92,7 +91,13 @@ export function decideDetectedTransition<Version extends RequestedVersion>(
   const { incident } = decided;
   const isPausedByMaintenance = isByMaintenance && !isRaise && previous !== undefined;
   const paused = isPausedByMaintenance ? pausedAlertSchema.parse({ ...previous, incident }) : undefined;
-  return { next: { ...next, state: { ...next.state, paused, incident } }, transition: decided };
+  const { alertId, beganUs = decided.at_us } = next.state;
+  const context = { alertId, beganUs, before: state?.recurrence, previous, windowS, nowUs };
+  const { state: recurrence, fields } = decideRecurrence(decided, context);
+  return {
+    next: { ...next, state: { ...next.state, paused, incident, recurrence } },
+    transition: { ...decided, ...fields },
+  };
 }
 
 /** The one place that finds a live alert's predecessor: one that an operator or maintenance cancelled, or that it takes over. */

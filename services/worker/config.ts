@@ -12,6 +12,7 @@ import {
 } from '../../platform/config/fragments.ts';
 import { loadConfig } from '../../platform/config/load-config.ts';
 import type { EnvironmentVariables } from '../../platform/config/read-values.ts';
+import { DEFAULT_RECURRENCE_WINDOW_S } from '../../core/alerts/decide-recurrence.ts';
 
 export const workerSettings = {
   ...logSettings,
@@ -27,6 +28,12 @@ export const workerSettings = {
     .default(86_400)
     .describe(
       'how long stored alerts stay in Redis for subscribers that reconnect; at least `TELLTALE_BROADCASTER_WINDOW_S`',
+    ),
+  // The alert log needs the previous alert's record, which is pruned after an hour.
+  TELLTALE_WORKER_RECURRENCE_WINDOW_S: integerSetting(1, 3600)
+    .default(DEFAULT_RECURRENCE_WINDOW_S)
+    .describe(
+      'an alert that returns within this time is another crossing of the same limit; at most 60 for on/off values',
     ),
   TELLTALE_WORKER_WAIT_REPLICAS: integerSetting(0, 5)
     .default(0)

@@ -1,3 +1,4 @@
+import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import { addCommentSchema, alertCauseSchema } from '../../../contracts/api/alerts.ts';
 import { alertNoteSchema } from '../../../contracts/operations/alerts.ts';
 import * as control from '../../../control/alerting/alerts/operate-alerts.ts';
@@ -11,8 +12,8 @@ import { readDevices } from '../../../platform/redis/read-projection.ts';
 import { localOperator } from '../../operator.ts';
 import { describeEvidence } from '../../output/describe-evidence.ts';
 import { printConfirmation, printResult, type OutputOptions } from '../../output/print.ts';
-import { requireRedisUrl } from '../../stores/find-stores.ts';
-import { withRedis, withCommandStores } from '../../stores/with-stores.ts';
+import { requireRedisUrl, resolveStoreUrls } from '../../stores/find-stores.ts';
+import { withRedis, withDatabaseAndRequiredRedis } from '../../stores/with-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
 import { describeAlertSubject } from './describe-alert-subject.ts';
 
@@ -25,7 +26,8 @@ interface ActionOptions extends OutputOptions {
 
 export async function acknowledgeAlert(alertId: string, options: ActionOptions): Promise<void> {
   const alert = await changeAlert(control.acknowledgeAlert, alertId, options);
-  printConfirmation(options, alert, `${options.by} acknowledged ${alertId}`);
+  const scope = alert.incident_acknowledged ? `: all ${alert.crossing} crossings, and those that follow` : '';
+  printConfirmation(options, alert, `${options.by} acknowledged ${alertId}${scope}`);
 }
 
 export async function cancelAlert(alertId: string, options: ActionOptions): Promise<void> {
@@ -73,10 +75,14 @@ async function changeAlert(
   change: typeof control.cancelAlert,
   alertId: string,
   { by, note }: ActionOptions,
-): Promise<object> {
+): Promise<Transition> {
   const actor = operatorOf({ by });
   const input = unwrapOutcome(parseInput(alertNoteSchema, { note }));
-  const outcome = await withRedis(await requireRedisUrl(), (redis) => change({ redis }, actor, alertId, input));
+  let outcome = await withRedis(await requireRedisUrl(), (redis) => change({ redis }, actor, alertId, input));
+  // An active alert needs only Redis. One that has ended may belong to a recurrence, which the database knows.
+  const mayHaveEnded = !outcome.ok && ['not-found', 'alert-over'].includes(outcome.error.code);
+  if (mayHaveEnded && (await resolveStoreUrls()).databaseUrl !== undefined)
+    outcome = await withDatabaseAndRequiredRedis((stores) => change(stores, actor, alertId, input));
   if (!outcome.ok && outcome.error.code === 'not-found') {
     throw new CommandFailure(`${outcome.error.detail}: see "telltale alerts list"`, { code: 'not-found' });
   }
@@ -89,8 +95,5 @@ function operatorOf({ by }: Pick<ActionOptions, 'by'>): Actor {
 }
 
 export async function withDatabaseAndRedis<T>(use: (stores: Stores) => Promise<Outcome<T>>): Promise<T> {
-  const redisUrl = await requireRedisUrl();
-  return await withCommandStores(async ({ database }) =>
-    withRedis(redisUrl, async (redis) => unwrapOutcome(await use({ database, redis }))),
-  );
+  return unwrapOutcome(await withDatabaseAndRequiredRedis(use));
 }

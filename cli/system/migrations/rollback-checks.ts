@@ -170,7 +170,11 @@ const LOSSES_OF_0_6: readonly RollbackLoss[] = [
 
 /** For each release, what the one after it has added. */
 export const ROLLBACK_CHECKS: Record<RollbackTarget['release'], ReleaseChecks> = {
-  '0.7.0': { blockers: BLOCKERS_OF_0_7, losses: LOSSES_OF_0_7, unknownSettings: ['TELLTALE_DEV_BACKUP_DIR'] },
+  '0.7.0': {
+    blockers: BLOCKERS_OF_0_7,
+    losses: LOSSES_OF_0_7,
+    unknownSettings: ['TELLTALE_DEV_BACKUP_DIR', 'TELLTALE_WORKER_RECURRENCE_WINDOW_S'],
+  },
   '0.6.0': { blockers: BLOCKERS_OF_0_6, losses: LOSSES_OF_0_6, unknownSettings: ['TELLTALE_INGEST_LINGER_MS'] },
 };
 

@@ -62,7 +62,8 @@ export class AlertStore {
         client,
         `INSERT INTO alerts (id, rule_id, subject, version, state, severity, status, headline, position, raised_at,
                              ended_at, updated_at, acknowledged_by, acknowledged_at, acknowledged_until, zones, rule_kind, past,
-                             incident_id, follows, end_reason, rule, rule_extensions)
+                             incident_id, follows, end_reason, recurrence_id, crossing, incident_acknowledged, settles_at,
+                             rule, rule_extensions)
          SELECT id, rule_id, subject, version, state, severity, status, headline,
                 ST_SetSRID(ST_MakePoint(lon, lat), 4326)::geography,
                 timestamptz 'epoch' + raised_us * interval '1 microsecond',
@@ -70,18 +71,22 @@ export class AlertStore {
                 timestamptz 'epoch' + updated_us * interval '1 microsecond', acknowledged_by,
                 timestamptz 'epoch' + acknowledged_us * interval '1 microsecond',
                 timestamptz 'epoch' + acknowledged_until_us * interval '1 microsecond', zones, rule_kind, past,
-                incident_id, follows, end_reason,
+                incident_id, follows, end_reason, recurrence_id, crossing, incident_acknowledged,
+                timestamptz 'epoch' + settles_us * interval '1 microsecond',
                 (SELECT definition FROM rules r WHERE r.id = rule_id AND r.version = rule_version),
                 (SELECT extensions FROM rules r WHERE r.id = rule_id AND r.version = rule_version)
          FROM json_to_recordset($1) AS a (id uuid, rule_id text, subject text, version integer, state text, severity text,
                 status text, headline text, lon float8, lat float8, raised_us bigint, ended_us bigint, updated_us bigint,
                 acknowledged_by text, acknowledged_us bigint, acknowledged_until_us bigint, zones text[], rule_kind text,
-                past boolean, rule_version integer, incident_id uuid, follows uuid, end_reason text)
+                past boolean, rule_version integer, incident_id uuid, follows uuid, end_reason text,
+                recurrence_id uuid, crossing integer, incident_acknowledged jsonb, settles_us bigint)
          ORDER BY id
          ON CONFLICT (id) DO UPDATE SET version = excluded.version, state = excluded.state,
            severity = excluded.severity, ended_at = excluded.ended_at, updated_at = excluded.updated_at,
            incident_id = coalesce(alerts.incident_id, excluded.incident_id),
            follows = coalesce(alerts.follows, excluded.follows), end_reason = excluded.end_reason,
+           recurrence_id = excluded.recurrence_id, crossing = excluded.crossing, settles_at = excluded.settles_at,
+           incident_acknowledged = excluded.incident_acknowledged,
            acknowledged_by = excluded.acknowledged_by, acknowledged_until = excluded.acknowledged_until,
            acknowledged_at = CASE WHEN alerts.acknowledged_by = excluded.acknowledged_by THEN alerts.acknowledged_at
                                   ELSE excluded.acknowledged_at END
@@ -168,6 +173,10 @@ function alertRow(history: AlertHistory): Record<string, unknown> {
     incident_id: first.incident ?? last.incident,
     follows: first.follows,
     end_reason: last.end_reason,
+    recurrence_id: last.recurrence,
+    crossing: last.crossing,
+    incident_acknowledged: last.incident_acknowledged,
+    settles_us: last.settles_us,
   };
 }
 

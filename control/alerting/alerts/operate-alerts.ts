@@ -1,23 +1,16 @@
-import { hasAlertEnded, type LatestAlertRecord } from '../../../contracts/alerts/alert-record.ts';
+import { hasAlertEnded } from '../../../contracts/alerts/alert-record.ts';
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import type { AlertNote } from '../../../contracts/operations/alerts.ts';
 import { successResult } from '../../../core/result.ts';
-import { AlertLog, type OperatorAction } from '../../../platform/redis/alert-log/alert-log.ts';
 import { checkRole, type Actor } from '../../actor.ts';
 import { errorOutcome, type Outcome, fieldErrorOutcome } from '../../outcome.ts';
-import type { Stores } from '../../stores.ts';
-import { filterActiveRecords, loadAlertRecords } from './alert-records.ts';
+import { filterActiveRecords, findAnswerable, isInZones, loadAlertRecords } from './alert-records.ts';
+import { answerAlert, type AlertAnswer, type AlertStores } from './answer-alert.ts';
 import { findStoredAlert, authorNameOf, alertNotFound } from './stored-alert.ts';
 import { refuseAlertChange } from './warned-alert.ts';
 import { waitUntilAlertsPersisted } from './wait-for-stored-alerts.ts';
 import { coversZones } from '../../zone-scope.ts';
 import { spansOtherZones } from './spans-other-zones.ts';
-
-/**
- * With a database, an actor can act on any visible alert; without one, only on alerts whose latest transition is in the
- * actor's zones.
- */
-type AlertStores = Pick<Stores, 'redis'> & Partial<Stores>;
 
 /** Returns the latest transition of each active alert, newest first. */
 export async function listActiveAlerts({ redis }: AlertStores, actor: Actor): Promise<readonly Transition[]> {
@@ -27,7 +20,7 @@ export async function listActiveAlerts({ redis }: AlertStores, actor: Actor): Pr
 
 /**
  * Acknowledges an alert until it ends or until the given time (RFC 3339). The worker writes the audit entry when it
- * stores the transition.
+ * stores the transition. Any alert of a grouped recurrence stands for its newest crossing, which is returned.
  */
 export async function acknowledgeAlert(
   stores: AlertStores,
@@ -76,37 +69,40 @@ async function applyOperatorAction(
   stores: AlertStores,
   actor: Actor,
   alertId: string,
-  action: Pick<OperatorAction, 'kind' | 'note' | 'until'>,
+  action: AlertAnswer,
   expectedVersion: number | undefined,
+  isRetry = false,
 ): Promise<Outcome<Transition>> {
   const forbidden = checkRole('operator', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
-  const found = await findRecord(stores, actor, alertId);
+  const found = await findTarget(stores, actor, alertId, action.kind);
   if (!found.ok) return found;
-  const [field, record] = found.value;
-  if (action.kind === 'cancelled' && !(await mayCancel(stores, actor, record.transition))) {
+  const { latest, version } = found.value;
+  if (action.kind === 'cancelled' && !(await mayCancel(stores, actor, latest))) {
     return errorOutcome(
       'forbidden',
       'this alert also concerns other zones: only an operator who has all of them can cancel it',
     );
   }
-  const { version } = record.transition;
   if (expectedVersion !== undefined && expectedVersion !== version) {
     return errorOutcome(
       'version-mismatch',
       `${alertId} has changed: expected version ${expectedVersion}, found ${version}`,
     );
   }
-  const { via, from, role } = actor;
-  const name = authorNameOf(actor);
-  if (action.until === 'released' && !hasAlertEnded(record)) {
-    const { acknowledged_by: by } = record.transition;
-    if (by === undefined) return successResult(record.transition);
+  if (action.until === 'released') {
+    const name = authorNameOf(actor);
+    const by = latest.acknowledged_by ?? latest.incident_acknowledged?.by;
+    if (by === undefined) return successResult(latest);
     if (by !== name) return errorOutcome('forbidden', `${by} has acknowledged it, not ${name}`);
   }
-  const asked = { via, from, role };
-  const transition = await new AlertLog(stores.redis).appendByOperator({ ...action, field, alertId, name, asked });
-  return transition === undefined ? alertAlreadyEnded(alertId) : successResult(transition);
+  const transition = await answerAlert(stores, actor, latest, action);
+  if (transition !== undefined) return successResult(transition);
+  // A crossing has begun or ended meanwhile.
+  const mayRetry = latest.recurrence !== undefined && !isRetry;
+  return mayRetry
+    ? await applyOperatorAction(stores, actor, alertId, action, expectedVersion, true)
+    : alertAlreadyEnded(alertId);
 }
 
 /** A cancellation tells every recipient that the alarm was false. */
@@ -120,18 +116,29 @@ async function mayCancel({ database }: AlertStores, actor: Actor, transition: Tr
 const alertAlreadyEnded = (alertId: string) =>
   errorOutcome('alert-over', `${alertId} has already ended: if it was false, record "False alarm" as its cause`);
 
-async function findRecord(
+/**
+ * Finds the latest transition that an action applies to, and the version of the alert that was named. With a database,
+ * an actor can act on any visible alert; without one, only on active alerts whose latest transition is in the actor's zones.
+ */
+async function findTarget(
   { redis, database }: AlertStores,
   actor: Actor,
   alertId: string,
-): Promise<Outcome<readonly [field: string, record: LatestAlertRecord]>> {
+  kind: AlertAnswer['kind'],
+): Promise<Outcome<{ readonly latest: Transition; readonly version: number }>> {
   if (database !== undefined) {
     await waitUntilAlertsPersisted({ redis, database });
     const alert = await findStoredAlert(database, actor, alertId);
     if (alert === undefined) return await refuseAlertChange(database, actor, alertId);
-    if (alert.state !== 'active') return alertAlreadyEnded(alertId);
+    if (alert.state !== 'active') {
+      const [latest] = kind === 'updated' ? await findAnswerable({ redis, database }, [alertId]) : [];
+      if (latest === undefined || !isInZones(latest, actor.zones)) return alertAlreadyEnded(alertId);
+      return successResult({ latest, version: alert.version });
+    }
   }
   const records = await loadAlertRecords(redis, database === undefined ? actor : { zones: null });
-  const found = [...records].find(([, { transition }]) => transition.alert_id === alertId);
-  return found === undefined ? alertNotFound(alertId) : successResult(found);
+  const record = [...records.values()].find(({ transition }) => transition.alert_id === alertId);
+  if (record === undefined) return alertNotFound(alertId);
+  const { transition: latest } = record;
+  return hasAlertEnded(record) ? alertAlreadyEnded(alertId) : successResult({ latest, version: latest.version });
 }

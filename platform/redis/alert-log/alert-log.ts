@@ -17,6 +17,7 @@ import {
 import type { EndReason } from '../../../core/alerts/alert.ts';
 import { acknowledgementFields, type PausedAlert } from '../../../core/alerts/continuation.ts';
 import { decideDetectedTransition, type DetectedTransition } from '../../../core/alerts/decide-detected.ts';
+import { answerRecurrence } from '../../../core/alerts/decide-recurrence.ts';
 import { recordedStartOf } from '../../../core/alerts/incident.ts';
 import { RedisCallBatcher } from '../call-batcher.ts';
 import { databaseScopedChannel } from '../scoped-channel.ts';
@@ -109,6 +110,7 @@ export class AlertLog {
   readonly #raiseFence: RedisScript;
   readonly #confirm: RedisScript;
   readonly #durability: DurabilityOptions | undefined;
+  readonly #recurrenceWindowS: number | undefined;
   /** Concurrent appends share one wait: WAIT blocks its connection, so each would add a replica's fsync. */
   readonly #replicaProbe: RedisCallBatcher<undefined, undefined> | undefined;
   #confirming: Promise<boolean> | undefined;
@@ -119,7 +121,8 @@ export class AlertLog {
   readonly #cache = new Map<string, StoredAlert>();
 
   /** @param durability replication and fsync to wait for before a transition's cause may be checkpointed */
-  constructor(redis: Redis, durability?: DurabilityOptions) {
+  constructor(redis: Redis, durability?: DurabilityOptions, recurrenceWindowS?: number) {
+    this.#recurrenceWindowS = recurrenceWindowS;
     this.#redis = redis;
     this.#durability = durability;
     if (durability?.waitsFirst === true) {
@@ -206,7 +209,12 @@ export class AlertLog {
     const isTakeover = given.kind === 'raised' && given.evidence.replaces !== undefined;
     const replaced = isTakeover ? await this.#readReplaced(given) : undefined;
     const decide: Decide = (state, record, nowUs) =>
-      decideDetectedTransition(request, { state, previous: record?.transition, replaced }, nowUs);
+      decideDetectedTransition(
+        request,
+        { state, previous: record?.transition, replaced },
+        nowUs,
+        this.#recurrenceWindowS,
+      );
     return await this.#write(field, fence, decide, { guess: this.#cache.get(field) ?? NEVER_RAISED, deadlineMs });
   }
 
@@ -216,7 +224,7 @@ export class AlertLog {
    */
   async appendByOperator(action: OperatorAction): Promise<Transition | undefined> {
     const { field, alertId, kind, name, note, until, asked, endReason = 'false_alarm' } = action;
-    const decide: Decide = (state, record) => {
+    const decide: Decide = (state, record, nowUs) => {
       const next = state?.alertId === alertId ? decideOperatorTransition(state, kind) : undefined;
       if (next === undefined || record === undefined) return undefined;
       const { note: _before, acknowledged_by: by, acknowledged_until_us: byUntil, ...last } = record.transition;
@@ -227,15 +235,43 @@ export class AlertLog {
         incident: last.incident ?? alertId,
         ...(kind === 'cancelled' && { end_reason: endReason }),
         actor: `operator:${name}`,
-        at_us: Date.now() * 1000,
+        at_us: nowUs,
         ...(kind === 'cancelled' ? acknowledgementFields(by, byUntil) : newAcknowledgement),
         ...(note !== undefined && { note }),
       };
+      if (kind === 'updated') {
+        const answered = answerRecurrence(state?.recurrence, transition, action, nowUs);
+        return {
+          next: { ...next, state: { ...next.state, recurrence: answered.state } },
+          transition: answered.transition,
+        };
+      }
       // The state outlives the record, which is pruned an hour after the cancellation.
       const cancelled = { cancelledSeverity: last.severity, cancelledStart: recordedStartOf(last.evidence) };
-      return { next: kind === 'cancelled' ? { ...next, state: { ...next.state, ...cancelled } } : next, transition };
+      return { next: { ...next, state: { ...next.state, ...cancelled } }, transition };
     };
     return await this.#write(field, { lease: 'operator', token: 0 }, decide, { asked });
+  }
+
+  /**
+   * Records an operator's answer between two crossings, in the state and the record. No transition is appended, because
+   * the alert has ended. Returns the record's transition, or undefined if the recurrence has settled or moved on.
+   */
+  async answerBetweenCrossings(action: OperatorAction): Promise<Transition | undefined> {
+    const before = await this.#read(action.field);
+    const record = parseLatestAlertRecord(before.record);
+    const nowUs = Date.now() * 1000;
+    if (before.state === '' || record?.transition.alert_id !== action.alertId) return undefined;
+    const state = parseAlertState(before.state);
+    if (state.active || nowUs > (record.transition.settles_us ?? 0)) return undefined;
+    const { state: recurrence, transition } = answerRecurrence(state.recurrence, record.transition, action, nowUs);
+    const after = [serialiseAlertState({ ...state, recurrence }), JSON.stringify({ ...record, transition })];
+    const replace = defineLuaScript(this.#redis, 'ttReplaceAlert', 'replace-alert.lua', import.meta.url);
+    const replaced = await replace(
+      [redisKeys.alertState, redisKeys.alertRecords],
+      [action.field, before.state, ...after],
+    );
+    return replaced === 1 ? transition : undefined;
   }
 
   /** Repeats an active alert with new zones or a new position. Does nothing if the alert has changed since `seen`. */
@@ -280,7 +316,7 @@ export class AlertLog {
         alert_id: next.alertId,
         version: next.version,
         at_us: transition.rule_kind === 'quorum' ? transition.at_us : eventTimeUsOf(next, transition.at_us),
-        decided_us: Date.now() * 1000,
+        decided_us: nowUs,
       };
       const after = { state: serialiseAlertState(next.state), record: serialiseNextAlertRecord(record, complete) };
       const reply = await this.#append(

@@ -5,7 +5,8 @@ import type { WorkerConfig } from '../config.ts';
 /** @param openWaiting opens the connection that waits for replicas, if any are required */
 export function openAlertLog(redis: Redis, config: WorkerConfig, openWaiting: () => Redis): AlertLog {
   const { TELLTALE_WORKER_WAIT_REPLICAS: replicas, TELLTALE_WORKER_WAIT_MS: timeoutMs } = config;
-  if (replicas === 0) return new AlertLog(redis);
+  const { TELLTALE_WORKER_RECURRENCE_WINDOW_S: windowS, TELLTALE_WORKER_WAIT_BEFORE_ALERTS: waitsFirst } = config;
+  if (replicas === 0) return new AlertLog(redis, undefined, windowS);
   const wait = { replicas, onDisk: false, timeoutMs };
-  return new AlertLog(redis, { redis: openWaiting(), wait, waitsFirst: config.TELLTALE_WORKER_WAIT_BEFORE_ALERTS });
+  return new AlertLog(redis, { redis: openWaiting(), wait, waitsFirst }, windowS);
 }

@@ -672,9 +672,9 @@ const AUTOMATIC = [
   'deleteUnusedObjects',
 ];
 /** These write only through a function in `CHANGES`. */
-const WRAPPERS = ['changeRegistryAndWarn', 'changeRollouts', 'importZoneFile', 'saveRule', 'saveLimit'];
+const WRAPPERS = ['answerAlert', 'changeRegistryAndWarn', 'changeRollouts', 'importZoneFile', 'saveRule', 'saveLimit'];
 const WRITES =
-  /\b(changeRegistry(AndWarn)?|changeWithAudit|changeRollouts|inTransaction|inDropTransaction|appendByOperator)\(/;
+  /\b(changeRegistry(AndWarn)?|changeWithAudit|changeRollouts|inTransaction|inDropTransaction|appendByOperator|answerAlert)\(/;
 
 test('every function that changes something is in the list below', () => {
   const files = readdirSync('control', { recursive: true, encoding: 'utf8' })

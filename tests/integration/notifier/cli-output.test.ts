@@ -41,6 +41,27 @@ test('alerts ack and alerts release say what they did', async () => {
   assert.equal(await run('alerts', 'release', id, '--by', 'maria'), `maria removed the acknowledgement of ${id}\n`);
 });
 
+test('alerts ack and alerts release take any alert of a value that keeps crossing, also between crossings', async () => {
+  const changes = { subject: 'store', rule: 'humid' };
+  const cross = async () => {
+    const raise = await platform.append('raised', changes);
+    await platform.untilStored(await platform.append('cleared', changes));
+    return raise;
+  };
+  const { alert_id: id } = await cross();
+  await cross();
+  assert.match(await run('alerts', 'ack', id, '--by', 'maria'), /has already ended/);
+  await cross();
+  assert.equal(
+    await run('alerts', 'ack', id, '--by', 'maria'),
+    `maria acknowledged ${id}: all 3 crossings, and those that follow\n`,
+  );
+  assert.equal((await cross()).incident_acknowledged?.by, 'maria');
+  assert.match(await run('alerts', 'release', id, '--by', 'ana'), /maria has acknowledged it, not ana/);
+  assert.equal(await run('alerts', 'release', id, '--by', 'maria'), `maria removed the acknowledgement of ${id}\n`);
+  assert.equal((await cross()).incident_acknowledged, undefined);
+});
+
 test('deliveries list tells a start from an all-clear, and shows when a retry is due', async () => {
   await using horn = await new HookReceiver().start();
   await platform.addChannel({ kind: 'webhook', name: 'Horn', url: horn.url });

@@ -21,6 +21,9 @@ import { EVERY_SHARD, FENCE, TOKEN } from '../../support/held.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 import { shakingOfMagnitude } from '../../../testbed/alerts/shaking.ts';
 import { unheardObservers } from '../../support/worker-observers.ts';
+import { acknowledgeAlert, cancelAlert, unacknowledgeAlert } from '../../../control/alerting/alerts/operate-alerts.ts';
+import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
+import { openNotifying, type Notifying } from '../../support/notifying.ts';
 
 const FIELD = 'strong-motion|dev-1';
 
@@ -206,4 +209,82 @@ test('an earthquake never shrinks, and one that was cancelled is raised again on
   const again = await version('updated', 4, 7, 'Extreme');
   assert.deepEqual([again?.kind, again?.version], ['raised', 1]);
   assert.notEqual(again?.alert_id, raised?.alert_id);
+});
+
+/** Crossings that have ended and are stored. Returns their raises. */
+async function cross(platform: Notifying, count: number) {
+  const raises = [];
+  for (let index = 0; index < count; index += 1) {
+    raises.push(await platform.append('raised'));
+    await platform.untilStored(await platform.append('cleared'));
+  }
+  return raises;
+}
+
+test('between crossings, any alert of a recurrence takes an acknowledgement, which is audited and appends nothing', async () => {
+  await using platform = await openNotifying();
+  const { stores } = platform;
+  const [first = '', second = '', third] = (await cross(platform, 3)).map(({ alert_id: id }) => id);
+  const outsider = await acknowledgeAlert(stores, { ...ADMIN, zones: ['elsewhere'] }, first, {});
+  assert.equal(outsider.ok || outsider.error.code, 'not-found');
+  const cancelled = await cancelAlert(stores, ADMIN, first, {});
+  assert.equal(cancelled.ok || cancelled.error.code, 'alert-over');
+
+  const until = new Date(Date.now() + 60_000).toISOString();
+  const answered = valueOf(await acknowledgeAlert(stores, ADMIN, second, { until, note: 'Known' }, 2));
+  assert.deepEqual([answered.alert_id, answered.acknowledged_by], [third, undefined]);
+  assert.equal(await stores.redis.xlen(redisKeys.alerts), 6);
+  const { rows } = await stores.database.query(
+    `SELECT recurrence_id AS id, crossing, incident_acknowledged AS acknowledged, acknowledged_by AS by,
+       extract(epoch FROM settles_at - updated_at)::int AS window_s FROM alerts ORDER BY raised_at`,
+  );
+  assert.deepEqual(rows, [
+    { id: null, crossing: null, acknowledged: null, by: null, window_s: null },
+    { id: first, crossing: 2, acknowledged: null, by: null, window_s: 1800 },
+    { id: first, crossing: 3, acknowledged: answered.incident_acknowledged, by: null, window_s: 1800 },
+  ]);
+  const [fourth] = await cross(platform, 1);
+  assert.equal(fourth?.incident_acknowledged?.until_us, Date.parse(until) * 1000);
+
+  valueOf(await unacknowledgeAlert(stores, ADMIN, first));
+  const audit = await stores.database.query(
+    `SELECT action FROM audit_entries WHERE action LIKE 'alert.%' ORDER BY seq`,
+  );
+  assert.deepEqual(audit.rows, [{ action: 'alert.acknowledge' }, { action: 'alert.release' }]);
+  assert.equal((await cross(platform, 1))[0]?.incident_acknowledged, undefined);
+});
+
+test('during a crossing, an earlier alert acknowledges that one, and later ones inherit it until it is withdrawn', async () => {
+  await using platform = await openNotifying();
+  const { stores } = platform;
+  const [first = ''] = (await cross(platform, 2)).map(({ alert_id: id }) => id);
+  const third = await platform.append('raised');
+  const acknowledged = valueOf(await acknowledgeAlert(stores, ADMIN, first, {}));
+  assert.deepEqual([acknowledged.alert_id, acknowledged.version, acknowledged.crossing], [third.alert_id, 2, 3]);
+  await platform.append('cleared');
+  const fourth = await platform.append('raised');
+  assert.deepEqual(
+    [fourth.acknowledged_by, fourth.incident_acknowledged?.by],
+    [undefined, acknowledged.acknowledged_by],
+  );
+
+  const released = valueOf(await unacknowledgeAlert(stores, ADMIN, first));
+  assert.deepEqual([released.version, released.crossing, released.incident_acknowledged], [2, 4, undefined]);
+  assert.equal((await platform.append('updated')).incident_acknowledged, undefined);
+  assert.equal(valueOf(await cancelAlert(stores, ADMIN, fourth.alert_id, {})).crossing, 4);
+  const late = await acknowledgeAlert(stores, ADMIN, first, {});
+  assert.equal(late.ok || late.error.code, 'alert-over');
+  assert.equal((await platform.append('raised')).crossing, undefined);
+});
+
+test('a recurrence that has settled takes no acknowledgement', async () => {
+  await using platform = await openNotifying();
+  const log = new AlertLog(platform.stores.redis, undefined, 1);
+  const transitions = [];
+  for (let cause = 0; cause < 6; cause += 1)
+    transitions.push(await log.append(transitionRequest(cause % 2 === 0 ? 'raised' : 'cleared', cause), FENCE));
+  const { alert_id: id, settles_us: settlesUs = Infinity } = transitions.at(-1) ?? assert.fail();
+  await eventually(() => assert.ok(Date.now() * 1000 > settlesUs));
+  const late = await acknowledgeAlert(platform.stores, ADMIN, id, {});
+  assert.equal(late.ok || late.error.code, 'alert-over');
 });
