@@ -202,6 +202,7 @@ export const deliveriesSchema = pageSchemaOf(deliverySchema);
 
 export const deliveriesQuerySchema = pageQuerySchema.extend({
   alert: z.uuid().optional(),
+  cause: z.uuid().optional().describe('The messages about this outage or recurrence as a whole'),
   channel: z.string().max(64).optional(),
   route: z.string().max(64).optional(),
   drill: z.string().max(64).optional(),

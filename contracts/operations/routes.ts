@@ -82,6 +82,8 @@ export const notificationRouteSchema = z.strictObject({
   acknowledge_by_link: z.boolean().optional(),
   /** Whether an earthquake message is an emergency only if the expected shaking calls for taking cover. */
   urgency_by_shaking: z.boolean().optional(),
+  /** Whether people get each alert of a value that keeps crossing its limit, instead of one message for all. */
+  every_crossing: z.boolean().optional(),
   /** Time of day for a daily digest, which replaces immediate notifications. */
   summary_at: z
     .string()

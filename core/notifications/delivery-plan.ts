@@ -1,4 +1,13 @@
-import { firstDueMsOf, isStateUpdate, isResend, isDeliverySettled, type Delivery } from './delivery.ts';
+import { DAY_MS } from '../time/units.ts';
+import {
+  deliveryTrackKey,
+  firstDueMsOf,
+  isAlertEndNotification,
+  isStateUpdate,
+  isResend,
+  isDeliverySettled,
+  type Delivery,
+} from './delivery.ts';
 import { FIXED_RECIPIENT_KEY, type FallbackChain, type ChannelRecipient } from './routing.ts';
 import type { TrackedAlert } from './tracked-alert.ts';
 
@@ -18,6 +27,8 @@ export interface DeliveryScope {
   readonly alert: TrackedAlert;
   readonly route: string | null;
   readonly everyChannel: boolean;
+  /** Set for the messages that the alert carries for its group. */
+  readonly cause?: string | undefined;
   /** The fallback does not wait for a channel's queue. */
   readonly isUrgent?: boolean;
   /** Since when the alert has had changes that no reconciliation has seen, in Unix milliseconds. */
@@ -30,13 +41,18 @@ export type DeliveryIdFactory = (name: readonly (string | number | null)[]) => s
 /** The next channel starts when the preferred one has not replied for this long. */
 export const CHANNEL_FALLBACK_DELAY_MS = 5000;
 
+const HOLD_DAYS = 7;
+
+/** A held end stays in the log as a waiting delivery, which survives the loss of Redis. Each plan postpones it anew. */
+export const heldUntilMs = (nowMs: number): number => (Math.floor(nowMs / DAY_MS) + HOLD_DAYS) * DAY_MS;
+
 /** Working set of one reconciliation: the logged deliveries, and which of them are still required. */
 export class DeliveryPlan {
   readonly #idOf: DeliveryIdFactory;
   readonly #nowMs: number;
   readonly #resumedMs: number;
   readonly #byId = new Map<string, Delivery>();
-  /** Delivery ids by alert, route and recipient. */
+  /** Delivery ids by `deliveryTrackKey`. */
   readonly #byRecipient = new Map<string, string[]>();
   readonly #wanted = new Set<string>();
   readonly #covered = new Set<string>();
@@ -61,6 +77,10 @@ export class DeliveryPlan {
     if (atMs > this.#nowMs) this.#wakeMs = Math.min(this.#wakeMs, atMs);
   }
 
+  has({ id }: Delivery): boolean {
+    return this.#byId.has(id);
+  }
+
   isWanted({ id }: Delivery): boolean {
     return this.#wanted.has(id);
   }
@@ -74,13 +94,17 @@ export class DeliveryPlan {
     this.#wanted.add(delivery.id);
   }
 
-  /** Deliveries to a destination so far. A person counts once across channels, unless the route uses every channel. */
-  historyOf(
-    { alert, route, everyChannel }: DeliveryScope,
-    { channel, recipient }: ChannelRecipient,
-  ): readonly Delivery[] {
-    const all = this.#ofRecipient(alert.id, route, recipient);
-    return recipient === FIXED_RECIPIENT_KEY || everyChannel ? all.filter((each) => each.channel === channel.id) : all;
+  /** Deliveries to a destination so far. */
+  historyOf(scope: DeliveryScope, hop: ChannelRecipient): readonly Delivery[] {
+    return this.selectSentTo(scope, hop, this.#ofRecipient(scope, hop));
+  }
+
+  /** A person counts once across channels, unless the route uses every channel. */
+  selectSentTo({ everyChannel }: DeliveryScope, hop: ChannelRecipient, all: readonly Delivery[]): readonly Delivery[] {
+    const isPerChannel = hop.recipient === FIXED_RECIPIENT_KEY || everyChannel;
+    return all.filter(
+      ({ recipient, channel }) => recipient === hop.recipient && (!isPerChannel || channel === hop.channel.id),
+    );
   }
 
   /** Plans a notification on the chain's first channel, and on the next while earlier ones fail or are slow. */
@@ -109,6 +133,22 @@ export class DeliveryPlan {
     for (const { id, version } of tried) (version <= coveredUpTo ? this.#covered : this.#wanted).add(id);
   }
 
+  /** Records a notification as skipped for a group's message. A start can still be planned later, and an end cannot. */
+  cover(
+    scope: DeliveryScope,
+    hop: ChannelRecipient,
+    need: RequiredNotification,
+    by: { cause: string; note: string },
+  ): void {
+    const isRecorded = ({ version, coveredBy }: Delivery): boolean =>
+      version === need.version && coveredBy !== undefined;
+    const recorded = this.historyOf(scope, hop).find(isRecorded);
+    const planned = recorded ?? this.#plan(scope, hop, need, [], []);
+    if (planned.state !== 'waiting') return this.retain(planned);
+    const isCovered = isAlertEndNotification(need) || undefined;
+    this.retain({ ...planned, state: 'skipped', note: by.note, coveredBy: by.cause, isCovered, doneMs: this.#nowMs });
+  }
+
   #needsFallback(delivery: Delivery, isBypassed: boolean, { isUrgent = false }: DeliveryScope): boolean {
     const { dueMs, attempts, state, inFlightSinceMs = Infinity } = delivery;
     if (dueMs > this.#nowMs) return false;
@@ -127,7 +167,7 @@ export class DeliveryPlan {
     later: FallbackChain,
   ): Delivery {
     const { purpose, version, kind, severity, status, reason, intensity, placeIntensities, step = 0, dueMs = 0 } = need;
-    const existing = this.#ofRecipient(scope.alert.id, scope.route, hop.recipient).find(
+    const existing = this.#ofRecipient(scope, hop).find(
       (each) =>
         each.channel === hop.channel.id &&
         each.version === version &&
@@ -162,6 +202,7 @@ export class DeliveryPlan {
         step,
         fallbacks: later.map(({ channel }) => channel.id),
         insteadOf: preferred?.id ?? null,
+        cause: scope.cause,
         attempts: 0,
       }),
       purpose,
@@ -176,6 +217,7 @@ export class DeliveryPlan {
       dueMs: due,
       firstDueMs: due > this.#nowMs ? undefined : isWaiting ? existing.firstDueMs : causedMs,
       doneMs: undefined,
+      coveredBy: undefined,
     };
     this.#add(delivery);
     return delivery;
@@ -187,20 +229,24 @@ export class DeliveryPlan {
     need: RequiredNotification,
     previous: Delivery | undefined,
   ): string {
-    const name = nameOf(scope, hop, need, previous);
+    const name = [
+      ...nameOf(scope, hop, need, previous),
+      ...(scope.cause === undefined ? [] : [scope.cause, need.step ?? 0]),
+    ];
     const id = this.#idOf(name);
     // The released id scheme omits channel and step, so a route edit can make two ids collide.
     return this.#byId.has(id) ? this.#idOf([...name, hop.channel.id, need.version, need.step ?? 0]) : id;
   }
 
-  #ofRecipient(alert: string, route: string | null, recipient: string): readonly Delivery[] {
-    return (this.#byRecipient.get(`${alert}|${route}|${recipient}`) ?? []).flatMap((id) => this.#byId.get(id) ?? []);
+  #ofRecipient({ alert, route, cause }: DeliveryScope, { recipient }: ChannelRecipient): readonly Delivery[] {
+    const ids = this.#byRecipient.get(deliveryTrackKey({ alert: alert.id, route, recipient, cause })) ?? [];
+    return ids.flatMap((id) => this.#byId.get(id) ?? []);
   }
 
   #add(delivery: Delivery): void {
-    const { id, alert, route, recipient } = delivery;
+    const { id } = delivery;
     if (!this.#byId.has(id)) {
-      const key = `${alert}|${route}|${recipient}`;
+      const key = deliveryTrackKey(delivery);
       this.#byRecipient.set(key, [...(this.#byRecipient.get(key) ?? []), id]);
     }
     this.#byId.set(id, delivery);

@@ -61,6 +61,10 @@ export interface Delivery {
   readonly addresses?: SendResultsByAddress | undefined;
   /** Id of the summary that includes this delivery. */
   readonly groupId?: string | undefined;
+  /** For a message about a group: the id of the outage or recurrence. The alert only carries it. */
+  readonly cause?: string | undefined;
+  /** If skipped because of a group's message: the id of that group. */
+  readonly coveredBy?: string | undefined;
   /** When an operator last requested a resend. */
   readonly repeatedMs?: number | undefined;
   readonly doneMs?: number | undefined;
@@ -161,6 +165,14 @@ export const isAlertEndNotification = ({ kind }: Pick<Delivery, 'kind'>): boolea
 /** Whether the delivery reports the alert's state, as opposed to an escalation or reminder. */
 export const isStateUpdate = ({ purpose }: Pick<Delivery, 'purpose'>): boolean =>
   purpose === 'alert' || purpose === 'summary';
+
+/** Identifies the sequence of messages that one route sends to one recipient, about an alert or about its group. */
+export const deliveryTrackKey = ({
+  alert,
+  route,
+  recipient,
+  cause = '',
+}: Pick<Delivery, 'alert' | 'route' | 'recipient' | 'cause'>): string => `${alert}|${route}|${recipient}|${cause}`;
 
 export const deliveryDestinationKey = ({ channel, recipient }: Pick<Delivery, 'channel' | 'recipient'>): string =>
   `${channel}|${recipient}`;

@@ -2,8 +2,7 @@
  * In a handover, another rule's alert takes over while the condition holds. The new alert keeps the routes, recipients and
  * escalation of the old one, whose end must not look like an all-clear.
  */
-import { DAY_MS } from '../time/units.ts';
-import type { RequiredNotification } from './delivery-plan.ts';
+import { heldUntilMs, type RequiredNotification } from './delivery-plan.ts';
 import type { Delivery } from './delivery.ts';
 import { mayHaveBeenNotified } from './next-notification.ts';
 import type { AlertNotificationState, RouteNotificationState } from './notification-log.ts';
@@ -38,9 +37,6 @@ interface HandoverContext {
   readonly routing: RoutingConfig;
   readonly nowMs: number;
 }
-
-/** A held end stays in the log as a waiting delivery, which survives the loss of Redis. Each plan postpones it anew. */
-const HOLD_DAYS = 7;
 
 /** Links `next` to the alert that it replaces. Escalations still count from when that one became unacknowledged. */
 export function takeOver(next: TrackedAlert, old: TrackedAlert): TrackedAlert {
@@ -92,7 +88,7 @@ export function decideHandoverEnd(
   const successor = context.handovers.successorOf(alert);
   if (successor?.end !== null || (hasIncidents && reaches(context, successor, hop))) return need;
   // A receiver may have one on/off state, which any end switches off.
-  return { ...need, dueMs: (Math.floor(context.nowMs / DAY_MS) + HOLD_DAYS) * DAY_MS };
+  return { ...need, dueMs: heldUntilMs(context.nowMs) };
 }
 
 /**

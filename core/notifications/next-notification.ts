@@ -135,14 +135,16 @@ const hasMissedPeak = ({ peak, latest }: TrackedAlert, settled: readonly Deliver
   !isSeverityAtLeast(latest.severity, peak.severity) &&
   settled.every((each) => isMoreSevere(peak, each) && Math.max(each.version, each.sentVersion ?? 0) < peak.version);
 
+export interface FollowUpRequest extends Pick<RequiredNotification, 'version' | 'dueMs' | 'stepIndex'> {
+  readonly purpose: 'escalation' | 'reminder';
+  readonly step: number;
+}
+
 /** The nth escalation or reminder since a version; undefined if it was already delivered. */
 export function nextEscalationOrReminder(
   { latest }: TrackedAlert,
   history: readonly Delivery[],
-  request: Pick<RequiredNotification, 'version' | 'dueMs' | 'stepIndex'> & {
-    purpose: 'escalation' | 'reminder';
-    step: number;
-  },
+  request: FollowUpRequest,
 ): RequiredNotification | undefined {
   const { purpose, version, step } = request;
   const isSent = history.some(

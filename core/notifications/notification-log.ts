@@ -1,5 +1,11 @@
 import type { Delivery } from './delivery.ts';
 
+/** The latest version counted against the storm limit, and when its summary is due (null: sent immediately). */
+interface StormDecision {
+  readonly version: number;
+  readonly untilMs: number | null;
+}
+
 /** Notification state of one alert on one route. */
 export interface RouteNotificationState {
   /** The first version that the route matched. */
@@ -8,8 +14,10 @@ export interface RouteNotificationState {
   readonly sinceMs: number;
   /** The route's zones at that time. They still restrict the end notification if the route is removed. */
   readonly reach: readonly string[] | null;
-  /** The latest version counted against the storm limit, and when its summary is due (null: sent immediately). */
-  readonly grouping?: { readonly version: number; readonly untilMs: number | null } | undefined;
+  readonly grouping?: StormDecision | undefined;
+  /** The same for the messages that the alert carries for its group. */
+  readonly groupStart?: StormDecision | undefined;
+  readonly groupEnd?: StormDecision | undefined;
 }
 
 export interface AlertNotificationState {

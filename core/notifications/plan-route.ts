@@ -2,7 +2,8 @@ import { isRecoveryInMaintenance } from '../alerts/continuation.ts';
 import { DEMO_SENSOR_IDS } from '../demo/demo-sensors.ts';
 import { policyOf } from './choose-policy.ts';
 import type { RequiredNotification, DeliveryScope } from './delivery-plan.ts';
-import { deliveryDestinationKey, isDeliverySettled, type Delivery } from './delivery.ts';
+import { deliveryDestinationKey, type Delivery } from './delivery.ts';
+import { isGroupEnd, type Groups } from './group.ts';
 import {
   decideHandoverEnd,
   findInheritedProgress,
@@ -10,9 +11,11 @@ import {
   type Handovers,
   type Predecessor,
 } from './handover.ts';
-import { holdLateStart } from './late-start.ts';
-import { mayHaveBeenNotified, nextEscalationOrReminder } from './next-notification.ts';
+import { holdLateStart, silenceHeldUntilMs } from './late-start.ts';
+import { mayHaveBeenNotified, nextEscalationOrReminder, type FollowUpRequest } from './next-notification.ts';
 import type { RouteNotificationState } from './notification-log.ts';
+import { isSentEscalation, planFollowUps, recipientKeyOf, type FollowUpSubject } from './plan-follow-ups.ts';
+import { GroupPlanner } from './plan-group.ts';
 import type { NotificationPolicy, PlanningContext, RoutedRecipient } from './policy.ts';
 import { quietUntilMs } from './quiet-hours.ts';
 import { isSeverityAtLeast, overlapsZones, passesRouteFilters } from './route-match.ts';
@@ -35,6 +38,7 @@ import {
 
 export interface DeliveryPlanContext extends PlanningContext {
   readonly handovers: Handovers;
+  readonly groups: Groups;
   /** When this coordinator began to send. */
   readonly resumedMs: number;
   readonly storms: Parameters<typeof applyAlertStormLimit>[0];
@@ -44,9 +48,6 @@ export interface DeliveryPlanContext extends PlanningContext {
 
 /** Maximum time that an end notification waits for a mute, a schedule or a disabled channel. */
 export const MAX_END_NOTIFICATION_DELAY_MS = 7 * 86_400_000;
-
-/** After an outage, an alert may have ended unnoticed: devices must reconnect, and detection must read its backlog. */
-const REMINDER_HOLD_AFTER_RESTART_MS = 60_000;
 
 /** Plans one route's notifications for one alert. Returns the route's progress; undefined if it has never matched. */
 export function planRouteDeliveries(
@@ -108,6 +109,8 @@ function match(
 const isDemoHistory = (alert: TrackedAlert): boolean =>
   isFoundLate(alert) && alert.latest.status === 'Exercise' && DEMO_SENSOR_IDS.includes(alert.subject);
 
+type StormSlot = 'grouping' | 'groupStart' | 'groupEnd';
+
 class RoutePlanner {
   readonly #context: DeliveryPlanContext;
   readonly #alert: TrackedAlert;
@@ -116,6 +119,7 @@ class RoutePlanner {
   readonly #scope: DeliveryScope;
   readonly #quietUntilMs: number;
   readonly #predecessors: readonly Predecessor[];
+  readonly #group: GroupPlanner | undefined;
   #progress: RouteNotificationState;
 
   constructor(
@@ -135,10 +139,21 @@ class RoutePlanner {
       alert.end === null && (this.#policy.isUrgent || isSeverityAtLeast(alert.latest.severity, 'Severe'));
     this.#scope = { alert, route: route.id, everyChannel: route.route.every_channel, isUrgent, changedMs };
     this.#quietUntilMs = quietUntilMs(context.routing, route.route, alert, context.nowMs);
+    const group = context.groups.groupOf(alert);
+    if (group === undefined || (group.kind === 'recurrence' && route.route.every_crossing === true)) return;
+    this.#group = new GroupPlanner({
+      ...context,
+      group,
+      progress,
+      scope: this.#scope,
+      route: route.route,
+      quietUntilMs: this.#quietUntilMs,
+      pace: (need) => this.#pace(need, isGroupEnd(need) ? 'groupEnd' : 'groupStart'),
+    });
   }
 
   run(): RouteNotificationState {
-    const { routing, plan } = this.#context;
+    const { routing, plan, resumedMs } = this.#context;
     // A past alert goes to people only: a machine would actuate something for a condition that has ended.
     const isAllowed = (id: string): boolean => {
       if (isDemoHistory(this.#alert)) return false;
@@ -152,29 +167,61 @@ class RoutePlanner {
     const steps = route.escalation.map(({ to, channels = route.channels }) =>
       findFallbackChains(routing, this.#route, { to, channels }, zoned),
     );
-    const isEscalated = (chain: FallbackChain): boolean =>
-      chain.some((hop) => this.#historyOf(hop).some(isSentEscalation) || this.#inheritedEscalationsOf(hop).length > 0);
-    const notified = distinct([...first, ...steps.flat().filter(isEscalated)], this.#scope);
-    for (const chain of notified) {
-      plan.want(this.#scope, chain, (hop, position) =>
-        decideHandoverEnd(this.#context, this.#alert, hop, this.#stateUpdateFor(hop, position)),
-      );
-    }
+    const notified = distinct([...first, ...steps.flat().filter((chain) => this.#isEscalated(chain))], this.#scope);
+    for (const chain of notified) this.#planStateUpdate(chain);
     if (!this.#policy.needsAcknowledgement(this.#alert)) return this.#progress;
     const { unacknowledged, end } = this.#alert;
-    if (end === null && unacknowledged !== null && route.summary_at === undefined) {
-      const version = Math.max(unacknowledged.version, this.#progress.version);
-      // Escalation starts after the summary is sent: nobody can acknowledge the alert before that.
-      const { grouping } = this.#progress;
-      const heldMs = grouping?.version === this.#progress.version ? (grouping.untilMs ?? 0) : 0;
-      const sinceMs = Math.max(unacknowledged.sinceMs, this.#progress.sinceMs, heldMs);
-      this.#escalate(steps, version, sinceMs);
-      for (const chain of notified) this.#remind(chain, version, sinceMs, unacknowledged.isExpiry);
+    if (end === null && route.summary_at === undefined) {
+      const context = { plan, route, resumedMs, steps, notified, needOf: this.#followUpFor.bind(this) };
+      for (const subject of [this.#ownFollowUps(), this.#group?.followUps()])
+        if (subject) planFollowUps(context, subject);
     }
     if (end === null && (unacknowledged?.isExpiry === true || unacknowledged?.isRelease === true)) {
       for (const hop of notified.flat()) this.#endAcknowledgement(hop, unacknowledged.version, unacknowledged.sinceMs);
     }
     return this.#progress;
+  }
+
+  #planStateUpdate(chain: FallbackChain): void {
+    const alert = this.#alert;
+    const group = this.#group;
+    const knowsGroup = alert.end !== null && group?.isKnownTo(chain) === true;
+    group?.carry(chain);
+    if (group?.covers(chain) === true) {
+      return group.cover(chain, (hop) =>
+        decideHandoverEnd(this.#context, alert, hop, this.#nextForPerson(hop, knowsGroup)),
+      );
+    }
+    this.#context.plan.want(this.#scope, chain, (hop, position) =>
+      decideHandoverEnd(this.#context, alert, hop, this.#stateUpdateFor(hop, position, knowsGroup)),
+    );
+  }
+
+  #ownFollowUps(): FollowUpSubject | undefined {
+    const { unacknowledged } = this.#alert;
+    if (unacknowledged === null) return undefined;
+    const { grouping, version, sinceMs: matchedMs } = this.#progress;
+    // Escalation starts after the summary is sent: nobody can acknowledge the alert before that.
+    const heldMs = grouping?.version === version ? (grouping.untilMs ?? 0) : 0;
+    return {
+      scope: this.#scope,
+      version: Math.max(unacknowledged.version, version),
+      isExpiry: unacknowledged.isExpiry,
+      sinceMsOf: (chain) => {
+        const fromMs = this.#group === undefined ? 0 : this.#group.ownFollowUpsFromMs(chain);
+        return fromMs === undefined ? undefined : Math.max(unacknowledged.sinceMs, matchedMs, heldMs, fromMs);
+      },
+      stepOf: (chain, nth) => (this.#wasEscalatedBeforeHandover(chain, nth) ? undefined : nth),
+      historyOf: (hop) => this.#historyOf(hop),
+    };
+  }
+
+  #isEscalated(chain: FallbackChain): boolean {
+    return chain.some((hop) =>
+      [...this.#historyOf(hop), ...this.#inheritedEscalationsOf(hop), ...(this.#group?.historyOf(hop) ?? [])].some(
+        isSentEscalation,
+      ),
+    );
   }
 
   #historyOf(hop: ChannelRecipient): readonly Delivery[] {
@@ -193,38 +240,48 @@ class RoutePlanner {
   }
 
   /** Recipients outside the alert's own zones cannot acknowledge it, so they get no escalations or reminders. */
-  #escalationFor(
+  #followUpFor(
     hop: ChannelRecipient,
-    request: Parameters<typeof nextEscalationOrReminder>[2],
+    history: readonly Delivery[],
+    request: FollowUpRequest,
   ): RequiredNotification | undefined {
     if (!overlapsZones(accessibleZonesOf(this.#context.routing, hop, this.#route.reach), this.#alert.latest.zones))
       return undefined;
     const recipient = this.#recipientOf(hop);
-    const need = nextEscalationOrReminder(this.#alert, recipient.history, request);
+    const need = nextEscalationOrReminder(this.#alert, history, request);
     return this.#applyQuietHours(need && this.#policy.completeReminder(recipient, need));
   }
 
-  #stateUpdateFor(hop: ChannelRecipient, position: number): RequiredNotification | undefined {
+  #stateUpdateFor(hop: ChannelRecipient, position: number, knowsGroup: boolean): RequiredNotification | undefined {
     const recipient = this.#recipientOf(hop);
     const { alert, history } = recipient;
     const isEndOwed =
       alert.end !== null && hop.channel.needsEnd && history.some(({ sentVersion }) => sentVersion !== undefined);
     if (!isEndOwed && this.#policy.endsSilently(alert)) return undefined;
-    return hop.channel.isMachine
-      ? this.#updateForMachine(recipient, position, isEndOwed)
-      : this.#updateForPerson(recipient, isEndOwed);
+    if (hop.channel.isMachine) return this.#updateForMachine(recipient, position, isEndOwed);
+    const need = this.#nextForPerson(hop, knowsGroup);
+    if (need === undefined || isEndOwed || need.reason === 'cancelled') return need;
+    return this.#applyQuietHours(this.#pace(need, 'grouping'));
   }
 
-  #updateForPerson(recipient: RoutedRecipient, isEndOwed: boolean): RequiredNotification | undefined {
-    const need = this.#policy.nextForPerson({
+  #nextForPerson(hop: ChannelRecipient, knowsGroup: boolean): RequiredNotification | undefined {
+    const recipient = this.#recipientOf(hop);
+    const mayBeOn =
+      hop.channel.needsEnd && (knowsGroup || recipient.history.some((each) => each.sentVersion !== undefined));
+    return this.#policy.nextForPerson({
       ...recipient,
       firstVersion: this.#progress.version,
-      wantsAllClear: isEndOwed || this.#route.route.all_clear,
-      knowsPredecessor: mayHaveBeenNotified(inheritedHistoryOf(this.#predecessors, recipient.hop)),
+      wantsAllClear: (this.#alert.end !== null && mayBeOn) || this.#route.route.all_clear,
+      knowsPredecessor: knowsGroup || mayHaveBeenNotified(inheritedHistoryOf(this.#predecessors, hop)),
     });
-    if (need === undefined || isEndOwed || need.reason === 'cancelled') return need;
-    const limited = this.#applyStormLimit(need);
-    return this.#applyQuietHours(this.#policy.isUrgent ? limited : holdLateStart(this.#alert, limited));
+  }
+
+  /** Delays a message to a person that may yet be merged with others. A held one does not count as part of a storm. */
+  #pace(need: RequiredNotification, slot: StormSlot): RequiredNotification {
+    const heldMs = need.kind === 'raised' ? silenceHeldUntilMs(this.#alert) : 0;
+    if (heldMs > this.#context.nowMs) return { ...need, dueMs: Math.max(need.dueMs ?? 0, heldMs) };
+    const limited = this.#applyStormLimit(need, slot);
+    return this.#policy.isUrgent ? limited : holdLateStart(this.#alert, limited);
   }
 
   /** @param position the machine's place in its fallback chain */
@@ -244,9 +301,9 @@ class RoutePlanner {
   }
 
   /** Applies the storm limit. Each version counts once per route, regardless of the number of recipients. */
-  #applyStormLimit(need: RequiredNotification): RequiredNotification {
+  #applyStormLimit(need: RequiredNotification, slot: StormSlot): RequiredNotification {
     const { storms, nowMs } = this.#context;
-    let { grouping } = this.#progress;
+    let grouping = this.#progress[slot];
     if (isSummaryTooLate(this.#route.route, grouping?.untilMs ?? 0, nowMs)) grouping = undefined;
     if (grouping === undefined || grouping.version < need.version) {
       const isInSummary = this.#alert.end !== null && (grouping?.untilMs ?? 0) > nowMs;
@@ -254,7 +311,7 @@ class RoutePlanner {
         ? (grouping?.untilMs ?? null)
         : applyAlertStormLimit(storms, this.#route, this.#alert, nowMs);
       grouping = { version: need.version, untilMs };
-      this.#progress = { ...this.#progress, grouping };
+      this.#progress = { ...this.#progress, [slot]: grouping };
     }
     return grouping.untilMs === null ? need : { ...need, purpose: 'summary', dueMs: grouping.untilMs };
   }
@@ -274,24 +331,6 @@ class RoutePlanner {
     return isStale ? undefined : { ...need, dueMs: Math.max(need.dueMs ?? 0, this.#quietUntilMs) };
   }
 
-  /** Steps are numbered per recipient, so that inserting or moving a step causes no duplicate escalation. */
-  #escalate(steps: readonly (readonly FallbackChain[])[], version: number, sinceMs: number): void {
-    const counts = new Map<string, number>();
-    const inOrder = this.#route.route.escalation
-      .map(({ after_s: afterS }, stepIndex) => ({ stepIndex, dueMs: sinceMs + afterS * 1000 }))
-      .sort((a, b) => a.dueMs - b.dueMs);
-    for (const { stepIndex, dueMs } of inOrder) {
-      for (const chain of steps[stepIndex] ?? []) {
-        const key = keyOf(chain, this.#scope);
-        const step = counts.get(key) ?? 0;
-        counts.set(key, step + 1);
-        if (this.#wasEscalatedBeforeHandover(chain, step)) continue;
-        const request = { purpose: 'escalation', version, step, stepIndex, dueMs } as const;
-        this.#context.plan.want(this.#scope, chain, (hop) => this.#escalationFor(hop, request));
-      }
-    }
-  }
-
   #wasEscalatedBeforeHandover(chain: FallbackChain, step: number): boolean {
     const sinceMs = this.#alert.unacknowledged?.sinceMs ?? Infinity;
     return chain.some((hop) =>
@@ -304,43 +343,13 @@ class RoutePlanner {
     if (hop.channel.mirrorsAcknowledgement !== true || this.#progress.sinceMs > dueMs) return;
     if (!mayHaveBeenNotified(this.#historyOf(hop))) return;
     const request = { purpose: 'reminder', version, step: 0, dueMs } as const;
-    this.#context.plan.want(this.#scope, [hop], () => this.#escalationFor(hop, request));
+    this.#context.plan.want(this.#scope, [hop], () => this.#followUpFor(hop, this.#historyOf(hop), request));
   }
-
-  /** The interval counts from the recipient's last notification, so that reminders do not pile up during a mute. */
-  #remind(chain: FallbackChain, version: number, sinceMs: number, isExpiry: boolean): void {
-    const people = chain.filter(({ channel }) => !channel.isMachine);
-    const [preferred] = people;
-    if (preferred === undefined) return;
-    const done = this.#historyOf(preferred).filter((each) => isDeliverySettled(each) || each.state === 'failed');
-    const reminders = done.filter((each) => each.purpose === 'reminder' && each.version === version);
-    // A failed reminder stays current until its fallback channels have been tried.
-    const isOver = (each: Delivery): boolean => isDeliverySettled(each) || people.length === 1;
-    const step = Math.max(-1, ...reminders.filter(isOver).map((each) => each.step)) + 1;
-    const everyS = this.#route.route.remind_every_s;
-    const lastMs = Math.max(sinceMs, ...done.filter(isOver).map(({ doneMs = 0 }) => doneMs));
-    const isAcknowledgementExpired = isExpiry && step === 0 && lastMs === sinceMs;
-    const periodicMs = everyS === undefined ? undefined : lastMs + everyS * 1000;
-    const dueMs = isAcknowledgementExpired ? sinceMs : periodicMs;
-    if (dueMs === undefined || done.length === 0) return;
-    const { plan, resumedMs } = this.#context;
-    const heldMs = lastMs < resumedMs ? resumedMs + REMINDER_HOLD_AFTER_RESTART_MS : 0;
-    const request = { purpose: 'reminder', version, step, dueMs: Math.max(dueMs, heldMs) } as const;
-    plan.want(this.#scope, people, (hop) => this.#escalationFor(hop, request));
-  }
-}
-
-const isSentEscalation = (delivery: Delivery): boolean =>
-  delivery.purpose === 'escalation' && isDeliverySettled(delivery);
-
-/** Identifies a chain's recipient: its person, or else its first channel. */
-function keyOf(chain: FallbackChain, { everyChannel }: DeliveryScope): string {
-  const person = chain.find(({ channel }) => !channel.hasRecipients)?.recipient;
-  return person === undefined || everyChannel ? `${person}|${chain[0]?.channel.id}` : person;
 }
 
 function distinct(chains: readonly FallbackChain[], scope: DeliveryScope): readonly FallbackChain[] {
   const byKey = new Map<string, FallbackChain>();
-  for (const chain of chains) if (!byKey.has(keyOf(chain, scope))) byKey.set(keyOf(chain, scope), chain);
+  for (const chain of chains)
+    if (!byKey.has(recipientKeyOf(chain, scope))) byKey.set(recipientKeyOf(chain, scope), chain);
   return [...byKey.values()];
 }

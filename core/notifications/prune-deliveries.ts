@@ -1,6 +1,7 @@
 import { policyOf } from './choose-policy.ts';
 import {
   deliveryDestinationKey,
+  deliveryTrackKey,
   isAlertEndNotification,
   isStateUpdate,
   isResend,
@@ -27,9 +28,9 @@ export function pruneDeliveries(context: SettleInput): readonly Delivery[] {
   const newestSent = new Map<string, number>();
   const tracks = new Map<string, Delivery[]>();
   for (const delivery of all) {
-    const key = `${delivery.alert}|${delivery.route}|${delivery.recipient}`;
+    const key = deliveryTrackKey(delivery);
     tracks.set(key, [...(tracks.get(key) ?? []), delivery]);
-    if (delivery.sentVersion === undefined) continue;
+    if (delivery.sentVersion === undefined || delivery.cause !== undefined) continue;
     const destination = deliveryDestinationKey(delivery);
     newestSent.set(destination, Math.max(newestSent.get(destination) ?? 0, order.get(delivery.alert) ?? 0));
   }
@@ -37,7 +38,7 @@ export function pruneDeliveries(context: SettleInput): readonly Delivery[] {
     const index = order.get(delivery.alert) ?? -1;
     const alert = alerts[index];
     if (alert === undefined) return [];
-    const siblings = tracks.get(`${delivery.alert}|${delivery.route}|${delivery.recipient}`) ?? [];
+    const siblings = tracks.get(deliveryTrackKey(delivery)) ?? [];
     if (delivery.state !== 'waiting')
       return plan.isWanted(delivery) || !isObsolete(delivery, siblings, policyOf(alert)) ? [delivery] : [];
     if (delivery.inFlightSinceMs !== undefined) return [delivery];
@@ -129,6 +130,8 @@ function explainUnwanted(
 function isObsolete(delivery: Delivery, siblings: readonly Delivery[], policy: NotificationPolicy): boolean {
   const mayHaveArrived = isDeliverySettled(delivery) || delivery.arrived !== undefined;
   if (!mayHaveArrived && delivery.sentVersion === undefined) return delivery.route !== null || siblings[0] !== delivery;
+  // A group's escalation counts from its first message.
+  if (delivery.cause !== undefined && isStateUpdate(delivery)) return false;
   return siblings.some((other) => {
     if (other.channel !== delivery.channel || isStateUpdate(other) !== isStateUpdate(delivery)) return false;
     if (!isStateUpdate(delivery) && other.purpose !== delivery.purpose) return false;

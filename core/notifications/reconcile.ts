@@ -2,6 +2,7 @@ import { policyOf } from './choose-policy.ts';
 import { selectDueDeliveries, type DueDelivery } from './select-due-deliveries.ts';
 import { DeliveryPlan, type DeliveryIdFactory } from './delivery-plan.ts';
 import { deliveryDestinationKey, type Delivery, isStateUpdate } from './delivery.ts';
+import type { Groups } from './group.ts';
 import { decideHandoverEnd, type Handovers } from './handover.ts';
 import { nextNotificationForIntegration, mayHaveBeenNotified, nextNotificationForPerson } from './next-notification.ts';
 import type { AlertNotificationState, NotificationLog } from './notification-log.ts';
@@ -17,6 +18,7 @@ export interface NotificationReconcileInput {
   readonly alerts: readonly TrackedAlert[];
   readonly routing: RoutingConfig;
   readonly handovers: Handovers;
+  readonly groups: Groups;
   readonly log: NotificationLog;
   readonly storms: AlertStormWindows;
   /** Unix milliseconds. */
@@ -47,6 +49,7 @@ export function reconcileNotifications({
   alerts,
   routing,
   handovers,
+  groups,
   log,
   storms,
   nowMs,
@@ -59,6 +62,7 @@ export function reconcileNotifications({
     plan,
     routing,
     handovers,
+    groups,
     nowMs,
     resumedMs,
     sentVersions: findSentVersions(log.deliveries),
@@ -124,7 +128,7 @@ function planMandatoryEnds(context: DeliveryPlanContext, alert: TrackedAlert): v
   const isWithdrawn = latest.kind === 'cancelled' && !policyOf(alert).endsSilently(alert);
   const seen = new Set<string>();
   for (const delivery of plan.deliveries) {
-    if (delivery.alert !== alert.id) continue;
+    if (delivery.alert !== alert.id || delivery.cause !== undefined) continue;
     const { route, recipient } = delivery;
     const channel = routing.channels.get(delivery.channel) ?? findDisabled(context, alert, delivery);
     const key = `${route}|${deliveryDestinationKey(delivery)}`;

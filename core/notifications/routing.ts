@@ -18,6 +18,7 @@ export interface RoutePolicy extends RouteFilters {
   readonly channels: readonly string[];
   readonly every_channel: boolean;
   readonly all_clear: boolean;
+  readonly every_crossing?: boolean | undefined;
   readonly drills?: boolean | undefined;
   readonly time_zone: string;
   readonly summary_at?: string | undefined;

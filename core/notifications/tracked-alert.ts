@@ -4,11 +4,13 @@ import { isLateDetection } from '../alerts/detection-delay.ts';
 import { endCauseOf, endReasonOf, type AlertEndCause } from '../alerts/end-cause.ts';
 import { isLocatedAtDevice } from '../alerts/follows-device.ts';
 import { isNewerVersion } from '../alerts/newer-version.ts';
+import type { RecurrenceFields } from '../alerts/recurrence.ts';
 import type { ZonedAlert } from '../alerts/warned-area.ts';
 import type { Position } from '../geo/position.ts';
+import { trackRecurrence, type TrackedRecurrence } from './recurrence.ts';
 import { isSeverityAtLeast } from './route-match.ts';
 
-export interface AlertChange {
+export interface AlertChange extends RecurrenceFields {
   readonly alert_id: string;
   readonly rule: string;
   readonly rule_kind: string;
@@ -93,6 +95,8 @@ export interface TrackedAlert {
   /** These two are as the transitions record them, which those of releases before 0.7.0 do not. */
   readonly follows?: string | undefined;
   readonly endReason?: EndReason | undefined;
+  /** Set from the third crossing on. */
+  readonly recurrence?: TrackedRecurrence | undefined;
   /** Ids of the alerts that this one has taken over. */
   readonly predecessors?: readonly string[] | undefined;
   /** The rule whose alert has taken this one over. */
@@ -144,6 +148,7 @@ export function applyAlertChange(before: TrackedAlert | undefined, change: Alert
     levelVersion: isSameLevel ? before.levelVersion : latest.version,
     unacknowledged: isAcknowledgementChanged ? unacknowledgedOf(latest, isRelease) : before.unacknowledged,
     end,
+    ...(before.recurrence && { recurrence: trackRecurrence(change, before.recurrence) }),
     ...endingOf(change),
   };
 }
@@ -268,6 +273,7 @@ function startTracking(change: AlertChange): TrackedAlert {
     end: endCauseOf(change),
     incident: change.incident ?? (change.kind === 'raised' ? change.alert_id : undefined),
     follows: change.follows,
+    ...(change.recurrence !== undefined && { recurrence: trackRecurrence(change) }),
     ...endingOf(change),
     ...(change.kind === 'raised' && isLate && { detectionDelayMs: delayMs }),
     ...((change.past === true || isRecoveryInMaintenance(change)) && { isPast: true }),

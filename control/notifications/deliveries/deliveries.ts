@@ -75,7 +75,7 @@ interface RowQuery extends Omit<DeliveryQuery, 'after'> {
 async function loadDeliveries(
   database: Pool,
   { zones, name }: Actor,
-  { id, before, alert, channel, route, drill, state, limit }: RowQuery,
+  { id, before, alert, cause, channel, route, drill, state, limit }: RowQuery,
 ): Promise<readonly DeliveryRow[]> {
   const { rows } = await database.query<DeliveryRow>(
     `SELECT d.id, d.purpose, d.route_id AS route, d.state, d.reason, d.created_at, d.due_at, d.done_at,
@@ -96,11 +96,11 @@ async function loadDeliveries(
        AND ($4::bigint IS NULL OR (d.created_at, d.id) < (timestamptz 'epoch' + $4 * interval '1 microsecond', $5::uuid))
        AND ($6::uuid IS NULL OR d.alert_id = $6) AND ($7::text IS NULL OR d.channel_id = $7)
        AND ($8::text IS NULL OR d.route_id = $8) AND ($9::text IS NULL OR d.about->>'drill' = $9)
-       AND ($10::text IS NULL OR d.state = $10)
+       AND ($10::text IS NULL OR d.state = $10) AND ($12::text IS NULL OR d.about->>'cause' = $12)
      ORDER BY d.created_at DESC, d.id DESC LIMIT $11`,
     [
       ...[zones, name, id ?? null, before?.[0] ?? null, before?.[1] ?? null],
-      ...[alert ?? null, channel ?? null, route ?? null, drill ?? null, state ?? null, limit],
+      ...[alert ?? null, channel ?? null, route ?? null, drill ?? null, state ?? null, limit, cause ?? null],
     ],
   );
   return rows;

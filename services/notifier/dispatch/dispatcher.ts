@@ -1,4 +1,6 @@
 import { isSirenChannel } from '../../../contracts/operations/siren-channels.ts';
+import type { Outage } from '../../../core/health/outage.ts';
+import { continueRecurrence } from '../../../core/notifications/recurrence.ts';
 import { SEND_PRIORITY } from '../../../core/notifications/select-due-deliveries.ts';
 import { requeueDelivery, type Delivery } from '../../../core/notifications/delivery.ts';
 import { isSeverityAtLeast } from '../../../core/notifications/route-match.ts';
@@ -29,6 +31,8 @@ import { splitIntoJobs } from './split-into-jobs.ts';
 export interface DispatcherContext extends RoutingSources {
   readonly metrics: NotifierMetrics;
   readonly log: Logger;
+  /** The array and each outage stay the same objects while they are unchanged. */
+  readonly outages?: { readonly current: readonly Outage[] };
 }
 
 export interface ClassifiedAlertChange {
@@ -53,6 +57,7 @@ export class Dispatcher {
   readonly #reconciler: NotificationReconciler;
   #steppedMs = 0;
   readonly #directory: DispatcherContext['directory'];
+  readonly #outages: DispatcherContext['outages'];
   #sweptMs = 0;
   #yieldUntilMs = 0;
 
@@ -65,6 +70,7 @@ export class Dispatcher {
     const onOutboxDone = (id: string): void => void this.outbox.delete(id);
     this.routing = routing;
     this.#directory = directory;
+    this.#outages = context.outages;
     this.#reconciler = reconciler;
     this.jobs = new SendJobTracker({ logs, routing, reconciler, scheduler, changes, metrics, onOutboxDone });
   }
@@ -77,7 +83,8 @@ export class Dispatcher {
     for (const progress of valuesOf('progress') as StoredNotificationState[]) this.logs.putProgress(progress);
     // In the order of planning, as before the restart.
     for (const delivery of (valuesOf('delivery') as Delivery[]).sort((a, b) => a.version - b.version)) {
-      this.logs.partitionOf(delivery)?.deliveries.set(delivery.id, delivery);
+      const partition = this.logs.partitionOf(delivery);
+      if (partition !== undefined) this.logs.putDelivery(partition, delivery, false);
     }
     for (const health of valuesOf('health') as ChannelHealth[]) this.routing.restore(health);
     for (const job of valuesOf('job') as StoredSendJob[]) {
@@ -111,9 +118,11 @@ export class Dispatcher {
     const known = this.logs.findAlert(id);
     const alert = fold(known, classified);
     if (alert === known) return;
+    if (known !== undefined) return this.#put(alert, nowMs);
+    const last = this.logs.lastOf(rule, subject);
     // Stream order, not the clock, determines which alert is the newest.
-    const order = known?.order ?? Math.max(alert.order, (this.logs.lastOf(rule, subject)?.order ?? 0) + 1);
-    this.#put({ ...alert, order }, nowMs);
+    const order = Math.max(alert.order, (last?.order ?? 0) + 1);
+    this.#put({ ...continueRecurrence(alert, last), order }, nowMs);
   }
 
   endAsLost(id: string, nowMs: number): void {
@@ -176,6 +185,7 @@ export class Dispatcher {
   } {
     const reconciler = this.#reconciler;
     this.#followClock(nowMs);
+    if (this.#outages) this.logs.groups.followOutages(this.#outages.current);
     reconciler.run(nowMs);
     if (!reconciler.isBehind && nowMs - this.#sweptMs > SWEEP_INTERVAL_MS) {
       this.#sweptMs = nowMs;

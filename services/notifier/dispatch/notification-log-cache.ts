@@ -6,6 +6,7 @@ import { endLostAlert, type TrackedAlert } from '../../../core/notifications/tra
 import { subscriberPartitionOf } from '../directory/parts.ts';
 import { notificationLogFields } from '../store/notifier-store.ts';
 import type { UncommittedChanges } from './changes.ts';
+import { GroupLinks } from './group-links.ts';
 import { HandoverLinks } from './handover-links.ts';
 import { ROUTE_DELIVERIES_PARTITION } from './routing-config-provider.ts';
 
@@ -39,6 +40,7 @@ export const hasWaitingDeliveries = ({ deliveries }: NotificationLogPartition): 
 /** In-memory copy of the alerts and notification logs in Redis. Writes are recorded in `UncommittedChanges`. */
 export class NotificationLogCache {
   readonly handovers: HandoverLinks = new HandoverLinks(this);
+  readonly groups: GroupLinks = new GroupLinks(this);
   readonly #changes: UncommittedChanges;
   readonly #series = new Map<string, RuleSubjectAlerts>();
   readonly #byAlert = new Map<string, RuleSubjectAlerts>();
@@ -141,13 +143,15 @@ export class NotificationLogCache {
 
   putDelivery(partition: NotificationLogPartition, delivery: Delivery, isHistory = true): void {
     partition.deliveries.set(delivery.id, delivery);
+    this.groups.put(delivery);
     this.#changes.fields.set(notificationLogFields.delivery(delivery.id), delivery);
     if (isHistory) this.#changes.deliveries.set(delivery.id, delivery);
   }
 
-  dropDelivery(partition: NotificationLogPartition, id: string): void {
-    partition.deliveries.delete(id);
-    this.#changes.fields.set(notificationLogFields.delivery(id), undefined);
+  dropDelivery(partition: NotificationLogPartition, delivery: Delivery): void {
+    partition.deliveries.delete(delivery.id);
+    this.groups.drop(delivery);
+    this.#changes.fields.set(notificationLogFields.delivery(delivery.id), undefined);
   }
 
   /** Stores an alert's route progress, which only the routes partition has. */
@@ -158,7 +162,7 @@ export class NotificationLogCache {
     this.#changes.fields.set(notificationLogFields.progress(alert), { alert, progress });
   }
 
-  /** Evicts ended alerts that have nothing left to send, no siren to sound and no successor. Returns the emptied partitions. */
+  /** Evicts ended alerts that have nothing left to send, no siren to sound, no successor and no part in a group. Returns the emptied partitions. */
   sweep(nowMs: number): readonly NotificationLogPartition[] {
     const emptied: NotificationLogPartition[] = [];
     for (const series of this.#series.values()) {
@@ -172,7 +176,8 @@ export class NotificationLogCache {
         const { id, end } = alert;
         const idleSinceMs = this.#idleSince.get(id) ?? nowMs;
         const isInherited = this.handovers.successorOf(alert) !== undefined;
-        const isNeeded = end === null || waiting.has(id) || isInherited;
+        const isNeeded =
+          end === null || waiting.has(id) || isInherited || this.groups.needs(alert, waiting.size > 0, nowMs);
         if (isNeeded || nowMs < (policyOf(alert).aftermathEndsMs(alert) ?? 0)) this.#idleSince.delete(id);
         else if (nowMs - idleSinceMs < LINGER_MS) this.#idleSince.set(id, idleSinceMs);
         else expired.add(id);
@@ -195,7 +200,7 @@ export class NotificationLogCache {
         .set(notificationLogFields.progress(id), undefined);
     }
     for (const partition of series.partitions.values()) {
-      for (const { id, alert } of partition.deliveries.values()) if (ids.has(alert)) this.dropDelivery(partition, id);
+      for (const each of partition.deliveries.values()) if (ids.has(each.alert)) this.dropDelivery(partition, each);
       partition.progress = Object.fromEntries(Object.entries(partition.progress).filter(([id]) => !ids.has(id)));
     }
   }

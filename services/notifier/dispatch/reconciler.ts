@@ -1,7 +1,9 @@
 import { policyOf } from '../../../core/notifications/choose-policy.ts';
+import { sharedMessageKeyOf } from '../../../core/notifications/group.ts';
 import { rewindAlert, rewindDelivery, rewindProgress } from '../../../core/notifications/rewind-times.ts';
 import type { DueDelivery } from '../../../core/notifications/select-due-deliveries.ts';
 import { reconcileNotifications } from '../../../core/notifications/reconcile.ts';
+import type { RoutingConfig } from '../../../core/notifications/routing.ts';
 import type { AlertStormWindow } from '../../../core/notifications/storm.ts';
 import { nameBasedUuid } from '../../../platform/crypto/name-based-uuid.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
@@ -41,6 +43,8 @@ export class NotificationReconciler {
   readonly #dirty = new Set<NotificationLogPartition>();
   /** Partitions to reconcile at low priority: those of subscribers, and all of them after a configuration change. */
   readonly #background = new Set<NotificationLogPartition>();
+  /** Those whose group has changed. They have the lowest priority, and what they have offered may still be sent. */
+  readonly #regrouped = new Set<NotificationLogPartition>();
   readonly #timers = new Map<NotificationLogPartition, number>();
   readonly #offered = new Map<NotificationLogPartition, readonly QueuedAlertMessage[]>();
   readonly #storms = new Map<string, AlertStormWindow>();
@@ -56,7 +60,7 @@ export class NotificationReconciler {
   }
 
   get isBehind(): boolean {
-    return this.#dirty.size + this.#background.size > 0;
+    return this.#dirty.size + this.#background.size + this.#regrouped.size > 0 || this.#context.logs.groups.hasChanges;
   }
 
   isCurrent(partition: NotificationLogPartition): boolean {
@@ -78,7 +82,8 @@ export class NotificationReconciler {
   }
 
   forget(partition: NotificationLogPartition): void {
-    for (const collection of [this.#dirty, this.#background, this.#timers, this.#offered]) collection.delete(partition);
+    for (const collection of [this.#dirty, this.#background, this.#regrouped, this.#timers, this.#offered])
+      collection.delete(partition);
   }
 
   run(nowMs: number): void {
@@ -86,14 +91,17 @@ export class NotificationReconciler {
     this.#followRouting(nowMs);
     this.#fireTimers(nowMs);
     for (const partition of this.#dirty) this.#reconcile(partition, nowMs);
+    this.#followGroups();
   }
 
   /** Runs one time slice of low-priority reconciliation. */
   runBackground(nowMs: number): void {
     const untilMs = performance.now() + BACKGROUND_SLICE_MS;
-    for (const partition of this.#background) {
-      this.#reconcile(partition, nowMs);
-      if (performance.now() > untilMs) break;
+    for (const partitions of [this.#background, this.#regrouped]) {
+      for (const partition of partitions) {
+        this.#reconcile(partition, nowMs);
+        if (performance.now() > untilMs) return;
+      }
     }
   }
 
@@ -106,6 +114,16 @@ export class NotificationReconciler {
           if (change === 'configuration') this.#background.add(partition);
         } else this.mark(partition);
       }
+    }
+  }
+
+  #followGroups(): void {
+    const { logs } = this.#context;
+    if (!logs.groups.hasChanges) return;
+    const devices = logs.groups.takeChangedDevices();
+    for (const series of logs.series) {
+      if (devices.has(series.alerts[0]?.subject ?? ''))
+        this.#regrouped.add(logs.partition(series, ROUTE_DELIVERIES_PARTITION));
     }
   }
 
@@ -143,7 +161,7 @@ export class NotificationReconciler {
       this.#context.log.error({ err: error, alert: partition.series.key }, 'notifications could not be planned');
       this.wakeAt(partition, nowMs + RETRY_AFTER_ERROR_MS);
     }
-    const offered = sends.map((send) => toReady(partition, send));
+    const offered = sends.map((send) => toReady(partition, send, this.#context.routing.of(partition.name)));
     const ids = new Set(offered.map(({ id }) => id));
     for (const ready of before) if (!ids.has(ready.id)) this.#context.scheduler.remove(ready);
     for (const ready of offered) this.#context.scheduler.put(ready);
@@ -175,6 +193,7 @@ export class NotificationReconciler {
       alerts: series.alerts,
       routing: routing.of(name),
       handovers: logs.handovers,
+      groups: logs.groups,
       log: { deliveries: [...deliveries.values()], progress },
       storms: this.#storms,
       nowMs,
@@ -182,7 +201,7 @@ export class NotificationReconciler {
       idOf,
     });
     const remaining = new Set(log.deliveries.map(({ id }) => id));
-    for (const id of deliveries.keys()) if (!remaining.has(id)) logs.dropDelivery(partition, id);
+    for (const each of deliveries.values()) if (!remaining.has(each.id)) logs.dropDelivery(partition, each);
     for (const delivery of log.deliveries) {
       if (!deliveries.has(delivery.id)) metrics.planned.inc();
       if (deliveries.get(delivery.id) !== delivery) logs.putDelivery(partition, delivery);
@@ -196,9 +215,9 @@ export class NotificationReconciler {
   }
 }
 
-function toReady(partition: NotificationLogPartition, send: DueDelivery): QueuedAlertMessage {
-  const { id, channel, attempts, purpose, route, recipient, addresses } = send.delivery;
-  const group = purpose === 'summary' ? JSON.stringify([route, recipient, addresses]) : undefined;
+function toReady(partition: NotificationLogPartition, send: DueDelivery, routing: RoutingConfig): QueuedAlertMessage {
+  const { id, channel, attempts, route } = send.delivery;
+  const group = sharedMessageKeyOf(send.delivery, partition.progress, routing);
   const { priority, deadlineMs, reason } = send;
   const isUpdate = route === null && reason === 'worsened';
   const isWarning =

@@ -9,6 +9,8 @@ import {
   markDeliveryInFlight,
   type Delivery,
 } from '../../../core/notifications/delivery.ts';
+import { overlapsZones } from '../../../core/notifications/route-match.ts';
+import { accessibleZonesOf } from '../../../core/notifications/routing.ts';
 import type { TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
 import type { NotifierMetrics } from '../metrics.ts';
 import type { SendJobDelivery, SendJob, JobMessageResult } from '../send-job.ts';
@@ -182,6 +184,17 @@ export class SendJobTracker {
       const config = routing.of(partition.name);
       const current = config.routes.find(({ id }) => id === route);
       const { reach } = current ?? partition.progress[delivery.alert]?.routes[route ?? ''] ?? { reach: [] };
+      const via = config.channels.get(channel);
+      const rights = via === undefined ? [] : accessibleZonesOf(config, { channel: via, recipient }, reach);
+      const areas = [rights, reach, current?.route.zones ?? null];
+      const about = logs.groups.describe(delivery, (zones) => areas.every((area) => overlapsZones(area, zones)));
+      if (about !== undefined) {
+        const {
+          alert: { id, latest },
+          group,
+        } = about;
+        return { alert: id, kind, reason, version: latest.version, reach, group };
+      }
       const alert = logs.findAlert(delivery.alert);
       const isToldOfAnother = (): boolean => {
         const outlines = (current?.route.zones ?? reach)?.map((zone) => config.zoneOutline?.(zone));

@@ -141,6 +141,10 @@ const STALE_AFTER_MS = 10_000;
 const REBUILD_WAIT_MS = { failover: 250, stale: 3000 };
 const BYPASS_QUEUE_FOR_MS = 10_000;
 
+/** A process of release 0.7.0 would word such a message as that of one alert. */
+const isAboutGroup = ({ messages }: Pick<SendJob, 'messages'>): boolean =>
+  messages.some((message) => 'items' in message && message.items.some(({ group }) => group !== undefined));
+
 /** One process's term as coordinator. Any error ends it, and the next term resumes from the last commit. */
 export class CoordinatorTerm {
   readonly dispatcher: Dispatcher;
@@ -288,7 +292,7 @@ export class CoordinatorTerm {
     await this.#commit(feed, false);
     if (!isBehind || this.#plannedCursor === undefined) this.#markPlanned(this.#committed.cursor);
     const isLocal = performance.now() < this.#bypassQueueUntilMs;
-    for (const job of jobs) submit({ ...job, term: this.#id, directory: revision }, isLocal);
+    for (const job of jobs) submit({ ...job, term: this.#id, directory: revision }, isLocal || isAboutGroup(job));
     sirens.update(await demands);
     for (const job of sirenJobs) submit({ ...job, term: this.#id, directory: revision }, true);
     if (this.dispatcher.jobs.all.length > 0) this.#context.activity.note();

@@ -32,5 +32,7 @@ export type DeliveryDetails = Pick<
   | 'sentVersion'
   | 'arrived'
   | 'isCovered'
+  | 'cause'
+  | 'coveredBy'
   | 'addresses'
 >;

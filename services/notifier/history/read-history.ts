@@ -47,7 +47,7 @@ const SELECT_DELIVERIES = `
     'state', state, 'note', reason, 'attempts', attempts, 'groupId', told_as, 'about', about,
     'createdMs', ${roundedMsOf('created_at')}, 'dueMs', ${roundedMsOf('wanted_at')},
     'doneMs', ${roundedMsOf('done_at')}, 'repeatedMs', ${roundedMsOf('repeated_at')})) AS delivery
-  FROM deliveries WHERE alert_id = ANY($1) AND (state <> 'skipped' OR attempts > 0 OR about ? 'isCovered')
+  FROM deliveries WHERE alert_id = ANY($1) AND (state <> 'skipped' OR attempts > 0 OR about ?| '{isCovered,coveredBy}')
   ORDER BY alert_version, wanted_at, id`;
 
 /** Alerts that are active, have waiting deliveries, or ended within the last day without an end notification. */
@@ -119,7 +119,9 @@ function toHistory(
     const isHeld = purpose === 'summary' && state === 'waiting';
     progress.set(
       route,
-      isStateUpdate(row) ? { ...known, grouping: { version, untilMs: isHeld ? dueMs : null } } : known,
+      isStateUpdate(row) && delivery.cause === undefined
+        ? { ...known, grouping: { version, untilMs: isHeld ? dueMs : null } }
+        : known,
     );
     return delivery;
   });

@@ -99,7 +99,7 @@ function toRow(delivery: Delivery, createdMs: number): object {
   const { id, purpose, alert, version, kind, severity, route, channel, recipient, state, note, attempts, fallbacks } =
     delivery;
   const { step, status, reason, intensity, sentVersion, arrived, isCovered, addresses, dueMs, retryMs = 0 } = delivery;
-  const { placeIntensities } = delivery;
+  const { placeIntensities, cause, coveredBy } = delivery;
   const about: DeliveryDetails = {
     step,
     status,
@@ -109,6 +109,8 @@ function toRow(delivery: Delivery, createdMs: number): object {
     sentVersion,
     arrived,
     isCovered,
+    cause,
+    coveredBy,
     addresses,
   };
   return {

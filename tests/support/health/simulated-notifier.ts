@@ -120,6 +120,7 @@ function deliver(installation: Installation, routing: RoutingConfig, alert: Trac
   for (let nowMs = alert.latest.decidedMs; nowMs < END_MS;) {
     const planned = reconcileNotifications({
       handovers: { predecessorsOf: () => [], successorOf: () => undefined, laterDeliveriesOf: () => [] },
+      groups: { groupOf: () => undefined, messagesOf: () => [] },
       ...input,
       log,
       nowMs,

@@ -1,0 +1,89 @@
+/**
+ * Alerts with one cause form a group, of which people hear once. Its messages are deliveries that name the cause, and
+ * belong to whichever member carried them. Programs know nothing of groups. Times are Unix milliseconds.
+ */
+import type { Outage, OutageMember } from '../health/outage.ts';
+import { isStateUpdate, type Delivery } from './delivery.ts';
+import type { NotificationLog } from './notification-log.ts';
+import { overlapsZones } from './route-match.ts';
+import type { RoutingConfig } from './routing.ts';
+import type { TrackedAlert } from './tracked-alert.ts';
+
+export interface Unacknowledged {
+  readonly sinceMs: number;
+  readonly isExpiry: boolean;
+}
+
+/** A group, as one of its alerts sees it. */
+export interface AlertGroup {
+  readonly kind: 'outage' | 'recurrence';
+  readonly id: string;
+  /** Null while the group must not escalate or remind. */
+  readonly unacknowledged: Unacknowledged | null;
+  /** The group's acknowledgement also stops the escalations that this alert would have by itself, such as to a pager. */
+  readonly silencesAlert: boolean;
+  /** When the all-clear is due; Infinity while that is unknown. */
+  readonly endsMs: number;
+  /** If the alert lasts until then, it leaves the group and is sent by itself. */
+  readonly releaseMs: number;
+}
+
+export interface Groups {
+  groupOf(alert: TrackedAlert): AlertGroup | undefined;
+  /** The group's messages so far, on all routes. */
+  messagesOf(cause: string): readonly Delivery[];
+}
+
+/** Whether the alert is about the silence that made its device a member. */
+export function isCausedByOutage(alert: TrackedAlert, { silentSinceMs, backMs = Infinity }: OutageMember): boolean {
+  const isSilence = alert.ruleKind === 'absence' && alert.raiseEvidence?.still_reporting !== true;
+  return isSilence && alert.isPast !== true && alert.raisedMs >= silentSinceMs && alert.raisedMs <= backMs;
+}
+
+export function toOutageGroup(outage: Outage, member: OutageMember): AlertGroup {
+  const { id, beganMs, withdrawnMs = beganMs, recoveredMs, endedMs = Infinity } = outage;
+  const isAcknowledged = outage.acknowledgements.some(({ zones }) => overlapsZones(zones, member.zones));
+  const isCauseGone = recoveredMs !== undefined || endedMs !== Infinity;
+  return {
+    kind: 'outage',
+    id,
+    unacknowledged: isAcknowledged || isCauseGone ? null : { sinceMs: withdrawnMs, isExpiry: false },
+    silencesAlert: isAcknowledged,
+    endsMs: endedMs,
+    releaseMs: member.releaseMs ?? endedMs,
+  };
+}
+
+/** @param last the newest alert about the same value */
+export function toRecurrenceGroup(alert: TrackedAlert, last: TrackedAlert): AlertGroup | undefined {
+  if (alert.recurrence === undefined) return undefined;
+  const { id, unacknowledged, windowMs, leftMs = Infinity } = alert.recurrence;
+  const isBrokenOff = alert.end === 'lost' || alert.latest.kind === 'cancelled';
+  return {
+    kind: 'recurrence',
+    id,
+    unacknowledged,
+    silencesAlert: false,
+    endsMs: last.end === null ? Infinity : last.latest.decidedMs + windowMs,
+    releaseMs: Math.min(leftMs, alert.raisedMs + windowMs, isBrokenOff ? alert.latest.decidedMs : Infinity),
+  };
+}
+
+export const isGroupEnd = ({ reason }: Pick<Delivery, 'reason'>): boolean =>
+  reason === 'resolved' || reason === 'missed';
+
+/**
+ * Deliveries with the same key leave as one message if they are due together: those that the storm limit has held, and
+ * their reminders and escalations to people.
+ */
+export function sharedMessageKeyOf(
+  delivery: Delivery,
+  progress: NotificationLog['progress'],
+  { channels }: RoutingConfig,
+): string | undefined {
+  const { alert, route, channel, recipient, addresses, purpose, cause } = delivery;
+  const start = progress[alert]?.routes[route ?? '']?.[cause === undefined ? 'grouping' : 'groupStart'];
+  const followsSummary = typeof start?.untilMs === 'number' && channels.get(channel)?.isMachine === false;
+  const isShared = isStateUpdate(delivery) ? purpose === 'summary' : followsSummary;
+  return isShared ? JSON.stringify([route, recipient, addresses, purpose]) : undefined;
+}
