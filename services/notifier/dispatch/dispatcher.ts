@@ -215,8 +215,10 @@ export class Dispatcher {
     };
     const jobs = start(false);
     const sirenJobs = start(true);
+    const hasRegrouped = runsBackground && reconciler.runRegrouping(nowMs);
     const { isBehind, nextTimerMs } = reconciler;
-    const backgroundMs = isBehind ? (isYielding ? this.#yieldUntilMs : 0) : Infinity;
+    const nextSliceMs = isYielding ? this.#yieldUntilMs : 0;
+    const backgroundMs = isBehind || hasRegrouped ? nextSliceMs : Infinity;
     return { jobs, sirenJobs, isBehind, wakeMs: Math.min(wakeMs, nextTimerMs, backgroundMs) };
   }
 

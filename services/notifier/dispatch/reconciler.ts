@@ -96,12 +96,24 @@ export class NotificationReconciler {
 
   /** Runs one time slice of low-priority reconciliation. */
   runBackground(nowMs: number): void {
+    this.#runSlice(this.#background, nowMs);
+  }
+
+  /**
+   * Runs one time slice for changed groups, and returns whether there was any work. Every message that was taken must have
+   * started, or it would be offered again.
+   */
+  runRegrouping(nowMs: number): boolean {
+    const hasWork = this.#regrouped.size > 0;
+    this.#runSlice(this.#regrouped, nowMs);
+    return hasWork;
+  }
+
+  #runSlice(partitions: ReadonlySet<NotificationLogPartition>, nowMs: number): void {
     const untilMs = performance.now() + BACKGROUND_SLICE_MS;
-    for (const partitions of [this.#background, this.#regrouped]) {
-      for (const partition of partitions) {
-        this.#reconcile(partition, nowMs);
-        if (performance.now() > untilMs) return;
-      }
+    for (const partition of partitions) {
+      this.#reconcile(partition, nowMs);
+      if (performance.now() > untilMs) break;
     }
   }
 
