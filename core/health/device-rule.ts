@@ -87,7 +87,7 @@ export function checkDeviceRuleHealth(rule: DeviceRule, input: DeviceRuleHealthI
   const isTotal = watched.length === 0;
   for (const [code, severity, devices] of [
     ['devices-in-maintenance', 'info', paused],
-    ['devices-muted', 'warning', muted],
+    ['devices-muted', 'info', muted],
     ['keys-invalid', 'problem', lockedOut],
     ['readings-refused', 'problem', refused],
   ] as const) {

@@ -149,7 +149,7 @@ export interface DetectionFindingParams {
   'no-rule': NoFacts;
   'rule-unreadable': NoFacts;
   /** `trigger`: the quorum's trigger rule, if that is what is muted. */
-  'rule-muted': { readonly until: string; readonly trigger?: string };
+  'rule-muted': { readonly until: string; readonly trigger?: string; readonly timeZone?: string };
   'rule-off-schedule': { readonly trigger?: string };
   'devices-muted': TruncatedDeviceList;
   'keys-invalid': LockedOutDevices;

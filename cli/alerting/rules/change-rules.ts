@@ -87,7 +87,13 @@ export async function muteRule(id: string, options: MuteOptions): Promise<void> 
   for (const device of unknown_devices) printNotice(`warning: there is no device ${device} yet`);
 }
 
-export async function unmuteRule(id: string, options: OutputOptions): Promise<void> {
-  await applyRegistryChange((stores) => control.unmuteRule(stores, localOperator(), id));
-  printConfirmation(options, { rule: id, muted_until: null }, `${id} is not muted`);
+export async function unmuteRule(id: string, options: OutputOptions & { readonly device?: string }): Promise<void> {
+  const { device } = options;
+  const { muted_until, unknown_devices } = await applyRegistryChange((stores) =>
+    control.unmuteRule(stores, localOperator(), id, device),
+  );
+  const scope = device === undefined ? '' : ` for ${device}`;
+  const state = muted_until === null ? `not muted${scope}` : `still muted for all devices until ${muted_until}`;
+  printConfirmation(options, { rule: id, muted_until }, `${id} is ${state}`);
+  for (const unknown of unknown_devices) printNotice(`warning: there is no device ${unknown}`);
 }

@@ -3,7 +3,7 @@ import { collectAssignment, parseTimestampUs } from '../backtest/backtest-option
 import { DATE_ORDERS, DECIMAL_SIGNS, TIME_UNITS } from '../backtest/readings/options.ts';
 import { collectRepeatedOption, addCommand, addCommandGroup } from '../../command.ts';
 import type { OutputOptions } from '../../output/print.ts';
-import type { deleteRule, muteRule } from './change-rules.ts';
+import type { deleteRule, muteRule, unmuteRule } from './change-rules.ts';
 import type { testRules } from './test-rules.ts';
 
 export function addRuleCommands(program: Command): void {
@@ -71,9 +71,11 @@ export function addRuleCommands(program: Command): void {
     );
   addCommand(program, {
     usage: 'unmute <rule>',
-    description: 'remove all mutes from a rule',
-    examples: ['unmute strong-motion'],
-  }).action(async (rule: string, options: OutputOptions) =>
-    (await import('./change-rules.ts')).unmuteRule(rule, options),
-  );
+    description: 'remove all mutes from a rule, or those of one device',
+    examples: ['unmute strong-motion', 'unmute strong-motion --device dev-1'],
+  })
+    .option('--device <id>', 'only for this device')
+    .action(async (rule: string, options: Parameters<typeof unmuteRule>[1]) =>
+      (await import('./change-rules.ts')).unmuteRule(rule, options),
+    );
 }

@@ -1,7 +1,6 @@
 /** Finds the rules that bear on all devices, a site or one device, without reading the limits of the others. */
 import type { PoolClient } from 'pg';
 import type { Limit } from '../../../contracts/api/limits.ts';
-import { mutesAt } from '../../../core/detection/rules/active-hours.ts';
 import { isExemption, type LimitLike, type ScopedDevice } from '../../../core/detection/rules/exceptions.ts';
 import { fixedMarginOf, stateOf } from '../../../core/detection/rules/plan-limits.ts';
 import { ruleLimits } from '../../../core/detection/rules/rule-limits.ts';
@@ -12,6 +11,7 @@ import { ignoringUnknownFields } from '../../../core/unknown-fields.ts';
 import type { Actor } from '../../actor.ts';
 import { findSite } from '../../fleet/zones/find-site.ts';
 import { fieldErrorOutcome, type Outcome } from '../../outcome.ts';
+import { mutedUntilField } from '../rules/mute-rule.ts';
 import { loadTargetsWithSeries } from '../rules/watched-devices.ts';
 
 export type Queryable = Pick<PoolClient, 'query'>;
@@ -74,8 +74,6 @@ export function toLimit(rule: LimitLike, listed?: { readonly metric: string; rea
   const watching = rule.kind === 'threshold' && !isExemption(rule) ? rule : undefined;
   const state = watching && stateOf(watching);
   const bounds = state === undefined ? ruleLimits(watching) : undefined;
-  const mutes = mutesAt(rule.mutes, listed?.device ?? rule.scope.devices?.[0], Date.now());
-  const muteEndsMs = mutes.map(({ until }) => Date.parse(until));
   return {
     rule: rule.id,
     limit_for: level,
@@ -95,7 +93,7 @@ export function toLimit(rule: LimitLike, listed?: { readonly metric: string; rea
     severity: rule.severity,
     headline: rule.headline,
     enabled: rule.enabled,
-    ...(mutes.length > 0 && { muted_until: new Date(Math.max(...muteEndsMs)).toISOString() }),
+    ...mutedUntilField(rule.mutes, listed?.device ?? rule.scope.devices?.[0]),
     shared: rule.limit_for === undefined,
     overrides: rule.overrides ?? [],
   };

@@ -2,6 +2,7 @@
 import type { DeviceLimits, LimitChanges, SetLimits } from '../../../contracts/api/device-limits.ts';
 import type { LimitInput } from '../../../contracts/api/limits.ts';
 import { allowedBand, selectBandRules } from '../../../core/detection/rules/allowed-band.ts';
+import { hasTrait } from '../../../core/detection/rules/rule-kinds.ts';
 import { ANY_METRIC, metricNameSchema } from '../../../core/detection/rules/rule-parts.ts';
 import type { HealthLanguage } from '../../../core/health/describe-finding.ts';
 import { successResult } from '../../../core/result.ts';
@@ -17,6 +18,7 @@ import { loadRulesSelecting } from '../limits/load-limits.ts';
 import { loadLimitPlan, type LimitPlan, type LimitStores } from '../limits/plan-limit.ts';
 import { saveLimit } from '../limits/set-limit.ts';
 import { detectsSilence, rulesReading, rulesWatching } from '../limits/watching-rules.ts';
+import { mutedUntilField } from './mute-rule.ts';
 import { loadTargetsWithSeries } from './watched-devices.ts';
 
 const DEFAULT_DELAY_S = 600;
@@ -33,13 +35,16 @@ export async function listDeviceLimits(
   const active = rulesWatching(selecting, target);
   const limits = effectiveLimitsOf(selecting, id);
   const items = target.series.map(({ name, unit }) => {
-    const bandRules = selectBandRules(rulesReading(active, name));
+    const reading = rulesReading(active, name);
+    const mutes = reading.flatMap((rule) => (hasTrait(rule, 'readsValues') ? rule.mutes : []));
+    const bandRules = selectBandRules(reading);
     const isAtOnce = bandRules.some((rule) => rule.or_below !== undefined && rule.duration_s === 0);
     return {
       metric: name,
       band: allowedBand(bandRules, unit),
       ...(isAtOnce && { at_once: true as const }),
       detects_silence: detectsSilence(active, name),
+      ...mutedUntilField(mutes, id),
       limit: limits.get(name) ?? null,
     };
   });

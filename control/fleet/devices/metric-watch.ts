@@ -3,6 +3,7 @@ import type { RuleTargetDevice } from '../../../core/detection/engine/rule-index
 import { allowedBand, selectBandRules, watchesValues } from '../../../core/detection/rules/allowed-band.ts';
 import type { NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
 import type { ActiveRuleCache } from '../../alerting/rules/active-rules.ts';
+import { mutedUntilField } from '../../alerting/rules/mute-rule.ts';
 import { deviceZonesSql } from '../zones/device-in-zone.ts';
 
 /** Loads the tags, zones and metrics that rules are matched against, in one statement. */
@@ -25,9 +26,12 @@ export async function describeMetricWatch(
   const { rules } = await cache.applicableTo(target, [name]);
   const thresholds = selectBandRules(rules);
   const band = allowedBand(thresholds, unit);
+  const watching = rules.filter((rule) => watchesValues(rule, unit, target.metrics ?? new Map()));
+  const mutes = watching.flatMap((rule) => rule.mutes);
   return {
     band,
-    watched: rules.some((rule) => watchesValues(rule, unit, target.metrics ?? new Map())),
+    watched: watching.length > 0,
+    ...mutedUntilField(mutes, target.device),
     rule_unit: band === null ? null : (thresholds.find((rule) => rule.unit !== undefined)?.unit ?? null),
   };
 }

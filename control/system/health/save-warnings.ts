@@ -12,13 +12,13 @@ import {
 import type { Finding, FindingCode, FleetDevice } from '../../../core/health/finding.ts';
 import { checkStationAvailability } from '../../../core/health/quorum-rule.ts';
 import { RuleCoverageAnalyser } from '../../../core/health/rule-coverage-analyser.ts';
-import { checkRuleActive } from '../../../core/health/rule-input.ts';
 import type { RouteEntry } from '../../../core/notifications/routing.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { Actor } from '../../actor.ts';
 import { readBooleanMetricNames } from '../../fleet/devices/sensor-health.ts';
 import { waitForProjection } from '../../projection.ts';
 import { loadActiveRules } from '../../alerting/rules/active-rules.ts';
+import { mutedUntilField } from '../../alerting/rules/mute-rule.ts';
 import { ruleVisibleSql } from '../../alerting/rules/stored-rule.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { getHealthMonitor } from './monitor.ts';
@@ -52,9 +52,15 @@ export const toRuleWarnings = (rule: Rule, findings: readonly Finding[], languag
   );
 
 /** A mute is part of the rule, so its warning needs neither Redis nor a running worker. */
-function warnOfMute(rule: Rule, language?: HealthLanguage): readonly string[] {
-  const finding = checkRuleActive(rule, Date.now());
-  return finding?.code === 'rule-muted' ? toRuleWarnings(rule, [finding], language) : [];
+async function warnOfMute({ database }: DatabaseStore, rule: Rule, language?: HealthLanguage): Promise<string[]> {
+  const devices = rule.kind === 'quorum' ? undefined : rule.scope.devices;
+  const { muted_until: until } = mutedUntilField(rule.mutes, devices?.length === 1 ? devices[0] : undefined);
+  if (until === undefined) return [];
+  const { rows } = await database.query<{ zone: string | null }>(
+    `SELECT settings->>'time_zone' AS zone FROM public_page`,
+  );
+  const facts = { until, timeZone: rows[0]?.zone ?? 'UTC' };
+  return toRuleWarnings(rule, [{ code: 'rule-muted', level: 'warning', isTotal: true, facts }], language);
 }
 
 /** Returns the warnings of each rule, by id, as if it were saved. A trigger rule gets the warnings of its quorums. */
@@ -65,7 +71,8 @@ export async function findRuleWarnings(
   language?: HealthLanguage,
   omitted?: FindingCode,
 ): Promise<ReadonlyMap<string, readonly string[]>> {
-  const warnings = new Map(saved.map((rule) => [rule.id, warnOfMute(rule, language)]));
+  const warnings = new Map<string, readonly string[]>();
+  for (const rule of saved) warnings.set(rule.id, await warnOfMute({ database }, rule, language));
   if (redis === undefined) return warnings;
   const snapshot = await getHealthMonitor({ database, redis }).snapshot();
   if (snapshot.pipeline === undefined) return warnings;

@@ -21,6 +21,10 @@ export type FindingTranslations = {
 export const formatUtcMinute = (time: string | number): string =>
   `${new Date(time).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
 
+/** Formats an ISO timestamp as `2026-12-26 04:26 Europe/Rome`. */
+export const formatLocalMinute = (time: string, timeZone = 'UTC'): string =>
+  `${new Date(time).toLocaleString('sv-SE', { timeZone, dateStyle: 'short', timeStyle: 'short' })} ${timeZone}`;
+
 export const formatSeconds = (seconds: number): string =>
   `${seconds < 10 ? Number(seconds.toPrecision(2)) : Math.round(seconds)} s`;
 

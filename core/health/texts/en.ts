@@ -16,6 +16,7 @@ import {
   formatRepairCommand,
   formatResumeCommand,
   formatSeconds,
+  formatLocalMinute,
   formatUtcMinute,
   formatTruncatedList,
   isThrottled,
@@ -451,9 +452,9 @@ export const englishFindingTexts: FindingTranslations = {
     `${metric} is sent in ${sent}, and without a unit noise_floor is in ${stored}`,
     `choose the unit in the rule ("unit": "${sent}", or "${stored}" if that is meant)`,
   ],
-  'rule-muted': ({ until, trigger }, context) => [
+  'rule-muted': ({ until, trigger, timeZone }, context) => [
     `${ruleOrTrigger(context, trigger)} is muted`,
-    `it raises no alert until ${formatUtcMinute(until)}`,
+    `it raises no alert until ${formatLocalMinute(until, timeZone)}`,
     'unmute it if that is not intended',
   ],
   'zone-missing': ({ zone }, context) => [

@@ -16,6 +16,7 @@ import {
   formatRepairCommand,
   formatResumeCommand,
   formatSeconds,
+  formatLocalMinute,
   formatUtcMinute,
   formatTruncatedList,
   isThrottled,
@@ -455,9 +456,9 @@ export const spanishFindingTexts: FindingTranslations = {
     `${metric} se envía en ${sent}, y sin unidad noise_floor está en ${stored}`,
     `elija la unidad en la regla ("unit": "${sent}", o "${stored}" si es lo que quiere)`,
   ],
-  'rule-muted': ({ until, trigger }, context) => [
+  'rule-muted': ({ until, trigger, timeZone }, context) => [
     `${ruleOrTrigger(context, trigger)} está silenciada`,
-    `no emite alertas hasta ${formatUtcMinute(until)}`,
+    `no emite alertas hasta ${formatLocalMinute(until, timeZone)}`,
     'quite el silencio si no es intencionado',
   ],
   'zone-missing': ({ zone }, context) => [

@@ -72,7 +72,7 @@ export function addRuleRoutes(operations: OperationRouter, stores: Stores, jobs:
       return successResult({ errors, warnings });
     },
     mute: ({ actor, params, body }) => whenCommitted(muteRule(stores, actor, params.id, body)),
-    unmute: ({ actor, params }) => whenCommitted(unmuteRule(stores, actor, params.id)),
+    unmute: ({ actor, params, query }) => whenCommitted(unmuteRule(stores, actor, params.id, query.device)),
     addSet: ({ actor, body }) => addRuleSet(stores, actor, body.rules),
     checkSet: async ({ actor, body, query }) => successResult(await checkRuleSet(stores, actor, body.rules, query)),
     listLimits: ({ actor, params }) => listDeviceLimits(stores, actor, params.id),

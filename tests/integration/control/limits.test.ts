@@ -4,17 +4,21 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { limitInputSchema } from '../../../contracts/api/limits.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { AlertStore } from '../../../control/alerting/alerts/alert-store.ts';
+import { listAlerts } from '../../../control/alerting/alerts/list-alerts.ts';
 import { listLimits } from '../../../control/alerting/limits/list-limits.ts';
 import { setLimit } from '../../../control/alerting/limits/set-limit.ts';
-import { loadActiveRules } from '../../../control/alerting/rules/active-rules.ts';
+import { ActiveRuleCache, loadActiveRules } from '../../../control/alerting/rules/active-rules.ts';
 import { applyRules } from '../../../control/alerting/rules/apply-rules.ts';
 import { deleteRule } from '../../../control/alerting/rules/delete-rule.ts';
-import { muteRule } from '../../../control/alerting/rules/mute-rule.ts';
+import { listDeviceLimits } from '../../../control/alerting/rules/device-limits.ts';
+import { muteRule, unmuteRule } from '../../../control/alerting/rules/mute-rule.ts';
 import { parseRuleInput } from '../../../control/alerting/rules/parse-rules.ts';
 import { setRuleEnabled } from '../../../control/alerting/rules/save-rule.ts';
 import { recordCalibration } from '../../../control/fleet/calibrations/record-calibration.ts';
 import { updateDevice } from '../../../control/fleet/devices/change-device.ts';
 import { loadRuleTargets } from '../../../control/fleet/devices/metric-watch.ts';
+import { ALL_METRICS, TileMetricLoader } from '../../../control/fleet/overview/tile-metrics.ts';
+import { PresenceReader } from '../../../control/fleet/devices/presence.ts';
 import { loadLimitHistory } from '../../../control/fleet/records/limit-history.ts';
 import { saveSite } from '../../../control/fleet/zones/save-site.ts';
 import { parseInput } from '../../../control/outcome.ts';
@@ -174,8 +178,12 @@ test("an operator of one site cannot weaken the limits of others, nor anybody's 
       () => applyRules(stores, farmer, [ruleOf(id, { limit: 99 })]),
       () => setRuleEnabled(stores, farmer, id, { enabled: false }),
       () => muteRule(stores, farmer, id, { for_s: 60 }),
+      () => muteRule(stores, farmer, id, { for_s: 60, devices: ['north-1', 'south-1'] }),
+      () => unmuteRule(stores, farmer, id),
+      () => unmuteRule(stores, farmer, id, 'south-1'),
       () => deleteRule(stores, farmer, id),
     ]),
+    () => muteRule(stores, farmer, 'fire', { for_s: 60, devices: ['north-1'] }),
   ];
   for (const each of attempts) assert.equal((await each()).ok, false, String(each));
   assert.deepEqual(await loadActiveRules(stores.database), before);
@@ -183,6 +191,48 @@ test("an operator of one site cannot weaken the limits of others, nor anybody's 
     valueOf(await listLimits(stores, farmer, { limit: 9 })).items.map(({ rule }) => rule),
     ['limit-humidity', own.rule],
   );
+});
+
+test("a site's operator mutes an inherited limit for one device, which shows on its value and alert, and in a note", async () => {
+  await using stores = await openWorkerStores();
+  const { region, set, findings } = await openGrid(stores);
+  await region.send(humid('north-1', 50), humid('south-1', 50));
+  const { rule } = await set({ metric: 'humidity', above: 70, duration_s: 0 });
+  const offline = await set({ offline: true });
+  await region.project();
+  await region.send(humid('north-1', 80));
+  await new AlertStore(stores.database).store(await readTransitions(stores.redis));
+  const farmer = actorWith({ role: 'operator', zones: ['barn'] });
+  const shown = async () => {
+    const tiles = new TileMetricLoader({
+      ...stores,
+      contacts: new PresenceReader(stores.redis),
+      rules: new ActiveRuleCache(stores.database),
+    });
+    return [
+      valueOf(await listAlerts(stores, farmer, { limit: 9, group: 'cause', state: 'active' })).items[0]?.muted_until,
+      valueOf(await listDeviceLimits(stores, farmer, 'north-1')).items[0]?.muted_until,
+      ...(await tiles.load(['north-1', 'south-1'], ALL_METRICS, true)).shown.map((value) => value.muted_until),
+    ];
+  };
+  resultOf(await muteRule(stores, farmer, offline.rule, { for_s: 60, devices: ['north-1'] }));
+  assert.deepEqual(await shown(), [undefined, undefined, undefined, undefined]);
+  const until = resultOf(await muteRule(stores, farmer, rule, { for_s: 3600, devices: ['north-1'] })).muted_until;
+  assert.deepEqual(await shown(), [until, until, until, undefined]);
+  assert.deepEqual(new Set((await findings(ADMIN, 'devices-muted')).map(({ level }) => level)), new Set(['info']));
+
+  const both = resultOf(await muteRule(stores, ADMIN, rule, { for_s: 7200, devices: ['north-1', 'south-1'] }));
+  assert.equal(resultOf(await unmuteRule(stores, farmer, rule, 'north-1')).muted_until, null);
+  assert.deepEqual(await shown(), [undefined, undefined, undefined, both.muted_until]);
+  const all = resultOf(await muteRule(stores, ADMIN, rule, { for_s: 60 }));
+  assert.equal(resultOf(await unmuteRule(stores, farmer, rule, 'north-1')).muted_until, all.muted_until);
+
+  const own = await set({ metric: 'humidity', device: 'north-1', above: 75 }, farmer);
+  const muted = resultOf(await muteRule(stores, farmer, own.rule, { for_s: 60, devices: ['north-1'] }));
+  await stores.database.query(`INSERT INTO public_page (settings) VALUES ('{"time_zone": "Asia/Kolkata"}')`);
+  const local = new Date(Date.parse(muted.muted_until ?? '') + 5.5 * HOUR_MS).toISOString().slice(11, 16);
+  const { warnings } = await set({ metric: 'humidity', device: 'north-1', above: 76 }, farmer);
+  assert.match(warnings.join(), new RegExp(`is muted: .* ${local} Asia/Kolkata`));
 });
 
 test('the commands set, list and remove limits, warn of a route that misses one, and limits block a rollback', async () => {
@@ -221,6 +271,7 @@ test('the commands set, list and remove limits, warn of a route that misses one,
   resultOf(await muteRule(stores, ADMIN, 'limit-humidity', { for_s: 86_400 }));
   assert.match(await telltale('limits set humidity --above 75'), /warning: .* is muted: it raises no alert until 20/);
   assert.match(await telltale('limits list'), /above 75 %RH for 20s \(muted until 20/);
+  assert.match(await telltale('unmute limit-humidity --device north-1'), /is still muted for all devices until 20/);
 });
 
 test('a rollback names the active alerts of a limit, and its remedy keeps them', async () => {
@@ -278,13 +329,13 @@ async function openGrid(stores: WorkerStores) {
       (await readTransitions(stores.redis)).flatMap(({ transition }) =>
         transition.subject === device ? transition.kind : [],
       ),
-    findings: async (viewer = ADMIN) => {
+    findings: async (viewer = ADMIN, prefix = 'limit-') => {
       await region.project();
       const snapshot = await monitor.invalidate().snapshot();
       // No worker holds a lease here, and health does not judge devices during such an outage.
       const states = snapshot.states ?? snapshot.lastStates;
       const report = await buildHealthReport(stores, { ...snapshot, states }, viewer);
-      return toHealthResponse(report, 'en').findings.filter(({ code }) => code.startsWith('limit-'));
+      return toHealthResponse(report, 'en').findings.filter(({ code }) => code.startsWith(prefix));
     },
   };
 }
