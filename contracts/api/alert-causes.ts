@@ -1,32 +1,8 @@
 /** What `group=cause` adds to alerts and to the timeline. */
 import { z } from 'zod';
 import { concernSchema } from '../../core/alerts/concern.ts';
-import { OUTAGE_CAUSES } from '../../core/health/outage.ts';
-import { namedRefSchema, timestampSchema, tokenNameField } from './common.ts';
-
-const outageSchema = z.object({
-  id: z.string(),
-  /** `recovering`: the cause is gone, and the devices have time to report. */
-  state: z.enum(['active', 'recovering', 'ended']),
-  cause: z.enum(OUTAGE_CAUSES),
-  /** The gateway, also for its broker, or the site. */
-  subject: namedRefSchema.nullable(),
-  began_at: timestampSchema,
-  recovered_at: timestampSchema.nullable(),
-  ended_at: timestampSchema.nullable(),
-  counts: z.object({ total: z.int(), back: z.int(), offline: z.int(), not_due: z.int(), unwatched: z.int() }),
-  devices: z.array(
-    namedRefSchema.extend({
-      state: z.enum(['offline', 'back', 'not-due', 'unwatched']),
-      silent_since: timestampSchema,
-      back_at: timestampSchema.nullable(),
-    }),
-  ),
-  /** The first acknowledgement, once all these devices are covered by one. */
-  acknowledged: z
-    .object({ by: z.string(), ...tokenNameField, at: timestampSchema, note: z.string().nullable() })
-    .nullable(),
-});
+import { timestampSchema, tokenNameField } from './common.ts';
+import { outageSchema } from './outages.ts';
 
 export type AlertOutage = z.infer<typeof outageSchema>;
 
@@ -52,5 +28,6 @@ export const causeFields = {
     .object({ by: z.string(), ...tokenNameField, at: timestampSchema, until: timestampSchema.nullable() })
     .optional()
     .describe("With `recurrence`: its acknowledgement, which may be an earlier crossing's"),
+  muted_until: timestampSchema.optional().describe('Present while its rule is muted for its device'),
   escalated: z.literal(true).optional().describe('An escalation was delivered'),
 };

@@ -240,7 +240,6 @@ export const alertSchema = z.object({
   incident_started_at: timestampSchema.optional(),
   /** With `group`: the number of those alerts. */
   incident_alerts: z.int().optional(),
-  muted_until: timestampSchema.optional().describe('Present while its rule is muted for its device. Not in webhooks.'),
   ...concernField,
   ...causeFields,
 });

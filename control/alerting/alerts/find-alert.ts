@@ -8,11 +8,12 @@ import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
+import { withCauses } from './causes.ts';
 import { loadComments } from './comments.ts';
 import { withMeasuredExcursion } from '../excursions/measure-excursion.ts';
 import { listNamedPlaces } from '../places/list-places.ts';
 import { loadOwnZonePlaces } from '../places/own-zones.ts';
-import { toApiAlert } from './to-alert-response.ts';
+import { toApiAlert, withConcern } from './to-alert-response.ts';
 import { loadVisibleDevices, type VisibleDevices } from './visible-devices.ts';
 import { ACKNOWLEDGES_SQL, unixMsSql, alertNotFound, type StoredAlert } from './stored-alert.ts';
 import { waitUntilAlertsPersisted } from './wait-for-stored-alerts.ts';
@@ -32,7 +33,7 @@ export async function findAlert(stores: Stores, actor: Actor, id: string): Promi
   const ownZones = (await loadOwnZonePlaces(database, actor, [alert]))(alert);
   if (alert.is_outside === true) {
     return successResult({
-      ...toApiAlert(alert, new Map(), named, ownZones),
+      ...withConcern(toApiAlert(alert, new Map(), named, ownZones)),
       transitions: transitions.flatMap(describePublicTransition),
       witnesses: [],
       comments: [],
@@ -46,8 +47,10 @@ export async function findAlert(stores: Stores, actor: Actor, id: string): Promi
   const shown = visible.has(alert.subject)
     ? transitions
     : transitions.map((each) => ({ ...each, evidence: withoutDeviceValues(each.evidence, alert) }));
+  const view = withConcern(toApiAlert(current, visible, named, ownZones));
+  const [withCause = view] = await withCauses(stores, actor, [view]);
   return successResult({
-    ...toApiAlert(current, visible, named, ownZones),
+    ...withCause,
     transitions: shown.map((transition) => describeTransition(transition, visible)),
     witnesses: await loadStationEvidence(database, actor, alert),
     comments: await loadComments(database, id),

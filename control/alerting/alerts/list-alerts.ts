@@ -13,6 +13,15 @@ import type { Stores } from '../../stores.ts';
 import { findPlaceForAlertTitle } from '../places/alert-places.ts';
 import { findNearestTown } from '../places/gazetteer.ts';
 import { listNamedPlaces } from '../places/list-places.ts';
+import {
+  IS_CAUSE_ACKNOWLEDGED_SQL,
+  IS_GROUPED_CROSSING_SQL,
+  IS_OUTAGE_ACKNOWLEDGED_SQL,
+  IS_UNSETTLED_SQL,
+  OUTAGE_ID_SQL,
+  outageLeadersSql,
+  withCauses,
+} from './causes.ts';
 import { inIncidentSql, newestOfIncidentSql, toApiIncidents } from './incidents.ts';
 import { toApiAlerts } from './to-alert-response.ts';
 import {
@@ -45,11 +54,15 @@ const MATCHES_FIELDS = `(${alertVisibleSql('$1')}
   AND ($6::text IS NULL OR ${alertInZoneSql('$6')}) AND ($7::text IS NULL OR a.rule_id = $7)
   AND ($8::text IS NULL OR (${INVOLVES_DEVICE} AND EXISTS (SELECT FROM devices d WHERE d.id = $8 AND ${deviceVisibleSql('$1')})))`;
 
-function stateAndTimeSql({ overlapping }: AlertSearchFilter): string {
+function timeSql({ overlapping }: AlertSearchFilter): string {
   const isLateEnough = overlapping === true ? alertLastsUntilSql('$9') : 'a.raised_at >= $9';
-  return `($2::text IS NULL OR a.state = $2) AND ($3::boolean IS NULL OR ${IS_ACKNOWLEDGED_SQL} = $3)
-    AND ($9::timestamptz IS NULL OR ${isLateEnough}) AND ($10::timestamptz IS NULL OR a.raised_at < $10)`;
+  return `($9::timestamptz IS NULL OR ${isLateEnough}) AND ($10::timestamptz IS NULL OR a.raised_at < $10)`;
 }
+
+/** @param isOpen SQL condition under which an ended alert counts as active */
+const stateSql = (isAcknowledged = IS_ACKNOWLEDGED_SQL, isOpen = 'false'): string =>
+  `($2::text IS NULL OR CASE WHEN $2 = 'active' THEN a.state = 'active' OR ${isOpen} ELSE a.state = $2 AND ${isOpen} IS NOT TRUE END)
+    AND ($3::boolean IS NULL OR ${isAcknowledged} = $3)`;
 
 const has = (column: string): string => `strpos(lower(${column}), $11) > 0`;
 
@@ -65,10 +78,19 @@ const MATCHES_SEARCH = `${MATCHES_FIELDS}
  * An incident is found by any of its alerts, but its state and time are those of the newest that was found.
  */
 function alertFilterSql(filter: AlertSearchFilter): string {
-  const matches = `${MATCHES_SEARCH} AND ${stateAndTimeSql(filter)}`;
-  return filter.group === undefined
-    ? matches
-    : `${matches} AND ${newestOfIncidentSql(MATCHES_SEARCH, alertVisibleSql('$1'))}`;
+  const isFound = `${MATCHES_SEARCH} AND ${timeSql(filter)}`;
+  if (filter.group === undefined) return `${isFound} AND ${stateSql()}`;
+  const isNewest = `${isFound} AND ${newestOfIncidentSql(MATCHES_SEARCH, alertVisibleSql('$1'))}`;
+  if (filter.group === 'incident') return `${isNewest} AND ${stateSql()}`;
+  // Keeps the search for active causes from reading the alerts of past outages.
+  const isRecent = `($2 IS DISTINCT FROM 'active' OR a.state = 'active'
+    OR a.raised_at >= (SELECT min(began_at) FROM outages WHERE ended_at IS NULL))`;
+  const leaders = `SELECT a.id FROM (${outageLeadersSql(`${isFound} AND ${isRecent}`)}) a JOIN outages o ON o.id = a.outage_id
+    WHERE ${stateSql(IS_OUTAGE_ACKNOWLEDGED_SQL, '(o.ended_at IS NULL)')}`;
+  const hasLaterCrossing = `EXISTS (SELECT FROM (SELECT a.* FROM alerts a WHERE ${MATCHES_SEARCH}) later
+    WHERE ${IS_GROUPED_CROSSING_SQL} AND later.crossing > coalesce(a.crossing, 1))`;
+  return `(a.id = ANY(ARRAY(${leaders})) OR (${stateSql(IS_CAUSE_ACKNOWLEDGED_SQL, IS_UNSETTLED_SQL)}
+    AND ${OUTAGE_ID_SQL} IS NULL AND ${isNewest} AND (a.state = 'active' OR NOT ${hasLaterCrossing})))`;
 }
 
 /** Alerts recur at the same device positions, so there are few distinct ones. */
@@ -87,7 +109,7 @@ async function alertFilterParams(
   if (text === undefined || text === '') return [...params, null, null, null, incident];
   const { rows } = await database.query<{ lat: number; lon: number }>(
     `SELECT DISTINCT ST_Y(a.position::geometry) AS lat, ST_X(a.position::geometry) AS lon FROM alerts a
-     WHERE a.position IS NOT NULL AND ${MATCHES_FIELDS} AND ${stateAndTimeSql(filter)} LIMIT ${MAX_POSITIONS}`,
+     WHERE a.position IS NOT NULL AND ${MATCHES_FIELDS} AND ${timeSql(filter)} AND ${stateSql()} LIMIT ${MAX_POSITIONS}`,
     params,
   );
   const named = await listNamedPlaces(database, { zones });
@@ -127,7 +149,9 @@ export async function listAlerts(
     sortKey: ({ began_us: beganUs, id }) => [beganUs, id],
   });
   const toApi = filter.group === undefined ? toApiAlerts : toApiIncidents;
-  return successResult({ items: [...(await toApi(database, actor, page.items))], next: page.next });
+  const alerts = [...(await toApi(database, actor, page.items))];
+  const items = filter.group === 'cause' ? await withCauses(stores, actor, alerts) : alerts;
+  return successResult({ items, next: page.next });
 }
 
 /** Enough for a chart of more than a year. */

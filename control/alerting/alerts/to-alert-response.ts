@@ -1,6 +1,7 @@
 import type { Pool } from 'pg';
 import type { AlertPeriod } from '../../../contracts/alerts/alert-period.ts';
 import type { Alert } from '../../../contracts/api/alerts.ts';
+import { concernOfAlert } from '../../../core/alerts/concern.ts';
 import type { Place } from '../../../core/places/place.ts';
 import { displayUnitOf } from '../../../core/telemetry/value-unit.ts';
 import type { Actor } from '../../actor.ts';
@@ -28,9 +29,12 @@ export async function toApiAlerts(
     : [];
   const ownZonesOf = await loadOwnZonePlaces(database, actor, alerts);
   return (await withCurrentExcursions(database, alerts)).map((alert) =>
-    toApiAlert(alert, visible, named, ownZonesOf(alert)),
+    withConcern(toApiAlert(alert, visible, named, ownZonesOf(alert))),
   );
 }
+
+/** Not part of `toApiAlert`, from which the notifier derives the bodies of webhooks. */
+export const withConcern = (alert: Alert): Alert => Object.assign(alert, { concern: concernOfAlert(alert) });
 
 /**
  * @param named the named places that the reader may see

@@ -3,6 +3,7 @@ import { alertStartedAt, periodOf } from '../../../contracts/alerts/alert-period
 import type { BriefIncident, TimelineIncident } from '../../../contracts/api/alert-timeline.ts';
 import type { Alert, Excursion } from '../../../contracts/api/alerts.ts';
 import type { Actor } from '../../actor.ts';
+import { withFewDevices } from '../alerts/causes.ts';
 import { SELECT_ALERT_SQL, type StoredAlert } from '../alerts/stored-alert.ts';
 import { toApiAlerts } from '../alerts/to-alert-response.ts';
 import { redactOutsideAlert } from '../alerts/warned-alert.ts';
@@ -25,19 +26,24 @@ export async function loadAlertsOf(
 
 /** @param loaded the result of `loadAlertsOf`; an incident whose alerts it has gets their values and times */
 export function toApiIncident(incident: FoundIncident, loaded: ReadonlyMap<string, Alert>): TimelineIncident {
-  const { id, headline, state, severity, status } = incident;
+  const { id, headline, state, severity, status, concern, outage, crossings } = incident;
   return {
     id,
     headline,
     state,
     severity,
     status,
+    concern,
+    ...(outage && { outage: withFewDevices(outage) }),
+    ...(crossings !== undefined && { crossings }),
     started_at: toIsoTimestamp(incident.startedMs),
     ended_at: toIsoTimestampOrNull(incident.endedMs),
     ...(incident.endReason !== null && { end_reason: incident.endReason }),
     ...(incident.isUnacknowledged && { unacknowledged: true }),
     ...(incident.isEscalated && { escalated: true }),
     ...detailsOf(incident.alerts.flatMap((alert) => loaded.get(alert) ?? [])),
+    // Between crossings, the newest alert has ended.
+    ...(state === 'active' && { ended_at: null }),
   };
 }
 

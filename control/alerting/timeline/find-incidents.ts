@@ -1,11 +1,19 @@
 /** Finds the incidents of a period. It reads little of each alert, since there can be thousands. */
 import type { Pool } from 'pg';
 import type { TimelineIncident, TimelineLane } from '../../../contracts/api/alert-timeline.ts';
-import { severitySchema, type CapStatus, type EndReason, type Severity } from '../../../core/alerts/alert.ts';
+import type { CapStatus, EndReason } from '../../../core/alerts/alert.ts';
+import { byGravity, concernOf } from '../../../core/alerts/concern.ts';
 import { isRuleKind } from '../../../core/detection/rules/rule-kinds.ts';
 import { groupBy } from '../../../core/group-by.ts';
 import { DAY_MS } from '../../../core/time/units.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
+import {
+  HAS_INHERITED_ACKNOWLEDGEMENT_SQL,
+  IS_GROUPED_CROSSING_SQL,
+  IS_UNSETTLED_SQL,
+  isEscalatedSql,
+  OUTAGE_ID_SQL,
+} from '../alerts/causes.ts';
 import { inIncidentSql, incidentOrderSql } from '../alerts/incidents.ts';
 import {
   ACKNOWLEDGES_SQL,
@@ -23,6 +31,8 @@ import { OUTSIDE_ALERT_AFFECTS_ZONES_SQL } from '../alerts/warned-alert.ts';
 import { toIsoTimestampOrNull } from '../alerts/wire.ts';
 
 const MAX_INCIDENTS = 20_000;
+/** Of a longer recurrence, the first alert and this many of the newest are loaded. */
+const MAX_LOADED_ALERTS = 100;
 /** A condition that began within the period may have raised its alert this much later. */
 const MAX_HOLD_MS = DAY_MS;
 
@@ -31,9 +41,14 @@ export interface TimelineScope {
   readonly toMs: number;
   readonly zone: string | undefined;
   readonly status: readonly CapStatus[] | undefined;
+  /** Leaves out the alerts of outages, and joins those of a recurrence. */
+  readonly isByCause: boolean;
 }
 
-export interface FoundIncident extends Pick<TimelineIncident, 'id' | 'headline' | 'state' | 'severity' | 'status'> {
+export interface FoundIncident extends Pick<
+  TimelineIncident,
+  'id' | 'headline' | 'state' | 'severity' | 'status' | 'concern' | 'outage' | 'crossings'
+> {
   readonly lane: Pick<TimelineLane, 'kind' | 'id' | 'name' | 'site' | 'added_at' | 'devices_hidden'>;
   /** Oldest first. */
   readonly alerts: readonly string[];
@@ -61,6 +76,10 @@ interface AlertRow
   /** Null if it has ended, and nobody acknowledged it or withdrew an acknowledgement. */
   readonly is_acknowledged: boolean | null;
   readonly is_escalated: boolean;
+  readonly raising_values: Parameters<typeof concernOf>[1] | null;
+  readonly recurrence: string | null;
+  readonly crossings: number | null;
+  readonly is_unsettled: boolean | null;
 }
 
 const IS_OWN = alertVisibleSql('$1');
@@ -83,42 +102,53 @@ const IS_ACKNOWLEDGED = `CASE WHEN a.state = 'active' OR a.acknowledged_by IS NO
   SELECT ${ACKNOWLEDGES_SQL} FROM alert_transitions t
   WHERE t.alert_id = a.id AND ${IS_ANSWER_SQL} ORDER BY t.version DESC LIMIT 1) END`;
 
-/** An escalation is recorded as soon as it is planned, and counts only once it was delivered. */
-const IS_ESCALATED = `EXISTS (SELECT FROM deliveries m
-  WHERE m.alert_id = a.id AND m.purpose = 'escalation' AND m.state = 'delivered')`;
+const RAISING_VALUES = `(SELECT json_agg(json_build_object('metric', reading.metric, 'unit', m.unit))
+  FROM alert_transitions t CROSS JOIN jsonb_to_recordset(t.evidence->'readings') AS reading (metric text)
+  LEFT JOIN metrics m ON m.device_id = a.subject AND m.name = reading.metric WHERE t.alert_id = a.id AND t.version = 1)`;
+
+/** `scopeParams` supplies $1 to $5. */
+export const IS_IN_SCOPE_SQL = `${alertLastsUntilSql('$4')} AND a.raised_at < $5 AND ${IS_READABLE}
+  AND ($2::text IS NULL OR ${alertInZoneSql('$2')}) AND ($3::text[] IS NULL OR a.status = ANY($3))`;
+
+export function scopeParams({ zones }: Actor, { fromMs, toMs, zone, status }: TimelineScope): unknown[] {
+  return [zones, zone ?? null, status ?? null, new Date(fromMs), new Date(toMs + MAX_HOLD_MS)];
+}
+
+const IS_LISTED = `(NOT $6 OR ${OUTAGE_ID_SQL} IS NULL)`;
 
 /** The public view of an earthquake is not grouped, and does not say who responded. */
 const SELECT_ALERTS = `
   WITH found AS MATERIALIZED (
     SELECT coalesce(a.incident_id, a.id) AS id FROM alerts a
-    WHERE ${alertLastsUntilSql('$4')} AND a.raised_at < $5 AND ${IS_READABLE}
-      AND ($2::text IS NULL OR ${alertInZoneSql('$2')}) AND ($3::text[] IS NULL OR a.status = ANY($3))
+    WHERE ${IS_IN_SCOPE_SQL} AND ${IS_LISTED}
     GROUP BY 1 ORDER BY bool_or(a.state = 'active') DESC, max(a.raised_at) DESC LIMIT ${MAX_INCIDENTS + 1})
   SELECT CASE WHEN ${IS_OWN} THEN found.id ELSE a.id END AS incident,
     a.id, a.headline, a.state, a.severity, a.status, a.rule_id, d.id AS device, d.name, d.site,
     ${unixMsSql('d.created_at')} AS added_ms, ${STARTED_MS} AS started_ms, ${ENDED_MS} AS ended_ms,
     coalesce(a.rule_kind, 'unknown') AS rule_kind, a.end_reason,
     CASE WHEN a.state = 'cancelled' AND a.end_reason IS NULL THEN ${ENDING_SQL} END AS ending,
-    ${IS_OWN} AS is_own, ${IS_ACKNOWLEDGED} AS is_acknowledged, ${IS_OWN} AND ${IS_ESCALATED} AS is_escalated
+    ${IS_OWN} AS is_own, ${IS_OWN} AND ${isEscalatedSql('e.id = a.id')} AS is_escalated,
+    CASE WHEN $6 AND ${HAS_INHERITED_ACKNOWLEDGEMENT_SQL} THEN true ELSE ${IS_ACKNOWLEDGED} END AS is_acknowledged,
+    CASE WHEN d.id IS NOT NULL AND a.rule_kind <> 'absence' THEN ${RAISING_VALUES} END AS raising_values,
+    newest.*, $6 AND ${IS_UNSETTLED_SQL} AS is_unsettled
   FROM found JOIN alerts a ON ${inIncidentSql('found.id')}
   LEFT JOIN devices d ON d.id = a.subject AND a.rule_kind IS DISTINCT FROM 'quorum' AND ${deviceVisibleSql('$1')}
-  WHERE ${IS_READABLE} ORDER BY ${incidentOrderSql('a')}`;
+  LEFT JOIN LATERAL (SELECT later.recurrence_id AS recurrence, later.crossing AS crossings FROM alerts later
+    WHERE $6 AND ${IS_GROUPED_CROSSING_SQL} ORDER BY later.crossing DESC LIMIT 1) newest ON true
+  WHERE ${IS_READABLE} AND ${IS_LISTED} ORDER BY ${incidentOrderSql('a')}`;
 
-/** Lower for a higher severity. */
-export const severityRank = (severity: Severity): number => severitySchema.options.indexOf(severity);
-
-export async function findIncidents(database: Pool, { zones }: Actor, { fromMs, toMs, zone, status }: TimelineScope) {
-  const { rows } = await database.query<AlertRow>(SELECT_ALERTS, [
-    zones,
-    zone ?? null,
-    status ?? null,
-    new Date(fromMs),
-    new Date(toMs + MAX_HOLD_MS),
-  ]);
-  const found = [...groupBy(rows, ({ incident }) => incident).values()].flatMap(toIncident);
+export async function findIncidents(database: Pool, actor: Actor, scope: TimelineScope) {
+  const { fromMs, toMs, isByCause } = scope;
+  const { rows } = await database.query<AlertRow>(SELECT_ALERTS, [...scopeParams(actor, scope), isByCause]);
+  const recurrences = new Map(
+    rows.filter((row) => row.recurrence !== null).map((row) => [row.incident, row.recurrence]),
+  );
+  const found = [...groupBy(rows, ({ incident }) => recurrences.get(incident) ?? incident).values()].flatMap(
+    toIncident,
+  );
   return {
     incidents: found.filter(({ startedMs, endedMs }) => startedMs < toMs && (endedMs ?? Infinity) >= fromMs),
-    isTruncated: found.length > MAX_INCIDENTS,
+    isTruncated: new Set(rows.map(({ incident }) => incident)).size > MAX_INCIDENTS,
   };
 }
 
@@ -126,18 +156,24 @@ function toIncident(alerts: readonly AlertRow[]): FoundIncident | [] {
   const first = alerts[0];
   const newest = alerts.at(-1);
   if (first === undefined || newest === undefined) return [];
-  const { headline, state, status, device, name, site, ended_ms: endedMs } = newest;
+  const { headline, status, device, name, site } = newest;
+  const state = newest.is_unsettled === true ? 'active' : newest.state;
+  const endedMs = state === 'active' ? null : newest.ended_ms;
+  const crossings = alerts.findLast((alert) => alert.crossings !== null)?.crossings ?? undefined;
   const startedMs = Math.min(...alerts.map((alert) => alert.started_ms));
-  const worst = alerts.reduce((a, b) => (severityRank(b.severity) < severityRank(a.severity) ? b : a));
+  const worst = alerts.reduce((a, b) => (byGravity(b, a) < 0 ? b : a));
   const isDeviceHidden = device === null && isRuleKind(newest.rule_kind) && newest.rule_kind !== 'quorum';
   const endReason = device !== null || isDeviceHidden ? storedEndReasonOf(newest) : null;
-  const answered = alerts.findLast((alert) => alert.is_acknowledged !== null);
+  // The newest crossing has the acknowledgement of a recurrence.
+  const answered = crossings === undefined ? alerts.findLast((alert) => alert.is_acknowledged !== null) : newest;
   return {
     id: first.id,
     headline,
     state,
     status,
     severity: worst.severity,
+    concern: concernOf(newest.rule_kind, newest.raising_values ?? []),
+    crossings,
     lane:
       device === null
         ? {
@@ -149,7 +185,7 @@ function toIncident(alerts: readonly AlertRow[]): FoundIncident | [] {
             ...(isDeviceHidden && { devices_hidden: true }),
           }
         : { kind: 'device', id: device, name: name ?? device, site, added_at: toIsoTimestampOrNull(newest.added_ms) },
-    alerts: alerts.map(({ id }) => id),
+    alerts: [first, ...alerts.slice(1).slice(-MAX_LOADED_ALERTS)].map(({ id }) => id),
     startedMs,
     endedMs: endedMs === null ? null : Math.max(startedMs, endedMs),
     endReason: endReason === 'recovered' ? null : endReason,

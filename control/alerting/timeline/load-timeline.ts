@@ -6,6 +6,7 @@ import {
   type TimelineLane,
   type timelineQuerySchema,
 } from '../../../contracts/api/alert-timeline.ts';
+import { byGravity, type Gravity } from '../../../core/alerts/concern.ts';
 import { groupBy } from '../../../core/group-by.ts';
 import { successResult } from '../../../core/result.ts';
 import { HOUR_MS } from '../../../core/time/units.ts';
@@ -17,7 +18,8 @@ import type { Stores } from '../../stores.ts';
 import { waitUntilAlertsPersisted } from '../alerts/wait-for-stored-alerts.ts';
 import { toIsoTimestamp } from '../alerts/wire.ts';
 import { loadAlertsOf, toApiIncident, toBriefIncident } from './describe-incidents.ts';
-import { findIncidents, severityRank, type FoundIncident } from './find-incidents.ts';
+import { findIncidents, type FoundIncident } from './find-incidents.ts';
+import { findOutages } from './find-outages.ts';
 
 /** In a larger fleet, only devices with incidents get a lane. */
 const MAX_LISTED_FLEET = 50;
@@ -32,15 +34,20 @@ type Lane = FoundIncident['lane'];
 const keyOf = ({ kind, id }: Lane): string => `${kind} ${id}`;
 const trueFirst = (a: boolean, b: boolean): number => Number(b) - Number(a);
 
+function gravityOf({ severity, concern, isEscalated, startedMs, endedMs }: FoundIncident): Gravity {
+  return { severity, concern, escalated: isEscalated, durationMs: (endedMs ?? startedMs) - startedMs };
+}
+
 /** Rules come first, so that no storm of device alerts displaces an earthquake. */
 const byUrgency = (a: FoundIncident, b: FoundIncident): number =>
   trueFirst(a.lane.kind === 'rule', b.lane.kind === 'rule') ||
   trueFirst(a.state === 'active', b.state === 'active') ||
-  severityRank(a.severity) - severityRank(b.severity) ||
+  byGravity(gravityOf(a), gravityOf(b)) ||
   b.startedMs - a.startedMs;
 
 const bySiteAndName = (a: Lane, b: Lane): number =>
   trueFirst(a.kind === 'rule', b.kind === 'rule') ||
+  trueFirst(a.kind === 'outage', b.kind === 'outage') ||
   trueFirst(a.site !== null, b.site !== null) ||
   byName.compare(a.site ?? '', b.site ?? '') ||
   byName.compare(a.name, b.name) ||
@@ -50,7 +57,7 @@ const bySiteAndName = (a: Lane, b: Lane): number =>
 export async function loadTimeline(
   stores: Stores,
   actor: Actor,
-  { from, to, zone, status, lanes: maxLanes }: z.output<typeof timelineQuerySchema>,
+  { from, to, zone, status, group, lanes: maxLanes }: z.output<typeof timelineQuerySchema>,
 ): Promise<Outcome<Timeline>> {
   await waitUntilAlertsPersisted(stores);
   const fromMs = Date.parse(from);
@@ -59,7 +66,9 @@ export async function loadTimeline(
   const { database } = stores;
   // A device's clock may be ahead, and its alert must not be missing from a timeline that ends now.
   const untilMs = to === undefined ? toMs + MAX_CLOCK_LEAD_MS : toMs;
-  const { incidents, isTruncated } = await findIncidents(database, actor, { fromMs, toMs: untilMs, zone, status });
+  const scope = { fromMs, toMs: untilMs, zone, status, isByCause: group === 'cause' };
+  const { incidents, isTruncated } = await findIncidents(database, actor, scope);
+  if (scope.isByCause) incidents.push(...(await findOutages(stores, actor, scope)));
   const fleet = await loadFleet(database, actor, zone);
   incidents.sort(byUrgency);
   const byLane = groupBy(incidents, ({ lane }) => keyOf(lane));
@@ -76,12 +85,13 @@ export async function loadTimeline(
   if (!maintenance.ok) return maintenance;
   const paused = groupBy(maintenance.value.items, (each) => `device ${each.device}`);
   const lanes = await withIncidents(database, actor, shown, byLane);
-  const alertedDevices = alerted.filter(({ kind }) => kind === 'device').length;
+  const members = incidents.flatMap(({ outage }) => (outage?.cause === 'telltale' ? [] : (outage?.devices ?? [])));
+  const affected = new Set([...alerted.filter(({ kind }) => kind === 'device'), ...members].map(({ id }) => id));
   // A device may have been retired, or have left the zone, since its incident.
-  const devices = Math.max(fleet.count, alertedDevices + quiet.length);
+  const devices = Math.max(fleet.count, affected.size + quiet.filter(({ id }) => !affected.has(id)).length);
   return successResult({
     ...period,
-    totals: { ...countIncidents(incidents), devices, devices_with_incidents: alertedDevices },
+    totals: { ...countIncidents(incidents), devices, devices_with_incidents: affected.size },
     lanes: lanes.map((lane) => ({
       ...lane,
       maintenance: (paused.get(keyOf(lane)) ?? []).map(({ starts_at, ends_at }) => ({ starts_at, ends_at })),

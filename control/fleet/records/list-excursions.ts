@@ -7,6 +7,7 @@ import { successResult } from '../../../core/result.ts';
 import { DAY_MS } from '../../../core/time/units.ts';
 import type { Actor } from '../../actor.ts';
 import { alertVisibleSql, SELECT_ALERT_SQL, type StoredAlert } from '../../alerting/alerts/stored-alert.ts';
+import { outageOfAlertSql } from '../../alerting/outages/stored-outage.ts';
 import { toApiAlerts } from '../../alerting/alerts/to-alert-response.ts';
 import { runThrottled } from '../../alerting/backtest/database-budget.ts';
 import { outlineExcursion } from '../../alerting/excursions/excursion.ts';
@@ -210,6 +211,14 @@ async function loadActions(database: Pool, ids: readonly string[]): Promise<read
          CASE WHEN kind = 'cancelled' THEN 'cancelled'
               WHEN severity IS NULL OR acknowledged_by IS NOT NULL THEN 'acknowledged' ELSE 'released' END AS kind
        FROM alert_transitions WHERE alert_id = ANY($1) AND actor LIKE 'operator:%'
+       UNION ALL SELECT a.id, to_timestamp(given."atMs" / 1000), given.by, given.note, 'acknowledged'
+       FROM alerts a JOIN outages o ON o.id = ${outageOfAlertSql()},
+         jsonb_to_recordset(o.acknowledgements) AS given (by text, "atMs" float8, zones text[], note text)
+       WHERE a.id = ANY($1) AND (given.zones IS NULL OR given.zones && a.zones)
+       UNION ALL SELECT a.id, coalesce(to_timestamp(given.at_us / 1e6), a.raised_at), given.by, NULL, 'acknowledged'
+       FROM alerts a, jsonb_to_record(a.incident_acknowledged) AS given (by text, at_us float8)
+       WHERE a.id = ANY($1) AND given.by IS NOT NULL
+         AND NOT EXISTS (SELECT FROM alert_transitions WHERE alert_id = a.id AND actor = 'operator:' || given.by)
        UNION ALL SELECT alert_id, written_at, author, text, 'comment' FROM alert_comments WHERE alert_id = ANY($1)
        UNION ALL SELECT id, cause_at, cause_by, cause, 'cause' FROM alerts WHERE id = ANY($1) AND cause IS NOT NULL) done
      ORDER BY at`,

@@ -8,11 +8,15 @@ import type { Actor } from '../../../control/actor.ts';
 import { AlertStore } from '../../../control/alerting/alerts/alert-store.ts';
 import { findAlert } from '../../../control/alerting/alerts/find-alert.ts';
 import { countAlertsByDay, listAlerts } from '../../../control/alerting/alerts/list-alerts.ts';
+import { storeOutage } from '../../../control/alerting/outages/stored-outage.ts';
+import { acknowledgeAlert } from '../../../control/alerting/alerts/operate-alerts.ts';
 import { loadTimeline } from '../../../control/alerting/timeline/load-timeline.ts';
+import { listExcursions } from '../../../control/fleet/records/list-excursions.ts';
 import { updateDevice } from '../../../control/fleet/devices/change-device.ts';
 import { saveSite } from '../../../control/fleet/zones/save-site.ts';
 import { loadAlertStatistics } from '../../../control/system/statistics/alert-statistics.ts';
 import { RESTORED_NOTE } from '../../../core/alerts/end-cause.ts';
+import type { FoundOutage } from '../../../core/health/outage.ts';
 import { HOUR_MS } from '../../../core/time/units.ts';
 import { AlertLog, type OperatorAction } from '../../../platform/redis/alert-log/alert-log.ts';
 import { transitionRequest } from '../../../testbed/alerts/alert-requests.ts';
@@ -50,6 +54,7 @@ async function openDevice() {
   };
   return {
     device,
+    store,
     detect: async (hour: number, kind: Transition['kind'], rule: string, changes: Changes = {}, more: object = {}) => {
       const { isByMaintenance = false, ...fields } = changes;
       const readings = [{ device, metric: 'level', time_us: usOf(hour), value: 12 }];
@@ -300,4 +305,137 @@ test('a crowded lane of the timeline has every incident in brief, and only the w
     [lane?.incidents.length, lane?.incidents.at(-1)?.id, lane?.crowd.length, lane?.crowd[0]],
     [3, worst.alert_id, 41, [usOf(31) / 1000, null, 'Extreme', 'Actual', true]],
   );
+});
+
+const actionsOf = async (device: string) =>
+  valueOf(await listExcursions(stores.database, ADMIN, device, { fromMs: START_MS, toMs: Date.now() })).map(
+    ({ actions }) => actions.map(({ kind, by }) => `${kind} by ${by}`).join(),
+  );
+
+test('an outage is one row and one bar until it ends, and a device that stays dead gets its own', async () => {
+  for (const id of ['depot', 'yard']) valueOf(await saveSite(stores, ADMIN, { id, name: id }));
+  const depot = { ...ADMIN, zones: ['depot'] };
+  const both = { ...ADMIN, zones: ['depot', 'yard'] };
+  const open = async (site: string) => {
+    const opened = await openDevice();
+    valueOf(await updateDevice(stores, ADMIN, opened.device, { site }));
+    const detect = (hour: number, kind: Transition['kind'], changes: Changes = {}) =>
+      opened.detect(hour, kind, 'offline', { rule_kind: 'absence', zones: [site], ...changes }, { readings: [] });
+    const member = { device: opened.device, name: '', zones: [site], silentSinceMs: usOf(60) / 1000, allowedMs: 1 };
+    return { ...opened, silence: detect, member };
+  };
+  const [cellar, freezer, tank, gate] = [
+    await open('depot'),
+    await open('depot'),
+    await open('depot'),
+    await open('yard'),
+  ];
+  const readings = [{ device: cellar.device, metric: 'water_leak', time_us: usOf(59), value: 1 }];
+  const leak = await cellar.detect(59, 'raised', 'leak', { zones: ['depot'] }, { readings });
+  const dead = await freezer.silence(61, 'raised');
+  const later = await tank.silence(62, 'raised');
+  const gravest = await gate.silence(63, 'raised', { severity: 'Extreme' });
+  const members = [freezer.member, tank.member, gate.member];
+  const outage = { id: seededUuid(), cause: 'network', subject: null, beganMs: usOf(60) / 1000, members } as const;
+  const save = async (changes: Partial<FoundOutage>) => {
+    const client = await stores.database.connect();
+    await storeOutage(client, { ...outage, ...changes }).finally(() => client.release());
+  };
+  const rows = async (query: object, actor = both) =>
+    (await cellar.list({ group: 'cause', text: '', limit: 2, ...query }, actor)).items.map((each) => [
+      each.id,
+      each.concern,
+      each.outage?.counts.total,
+    ]);
+  const bars = async (actor = both) => {
+    const { lanes, totals } = await timelineOf({ from: isoOf(58), group: 'cause' }, actor);
+    const listed = lanes.flatMap(({ id, incidents }) => incidents.map((each) => [id, each.state, each.unacknowledged]));
+    assert.equal(totals.incidents, listed.length);
+    return listed.filter(([lane]) => lane !== cellar.device);
+  };
+  await save({});
+  const leakRow = [leak.alert_id, 'hazard', undefined];
+  assert.deepEqual(await rows({ state: 'active' }), [[gravest.alert_id, 'silence', 3], leakRow]);
+  assert.deepEqual(await rows({ state: 'active' }, depot), [[dead.alert_id, 'silence', 2], leakRow]);
+  assert.equal((await cellar.list({ group: 'incident', text: '' }, both)).items.length, 4);
+  const { devices = [] } = valueOf(await findAlert(stores, depot, later.alert_id)).outage ?? {};
+  assert.deepEqual(new Set(devices.map(({ id }) => id)), new Set([freezer.device, tank.device]));
+  assert.deepEqual(await bars(), [['network', 'active', true]]);
+  const { lanes, totals } = await timelineOf({ from: isoOf(58), group: 'cause', lanes: 1 }, depot);
+  const [worst] = lanes.flatMap(({ incidents }) => incidents);
+  assert.deepEqual([worst?.id, worst?.concern, totals.devices_with_incidents], [leak.alert_id, 'hazard', 3]);
+
+  const given = [{ by: 'ana', atMs: usOf(64) / 1000, zones: ['depot'] }];
+  await stores.database.query('UPDATE outages SET acknowledgements = $1', [JSON.stringify(given)]);
+  assert.deepEqual(await rows({ acknowledged: 'false' }, depot), [leakRow]);
+  assert.deepEqual(await rows({ acknowledged: 'true' }), [], 'nobody has answered for the yard');
+  assert.deepEqual(await bars(depot), [['network', 'active', undefined]]);
+
+  await tank.silence(65, 'cleared');
+  await gate.silence(65, 'cleared', { severity: 'Extreme' });
+  const backMs = usOf(65) / 1000;
+  const returned = [
+    { ...freezer.member, releaseMs: backMs + 1 },
+    { ...tank.member, backMs },
+    { ...gate.member, backMs },
+  ];
+  await save({ members: returned });
+  assert.deepEqual((await rows({ state: 'active' }, depot))[0], [later.alert_id, 'silence', 2], 'it has not ended');
+  assert.deepEqual(await rows({ state: 'cleared' }, depot), []);
+  await save({ members: returned, endedMs: backMs + 1 });
+  await save({ id: seededUuid(), cause: 'telltale', beganMs: usOf(70) / 1000, endedMs: usOf(71) / 1000 });
+  assert.deepEqual(await rows({ state: 'active', acknowledged: 'false' }), [
+    [dead.alert_id, 'silence', undefined],
+    leakRow,
+  ]);
+  assert.deepEqual(await rows({ state: 'cleared' }), [[gravest.alert_id, 'silence', 3]]);
+  assert.deepEqual(await bars(), [
+    ['network', 'cleared', true],
+    ['telltale', 'cleared', undefined],
+    [freezer.device, 'active', true],
+  ]);
+  const reported = await Promise.all([tank, gate, freezer].map(({ device }) => actionsOf(device)));
+  assert.deepEqual(reported, [['acknowledged by ana'], [''], ['']]);
+});
+
+test('from its third crossing, a recurrence is one row and one bar, which stay active until it settles', async () => {
+  const { device, detect, store, list } = await openDevice();
+  const cross = async (hour: number) => {
+    const raised = await detect(hour, 'raised', 'damp');
+    await detect(hour + 0.05, 'cleared', 'damp', { end_reason: 'recovered' });
+    return raised.alert_id;
+  };
+  const rows = async (query: object = {}) => (await list({ group: 'cause', ...query })).items;
+  const bars = async () =>
+    (await timelineOf({ from: isoOf(79), group: 'cause', lanes: 1000 })).lanes
+      .find(({ id }) => id === device)
+      ?.incidents.map((each) => [each.id, each.state, each.crossings, each.unacknowledged, each.ended_at === null]);
+  const first = await cross(80);
+  await cross(80.1);
+  assert.deepEqual(
+    [(await rows()).length, (await rows({ state: 'active' })).length, (await bars())?.length],
+    [2, 0, 2],
+  );
+
+  const third = await cross(80.2);
+  const [row, ...others] = await rows({ state: 'active' });
+  assert.deepEqual([row?.id, row?.crossings, row?.first_crossing_at, others], [third, 3, isoOf(80), []]);
+  assert.ok(Date.parse(row?.settles_at ?? '') > Date.now());
+  assert.deepEqual(await rows({ state: 'cleared' }), []);
+  assert.deepEqual(await bars(), [[first, 'active', 3, true, true]]);
+
+  const raised = await detect(80.3, 'raised', 'damp');
+  await store(valueOf(await acknowledgeAlert({ redis: stores.redis }, ADMIN, raised.alert_id, {})));
+  await detect(80.35, 'cleared', 'damp', { end_reason: 'recovered' });
+  const fifth = await cross(80.4);
+  const [acknowledged] = await rows({ state: 'active', acknowledged: 'true' });
+  const by = acknowledged?.incident_acknowledged?.by;
+  assert.deepEqual([acknowledged?.id, acknowledged?.acknowledged, typeof by], [fifth, null, 'string']);
+  const { recurrence, crossings } = valueOf(await findAlert(stores, ADMIN, first));
+  assert.deepEqual([recurrence, crossings], [first, 5]);
+  assert.deepEqual((await actionsOf(device)).slice(-2), [`acknowledged by ${by}`, `acknowledged by ${by}`]);
+
+  await stores.database.query('UPDATE alerts SET settles_at = now() WHERE id = $1', [fifth]);
+  assert.deepEqual([await rows({ state: 'active' }), (await rows()).map(({ id }) => id)], [[], [fifth]]);
+  assert.deepEqual(await bars(), [[first, 'cleared', 5, undefined, false]]);
 });
