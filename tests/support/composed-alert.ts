@@ -7,6 +7,7 @@ import { ruleSchema } from '../../core/detection/rules/rule.ts';
 import { ZoneOutline } from '../../core/geo/zone-outline.ts';
 import type { Position } from '../../core/geo/position.ts';
 import type { NotificationReason } from '../../core/notifications/delivery.ts';
+import type { GroupFacts } from '../../core/notifications/group-facts.ts';
 import { applyAlertChange, type AlertChange, type TrackedAlert } from '../../core/notifications/tracked-alert.ts';
 import type { NamedPlace } from '../../core/places/place.ts';
 import { KeyRing } from '../../platform/crypto/key-ring.ts';
@@ -90,6 +91,10 @@ export interface Setting {
   readonly lookup?: MessageComposerContext['excursions'];
   /** How long the email waits before it is written. */
   readonly mailDelayS?: number;
+  readonly group?: GroupFacts;
+  /** Further alerts in the same message. */
+  readonly others?: readonly TrackedAlert[];
+  readonly purpose?: SendJobDelivery['purpose'];
 }
 
 /** What the notifier writes for one recipient, with the directory and the registry in memory. */
@@ -117,10 +122,10 @@ export async function compose(alert: TrackedAlert, setting: Setting) {
     position: home,
     email_sealed: keyRing.seal('eva@example.org', subscriberSealContext(SUBSCRIBER)),
   };
-  const routes = new Map(setting.routeTimeZones?.map((zone) => [zone, { route: { time_zone: zone } }]));
-  if (setting.route) routes.set('town', { route: { time_zone: 'UTC', ...setting.route } });
+  const routes = new Map(setting.routeTimeZones?.map((zone) => [zone, { id: zone, route: { time_zone: zone } }]));
+  if (setting.route) routes.set('town', { id: 'town', route: { time_zone: 'UTC', ...setting.route } });
   const { configuration = { kind: 'email', to: [], host: 'mail.example.org' } } = setting;
-  const channel = { zones: null, configuration } as StoredChannel;
+  const channel = { id: 'mail', zones: null, configuration } as StoredChannel;
   const context = {
     keyRing,
     excursions: setting.lookup ?? {
@@ -154,7 +159,7 @@ export async function compose(alert: TrackedAlert, setting: Setting) {
       readZoneNames: () => new Map([['south', 'South']]),
     },
   } as unknown as MessageComposerContext;
-  const { version, kind, decidedMs } = alert.latest;
+  const all = [alert, ...(setting.others ?? [])];
   const isRequest = reason === 'escalation' || reason === 'reminder';
   const planned: SendJobDelivery = {
     id: 'm1',
@@ -162,11 +167,20 @@ export async function compose(alert: TrackedAlert, setting: Setting) {
     route: null,
     recipient: home ? `subscriber:${SUBSCRIBER}` : 'account:ana',
     ...(setting.route && { route: 'town', recipient: 'channel' }),
-    purpose: isRequest ? reason : 'alert',
-    dueMs: isRequest ? Date.now() : decidedMs,
-    items: [{ alert: alert.id, version, kind, reason, reach: null, hasOtherEarthquake: setting.hasOtherEarthquake }],
+    purpose: setting.purpose ?? (isRequest ? reason : 'alert'),
+    dueMs: isRequest || setting.group ? Date.now() : alert.latest.decidedMs,
+    items: all.map(({ id, latest: { version, kind } }) => ({
+      alert: id,
+      version,
+      kind,
+      reason,
+      reach: null,
+      hasOtherEarthquake: setting.hasOtherEarthquake,
+      group: id === alert.id ? setting.group : undefined,
+    })),
   };
-  const job = { id: 'j1', term: '1', directory: '1', alerts: { [alert.id]: alert }, messages: [planned] };
+  const alerts = Object.fromEntries(all.map((each) => [each.id, each]));
+  const job = { id: 'j1', term: '1', directory: '1', alerts, messages: [planned] };
   const composer = await MessageComposer.open(context, job);
   const message: AppMessage = composer.compose(planned, channel);
   const content: (AlertMessageContent & Partial<Pick<EarthquakeDraft, 'earthquake'>>) | undefined = message.contents[0];
@@ -178,5 +192,13 @@ export async function compose(alert: TrackedAlert, setting: Setting) {
     reason: '',
     unsubscribeUrl: message.unsubscribeUrl,
   };
-  return { message, content, mail: renderAlertEmail(content, frame), hasMap: message.drawMap !== undefined };
+  return {
+    message,
+    content,
+    mail: renderAlertEmail(content, frame),
+    hasMap: message.drawMap !== undefined,
+    composer,
+    planned,
+    channel,
+  };
 }

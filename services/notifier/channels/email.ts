@@ -92,7 +92,7 @@ class EmailSender implements ChannelTypeSender<'email'> {
     if (only === undefined) throw new Error('a message needs an alert or a notice');
     return contents.length === 1 && (purpose !== 'summary' || 'past' in only.alert)
       ? renderAlertEmail(only, frame)
-      : renderSummaryEmail(contents, frame);
+      : renderSummaryEmail(contents, frame, message.acknowledgeLink?.pageUrl);
   }
 
   #open({ id, version, configuration }: ChannelOf<'email'>): SmtpSender {

@@ -2,7 +2,7 @@ import type { AlertMessageContent } from '../messages/alert-content.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
 import { noticeSubject } from '../messages/notice.ts';
 import type { Urgency } from '../messages/urgency.ts';
-import { summaryTitle } from '../messages/summary-title.ts';
+import { sortAlertsByPriority, summaryTitle } from '../messages/summary-title.ts';
 
 /** A message as plain text. `title` and `text` contain user input, which each channel must escape. */
 export interface MessageText {
@@ -32,7 +32,7 @@ export function toMessageText({ contents, notice, language }: OutgoingMessage): 
   }
   return {
     title: summaryTitle(contents, language),
-    text: contents.map(summaryLineOf).join('\n'),
+    text: sortAlertsByPriority(contents).map(summaryLineOf).join('\n'),
     url: first.url.replace(/\/alerts\/[^/]+$/, '/alerts'),
     urgency: BY_URGENCY.find((urgency) => contents.some((each) => each.urgency === urgency)) ?? 'normal',
     isAllClear: contents.every(({ isAllClear }) => isAllClear === true),

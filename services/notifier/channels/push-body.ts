@@ -1,3 +1,4 @@
+import { tagOf } from '../messages/alert-content.ts';
 import { ALERT_TEXTS } from '../messages/alert-texts.ts';
 import { joinNonEmpty } from '../messages/format.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
@@ -5,7 +6,7 @@ import { escapeAndTruncate, toShortMessageText, withTick } from './message-text.
 
 export interface WebPushPayload {
   readonly id: string;
-  /** The alert id, so that a later push replaces the notification; otherwise the message id. */
+  /** The id of the alert or its group, so that a later push replaces the notification; otherwise the message id. */
   readonly tag: string;
   readonly title: string;
   readonly body: string;
@@ -43,14 +44,15 @@ export function buildWebPushPayload(message: OutgoingMessage): WebPushPayload {
     requireInteraction: urgency === 'emergency' || urgency === 'high',
     renotify: urgency !== 'quiet',
   };
-  const alert = contents[0]?.alert;
-  if (alert === undefined) return { ...content, tag: id, url, status: notice?.status ?? 'Actual' };
+  const [first] = contents;
+  if (first === undefined) return { ...content, tag: id, url, status: notice?.status ?? 'Actual' };
+  const { alert } = first;
   const status = contents.some((each) => each.alert.status === 'Actual') ? 'Actual' : alert.status;
   if (contents.length > 1) return { ...content, tag: id, url: '/alerts', status };
-  const path = contents[0]?.publicPage?.path ?? `/alerts/${alert.id}`;
+  const path = first.publicPage?.path ?? `/alerts/${alert.id}`;
   return {
     ...content,
-    tag: alert.id,
+    tag: tagOf(first),
     url: path,
     status,
     state: alert.state,

@@ -3,8 +3,9 @@ import { pushoverChannel } from '../../../contracts/operations/channel-types/pus
 import type { ChannelConfigurationOf } from '../../../control/notifications/channels/configuration.ts';
 import { sendFailure, type Sent } from '../../../platform/sending/sent.ts';
 import { describeHttpError, isHttpSuccess, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
-import type { AlertMessageContent } from '../messages/alert-content.ts';
+import { tagOf, type AlertMessageContent } from '../messages/alert-content.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
+import { sortAlertsByPriority } from '../messages/summary-title.ts';
 import { escapeAndTruncate, toShortMessageText, withTick } from './message-text.ts';
 import { joinUrl, FORM_HEADERS, sendInSteps } from './requests.ts';
 import { HUMAN_CHANNEL_TRAITS, type ChannelTypeDefinition } from './type-definition.ts';
@@ -32,18 +33,20 @@ export const pushoverChannelType: ChannelTypeDefinition<'pushover'> = {
         );
       const cancel = (tag: string) => post(`/1/receipts/cancel_by_tag/${tag}.json`, {});
       const steps = new Map<string, () => Promise<Sent>>();
-      for (const { alert, reason } of message.contents) {
+      for (const content of message.contents) {
+        const { alert, reason } = content;
         // Only actual alerts are sent as emergencies. A summary may contain the end of one that was sent individually.
         if (alert.state === 'active' || alert.status !== 'Actual') continue;
         if (message.purpose === 'summary' && reason === 'missed') continue;
-        steps.set(`cancel ${alert.id}`, cancel(alert.id));
+        steps.set(`cancel ${tagOf(content)}`, cancel(tagOf(content)));
       }
-      const fields = writeFields(configuration, message);
+      // An emergency rings until it is cancelled by its tag. A follow-up about several alerts has that of the gravest.
+      const [ringing] = message.purpose === 'summary' ? [] : sortAlertsByPriority(message.contents);
+      const fields = writeFields(configuration, message, ringing && tagOf(ringing));
       steps.set('message', async () => {
-        const [content] = message.contents;
         // Each emergency rings by itself. The result is ignored, because two ringing are better than none.
-        if ('tags' in fields && content !== undefined && !isFirstAttempt(content, message))
-          await cancel(recipientTag(content.alert.id, user))();
+        if ('tags' in fields && ringing !== undefined && !isFirstAttempt(ringing, message))
+          await cancel(recipientTag(tagOf(ringing), user))();
         return await post('/1/messages.json', { user, ...fields })();
       });
       return await sendInSteps(message, steps);
@@ -62,10 +65,9 @@ const recipientTag = (alert: string, user: string): string =>
 function writeFields(
   configuration: ChannelConfigurationOf<'pushover'>,
   message: OutgoingMessage,
+  tag: string | undefined,
 ): Record<string, string> {
   const { title, text, url, urgency } = withTick(toShortMessageText(message));
-  // An emergency rings until it is cancelled by its alert's tag.
-  const tag = message.purpose === 'summary' ? undefined : message.contents[0]?.alert.id;
   const priority = PRIORITIES[urgency === 'emergency' && tag === undefined ? 'high' : urgency];
   return {
     title: escapeAndTruncate(title, 250),

@@ -16,6 +16,7 @@ import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { ProjectedRuleReader } from '../../../platform/redis/projected-rules.ts';
 import { readDevices, readNamedPlaces } from '../../../platform/redis/read-projection.ts';
 import { readResidentSettings } from '../../../platform/redis/resident-settings.ts';
+import type { OfflineGateway } from '../messages/notification-details.ts';
 
 const mutesSchema = z.looseObject({ mutes: z.array(ignoringUnknownFields(muteWindowSchema)).min(1) });
 
@@ -103,11 +104,16 @@ export class NotifierRegistryCache {
     return ids.length === 0 ? new Map() : await this.#orElse(readDevices(this.#redis, ids), new Map());
   }
 
-  /** When each offline gateway was last seen, in Unix milliseconds, by gateway id. */
-  async readOfflineGateways(): Promise<ReadonlyMap<string, number>> {
+  /** The gateways that are offline or have lost their broker, by id. */
+  async readOfflineGateways(): Promise<ReadonlyMap<string, OfflineGateway>> {
     const reports = await this.#orElse(readGatewayReports(this.#redis), undefined);
-    const lastSeen = [...(reports ?? [])].map(([id, report]) => [id, report.at_ms] as const);
-    return new Map(lastSeen.filter(([, atMs]) => Date.now() - atMs > GATEWAY_OFFLINE_AFTER_MS));
+    const offline = new Map<string, OfflineGateway>();
+    for (const [id, { at_ms: lastSeenMs, status }] of reports ?? []) {
+      const isRunning = Date.now() - lastSeenMs <= GATEWAY_OFFLINE_AFTER_MS;
+      const isBrokerDown = isRunning && status.inputs.some(({ kind, connected }) => kind === 'mqtt' && !connected);
+      if (!isRunning || isBrokerDown) offline.set(id, { id, lastSeenMs, isBrokerDown });
+    }
+    return offline;
   }
 
   /** Zone names by id; undefined for unknown zones. Cached, because a zone's record includes its whole geometry. */

@@ -60,11 +60,16 @@ export interface AlertMessageContent extends ContentSlots {
   /** Whether to offer the acknowledge link, `${url}#take`. */
   readonly canAcknowledge: boolean;
   /** The recipient's own way to see and acknowledge this alert without a sign-in. Only email and ntfy disclose it. */
-  readonly link?: { readonly token: string; readonly pageUrl: string; readonly postUrl: string };
+  readonly link?: AlertLink | undefined;
 }
+
+export type AlertLink = Readonly<Record<'token' | 'pageUrl' | 'postUrl', string>>;
 
 /** What later messages replace or cancel this one by. */
 export const tagOf = ({ group, alert }: AlertMessageContent): string => group?.id ?? alert.id;
+
+export const muteUrlOf = ({ group, url }: AlertMessageContent): string | undefined =>
+  group?.kind === 'recurrence' && group.endedMs === undefined ? `${url}#mute` : undefined;
 
 export type AlertDraft = Omit<AlertMessageContent, 'text'>;
 

@@ -1,5 +1,5 @@
 import { html, type SafeHtml } from '../../../platform/sending/mail/html.ts';
-import type { AlertDraft, AlertMessageContent } from './alert-content.ts';
+import { muteUrlOf, type AlertDraft, type AlertMessageContent } from './alert-content.ts';
 import { ALERT_TEXTS } from './alert-texts.ts';
 import type { EmailWording } from './content-slots.ts';
 import { formatTime, joinNonEmpty } from './format.ts';
@@ -74,11 +74,13 @@ function writeText(
 ): string {
   const texts = NOTIFICATION_TEXTS[language];
   const { title, text, url, link, canAcknowledge } = content;
+  const muteUrl = muteUrlOf(content);
   const blocks = [
     title,
     text,
     canAcknowledge ? `${texts.acknowledge}:\n${link?.pageUrl ?? `${url}#take`}` : undefined,
     `${texts.details}:\n${link?.pageUrl ?? url}`,
+    muteUrl && `${texts.mute}:\n${muteUrl}`,
     [
       '-- ',
       `${texts.sentAt(sentAt)} ${reason}`,
@@ -98,6 +100,7 @@ function writeHtml(
   const { language, reason, unsubscribeUrl, map } = frame;
   const texts = NOTIFICATION_TEXTS[language];
   const { title, url, link, canAcknowledge, disclaimer } = content;
+  const muteUrl = muteUrlOf(content);
   return renderEmailLayout({
     language,
     title,
@@ -127,6 +130,7 @@ function writeHtml(
             </tr>`,
           ]),
       emailFooter([
+        ...(muteUrl === undefined ? [] : [emailLink(texts.mute, muteUrl)]),
         ...(disclaimer === undefined ? [] : [html`${disclaimer}`]),
         html`${texts.sentAt(sentAt)} ${texts.notUpdated}`,
         html`${reason} ${unsubscribeUrl === undefined ? undefined : emailLink(texts.unsubscribe, unsubscribeUrl)}`,

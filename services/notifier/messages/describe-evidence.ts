@@ -134,11 +134,12 @@ export function describeEvidence(
       : evidence,
     isPeakValue && evidence !== undefined && !excursion?.peak ? ALERT_TEXTS[language].peakUnknown : undefined,
     offsetNote,
-    offlineGateway &&
-      ALERT_TEXTS[language].gatewayOffline(
-        offlineGateway.id,
-        formatTimestamp(offlineGateway.lastSeenMs, context, nowMs),
-      ),
+    offlineGateway?.isBrokerDown !== false
+      ? undefined
+      : ALERT_TEXTS[language].gatewayOffline(
+          offlineGateway.id,
+          formatTimestamp(offlineGateway.lastSeenMs, context, nowMs),
+        ),
   ];
   return stripControlCharacters(joinNonEmpty(sentences, ' ')) || undefined;
 }

@@ -1,7 +1,7 @@
 import type { DeliveryPurpose } from '../../../contracts/api/notifications.ts';
 import type { StoredPushSubscription } from '../../../control/notifications/channels/push-subscriptions.ts';
 import type { SendResultsByAddress } from '../../../core/notifications/delivery.ts';
-import type { AlertMessageContent } from './alert-content.ts';
+import type { AlertLink, AlertMessageContent } from './alert-content.ts';
 import type { SystemNotice } from './notice.ts';
 import type { Language } from './texts.ts';
 
@@ -24,8 +24,10 @@ export interface OutgoingMessage {
   /** Address of the account or subscriber; null if there is none, as for a fixed destination. */
   readonly email: string | null;
   readonly pushTargets: readonly StoredPushSubscription[];
-  /** One alert, or several in a summary. Empty if there is a `notice`. */
+  /** One alert, or several in a summary, a reminder or an escalation. Empty if there is a `notice`. */
   readonly contents: readonly AlertMessageContent[];
+  /** Acknowledges everything in `contents`. */
+  readonly acknowledgeLink?: AlertLink | undefined;
   /** Content that is not about an alert: a test, a drill or an account email. */
   readonly notice?: SystemNotice | undefined;
   /** A finished email, such as a report, in place of `contents` and `notice`. */

@@ -81,9 +81,11 @@ export interface NotificationDetails {
   readonly hiddenDevice?: { readonly times: ExcursionTimes | undefined } | undefined;
   /** For the active alert of an offline device. */
   readonly lastValues?: readonly LastValue[] | undefined;
-  /** For an active absence alert: the device's gateway, if that is offline. */
-  readonly offlineGateway?: { readonly id: string; readonly lastSeenMs: number } | undefined;
+  /** For an active absence alert: the device's gateway, if that or its broker is offline. */
+  readonly offlineGateway?: OfflineGateway | undefined;
 }
+
+export type OfflineGateway = Readonly<{ id: string; lastSeenMs: number; isBrokerDown: boolean }>;
 
 export interface AlertContentContext extends LanguageAndTimeZone {
   readonly publicUrl: string;

@@ -1,16 +1,31 @@
 import { html } from '../../../platform/sending/mail/html.ts';
 import type { EmailContext, RenderedEmail } from './alert-email.ts';
 import type { AlertMessageContent } from './alert-content.ts';
+import { ALERT_TEXTS } from './alert-texts.ts';
+import { isFollowUpReason } from './describe-state.ts';
 import { formatTime, joinNonEmpty } from './format.ts';
-import { EMAIL_FONT, emailFooter, emailHeading, contentStyleOf, emailLink, renderEmailLayout } from './email-layout.ts';
+import {
+  EMAIL_FONT,
+  emailButton,
+  emailButtonRow,
+  emailFooter,
+  emailHeading,
+  contentStyleOf,
+  emailLink,
+  renderEmailLayout,
+} from './email-layout.ts';
 import { mentionsPlaceNames, placeNameAttribution } from './place-credit.ts';
 import { summaryTitle, sortAlertsByPriority } from './summary-title.ts';
 import { NOTIFICATION_TEXTS } from './texts.ts';
 
 const MAX_LISTED = 100;
 
-/** Renders several alerts as one email, most severe first. */
-export function renderSummaryEmail(all: readonly AlertMessageContent[], frame: EmailContext): RenderedEmail {
+/** Renders several alerts as one email, the gravest first. */
+export function renderSummaryEmail(
+  all: readonly AlertMessageContent[],
+  frame: EmailContext,
+  acknowledgeUrl?: string,
+): RenderedEmail {
   const { language, timeZone, sentMs, reason, unsubscribeUrl } = frame;
   const texts = NOTIFICATION_TEXTS[language];
   const subject = summaryTitle(all, language);
@@ -21,8 +36,15 @@ export function renderSummaryEmail(all: readonly AlertMessageContent[], frame: E
     shown.some((each) => mentionsPlaceNames(each, language)),
     language,
   );
+  const [followUp] = shown.map((each) => each.reason).filter(isFollowUpReason);
+  const heading = joinNonEmpty(
+    [followUp && ALERT_TEXTS[language].subjectPrefixes[followUp], texts.summary(all.length)],
+    ': ',
+  );
+  const action = all.length > 1 ? texts.acknowledgeAll : texts.acknowledge;
   const blocks = [
-    texts.summary(all.length),
+    heading,
+    acknowledgeUrl && `${action}:\n${acknowledgeUrl}`,
     ...shown.map(({ title, text, url, link }) => `${title}\n${text}\n${link?.pageUrl ?? url}`),
     rest,
     [
@@ -49,7 +71,11 @@ export function renderSummaryEmail(all: readonly AlertMessageContent[], frame: E
     preview: shown.map(({ title }) => title).join(', '),
     rows: [
       html`<tr>
-        <td style="padding:20px">${emailHeading(texts.summary(all.length))}</td>
+        <td style="padding:20px 20px 0">${emailHeading(heading)}</td>
+      </tr>`,
+      ...(acknowledgeUrl === undefined ? [] : [emailButtonRow([emailButton(action, acknowledgeUrl, true)])]),
+      html`<tr>
+        <td height="20"></td>
       </tr>`,
       ...rows,
       emailFooter([

@@ -20,7 +20,7 @@ import type { OutgoingMessage } from '../messages/message.ts';
 import { isFullAlert } from '../messages/recipient-alert.ts';
 import type { SendJobDelivery, SendJobAlertItem, SendJob } from '../send-job.ts';
 import type { ComposedAlert, ComposeRequest, ComposeSources } from './alert-composer.ts';
-import { withAlertLink } from './alert-link.ts';
+import { withLinks } from './alert-link.ts';
 import { chooseComposer, type ComposerResources } from './choose-composer.ts';
 import type { ExcursionLookup } from './excursion-lookup.ts';
 import { localeOf } from './recipient-locale.ts';
@@ -41,7 +41,7 @@ type StoredFacts = Pick<ComposeSources, 'excursion' | 'currentResult' | 'lastVal
 type Registry = Pick<ComposeSources, 'devices' | 'zoneNames' | 'shapes'> & {
   /** What the stored readings say of each alert. */
   readonly excursions: ReadonlyMap<string, StoredFacts>;
-  readonly offlineGateways: ReadonlyMap<string, number>;
+  readonly offlineGateways: ReadonlyMap<string, ComposeSources['offlineGateway']>;
 };
 
 /** Turns the messages of one job into what their recipients may see. Recipients who see the same share one rendering. */
@@ -68,7 +68,7 @@ export class MessageComposer {
       context.registry.readDevices(all.flatMap(deviceIdsOfAlert)),
       context.registry.readZoneNames(all.flatMap(({ latest }) => latest.zones.concat(latest.evidence.zone ?? []))),
       context.registry.readZoneShapes(zones),
-      hasSilentSensor ? context.registry.readOfflineGateways() : new Map<string, number>(),
+      hasSilentSensor ? context.registry.readOfflineGateways() : new Map<string, undefined>(),
       context.registry.refresh(),
     ]);
     const items = messages.flatMap((message) => ('items' in message ? message.items : []));
@@ -125,6 +125,7 @@ export class MessageComposer {
       if (request === undefined) throw new Error(`the job lacks the alert ${item.alert}`);
       return this.#render(request, message, { language, timeZone });
     });
+    const contents = rendered.map(({ content }) => content);
     const openEmail = (): string | null => {
       if (subscriber) return keyRing.open(subscriber.email_sealed, placeOfSubscriberEmail(subscriber.id));
       return account?.email_sealed ? keyRing.open(account.email_sealed, placeOfAccountEmail(account.id)) : null;
@@ -137,8 +138,7 @@ export class MessageComposer {
     return {
       id,
       // A resent escalation or reminder reports the end instead, if all its alerts have ended.
-      purpose:
-        purpose === 'summary' || rendered.some(({ content }) => content.alert.state === 'active') ? purpose : 'alert',
+      purpose: purpose === 'summary' || contents.some(({ alert }) => alert.state === 'active') ? purpose : 'alert',
       dueMs,
       language,
       timeZone,
@@ -149,7 +149,7 @@ export class MessageComposer {
         channel.configuration.kind === 'push'
           ? (account?.push ?? []).map((row) => decryptPushSubscription(row, keyRing))
           : [],
-      contents: rendered.map(({ content }) => withAlertLink(content, linkRecipient, this.#context)),
+      ...withLinks(id, contents, linkRecipient, this.#context),
       unsubscribeUrl: unsubscribeToken && `${publicUrl}/leave/${unsubscribeToken}`,
       ...rendered[0]?.attachments,
       ...((purpose === 'summary' || rendered.length > 1) && { drawMap: undefined }),
@@ -158,8 +158,7 @@ export class MessageComposer {
 
   #offlineGatewayOf({ ruleKind, subject, end }: TrackedAlert): ComposeSources['offlineGateway'] {
     const id = ruleKind === 'absence' && end === null ? this.#context.directory.deviceGateways.get(subject) : undefined;
-    const lastSeenMs = this.#registry.offlineGateways.get(id ?? '');
-    return id === undefined || lastSeenMs === undefined ? undefined : { id, lastSeenMs };
+    return this.#registry.offlineGateways.get(id ?? '');
   }
 
   #sourcesOf({ item, alert, rights, subscriber }: ComposeRequest): ComposeSources {

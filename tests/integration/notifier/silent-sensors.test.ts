@@ -23,14 +23,14 @@ const queue = {
 };
 const status = { version: '1', inputs: [], queue, ingest_error: null, notes: [] };
 
-test('a silence email names an offline gateway and each further probe, and its delay counts from the alert', async () => {
+test('a silence email names an offline gateway or broker and each further probe, and its delay counts from the alert', async () => {
   await using server = await new MailServer().start();
   await using platform = await openNotifying();
   const { database, redis } = platform.stores;
   await database.query(`
-    INSERT INTO devices (id, registry_version) VALUES ('fridge', 1), ('door', 1);
-    INSERT INTO gateways (id, token_hash, token_expires_at) VALUES ('cellar', 'a', now()), ('shop', 'b', now());
-    INSERT INTO gateway_devices (device_id, gateway_id, sensor) VALUES ('fridge', 'cellar', 'a'), ('door', 'shop', 'b')`);
+    INSERT INTO devices (id, registry_version) VALUES ('fridge', 1), ('door', 1), ('tank', 1);
+    INSERT INTO gateways (id, token_hash, token_expires_at) VALUES ('cellar', 'a', now()), ('shop', 'b', now()), ('barn', 'c', now());
+    INSERT INTO gateway_devices (device_id, gateway_id, sensor) VALUES ('fridge', 'cellar', 'a'), ('door', 'shop', 'b'), ('tank', 'barn', 'c')`);
   await redis.hset(redisKeys.gatewayReports, {
     cellar: JSON.stringify({ at_ms: Date.now() - 45_000, status }),
     // In the future, so that it stays online however long the test takes.
@@ -51,6 +51,13 @@ test('a silence email names an offline gateway and each further probe, and its d
   const { transition, text } = await notify('raised', 'fridge');
   assert.match(text, /no readings.* Its gateway cellar has been offline since \d\d:\d\d UTC/s);
   assert.doesNotMatch((await notify('raised', 'door')).text, /gateway/);
+  const inputs = [{ kind: 'mqtt', address: 'mqtt://10.0.0.7', connected: false, error: 'refused' }];
+  await redis.hset(redisKeys.gatewayReports, {
+    barn: JSON.stringify({ at_ms: Date.now() + 600_000, status: { ...status, inputs } }),
+  });
+  const behindBroker = (await notify('raised', 'tank')).text;
+  assert.match(behindBroker, /Gateway barn cannot connect to its broker\. Check that the broker is running\./);
+  assert.doesNotMatch(behindBroker, /10\.0\.0\.7|has been offline/);
   const allClear = await notify('cleared', 'fridge');
   assert.match(allClear.text, /reporting again/);
   assert.doesNotMatch(allClear.text, /gateway/);

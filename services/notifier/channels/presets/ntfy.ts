@@ -1,5 +1,5 @@
 import { unescape } from 'node:querystring';
-import type { AlertMessageContent } from '../../messages/alert-content.ts';
+import { muteUrlOf, type AlertMessageContent } from '../../messages/alert-content.ts';
 import type { OutgoingMessage } from '../../messages/message.ts';
 import { NOTIFICATION_TEXTS } from '../../messages/texts.ts';
 import { escapeAndTruncate, toShortMessageText } from '../message-text.ts';
@@ -21,20 +21,23 @@ function iconOf(contents: readonly AlertMessageContent[]): string {
   return real.some(({ alert }) => alert.state === 'active') ? 'warning' : 'information_source';
 }
 
-/** Tapping the message opens the alert without a sign-in, and its button acknowledges it. */
-function linkFieldsOf({ contents: [content], purpose, language }: OutgoingMessage): object {
-  if (content?.link === undefined || purpose === 'summary') return {};
-  const { token, pageUrl, postUrl } = content.link;
-  const button = {
+/** Tapping the message opens the alert without a sign-in, and its button acknowledges all that it names. */
+function linkFieldsOf({ contents, acknowledgeLink: link, language }: OutgoingMessage): object {
+  const texts = NOTIFICATION_TEXTS[language];
+  const only = contents.length === 1 ? contents[0] : undefined;
+  const acknowledge = link && {
     action: 'http',
-    label: NOTIFICATION_TEXTS[language].acknowledge,
+    label: only ? texts.acknowledge : texts.acknowledgeAll,
     method: 'POST',
-    url: postUrl,
+    url: link.postUrl,
     headers: { 'Content-Type': 'application/json' },
-    body: JSON.stringify({ token }),
+    body: JSON.stringify({ token: link.token }),
     clear: true,
   };
-  return { click: pageUrl, ...(content.canAcknowledge && { actions: [button] }) };
+  const muteUrl = only && muteUrlOf(only);
+  const actions = [acknowledge, muteUrl && { action: 'view', label: texts.mute, url: muteUrl }].filter(Boolean);
+  const click = (link ?? only?.link)?.pageUrl;
+  return { ...(click && { click }), ...(actions.length > 0 && { actions }) };
 }
 
 /** JSON is posted to the server's root and names the topic (https://docs.ntfy.sh/publish/#publish-as-json). */

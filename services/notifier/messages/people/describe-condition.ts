@@ -8,6 +8,7 @@ import { formatDuration, formatValue, READING_DIGITS } from '../format.ts';
 import { describeThreshold } from './describe-level.ts';
 import { describeResult } from './describe-result.ts';
 import { describeSwitch } from './describe-switch.ts';
+import { GROUP_TEXTS } from './group-texts.ts';
 import {
   dateIfOld,
   describePeriod,
@@ -89,15 +90,16 @@ function describeSilence(scene: Scene): Description | undefined {
   const names = probes?.map(({ metric }) => nameMetric(metric, scene)).join(texts.and);
   const state = isOffline ? texts.offline : texts.noReadings(names);
   if (facts.end !== undefined) return { statement: texts.reportingAgain, sentences: [describePeriod(state, scene)] };
-  const { offlineGateway: gateway } = facts;
   const cadence = isReporting === true ? texts.stillReports : texts.allowedSilence(formatDuration(limit * 1000));
   return {
     statement: texts.since(state, formatMinute(silentSinceMsOf(measurement, measure), context)),
-    sentences: [
-      isOffline ? describeLastValues(scene) : cadence,
-      gateway && ALERT_TEXTS[context.language].gatewayOffline(gateway.id, formatMinute(gateway.lastSeenMs, context)),
-    ],
+    sentences: [isOffline ? describeLastValues(scene) : cadence, describeGateway(scene)],
   };
+}
+
+function describeGateway({ facts: { offlineGateway: gateway }, context }: Scene): string | undefined {
+  if (gateway?.isBrokerDown === true) return GROUP_TEXTS[context.language].causes.broker(gateway.id);
+  return gateway && ALERT_TEXTS[context.language].gatewayOffline(gateway.id, formatMinute(gateway.lastSeenMs, context));
 }
 
 function describeLastValues(scene: Scene): string | undefined {

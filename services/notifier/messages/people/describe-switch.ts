@@ -39,7 +39,9 @@ export function describeSwitch({ metric, value }: Excursion, scene: Scene): Desc
   const { facts, context, texts, began } = scene;
   const name = metric ?? '';
   const state = wordSwitch(name, value === 1, scene);
-  if (facts.end === undefined) return { statement: texts.since(state, began), sentences: [] };
+  const needsAdvice = value === 1 && booleanSubjectOf(name) === 'leak' && facts.instruction === undefined;
+  const advice = needsAdvice ? texts.leakAdvice : undefined;
+  if (facts.end === undefined) return { statement: texts.since(state, began), sentences: [advice] };
   // "Running again" is a recovery, but "not running again" would read as a new fault.
   const isStateRestored = value !== 1 && wordState(true, name, STATE_WORDS[context.language]) !== undefined;
   const hasOpposite = isOpening(name) || isSwitched(name) || isStateRestored;

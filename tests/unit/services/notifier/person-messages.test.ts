@@ -97,7 +97,12 @@ test('every other kind of rule says what happened, and how it ended', async () =
   const silent = (more: object) => ({ limit: 90, more: { measure: 90, ...more } });
   const probes = { silent_metrics: [{ metric: 'soil_moisture', since_us: 1e15 }], still_reporting: true };
   for (const [definition, evidence, raised, ended] of [
-    [SWITCH, state('water_leak'), /: water leak since T\n/, /: back to normal\nWater leak for 5 min, from T\./],
+    [
+      SWITCH,
+      state('water_leak'),
+      /: water leak since T\nThe sensor detects a leak\. Find its source/,
+      /: back to normal\nWater leak for 5 min, from T\./,
+    ],
     [SWITCH, state('back_door'), /: back door open since T\n/, /: back door closed again\nBack door open for 5 min/],
     [SWITCH, state('pump_running'), /: pump running since T\n/, /: back to normal\nPump running for 5 min/],
     [SWITCH, state('pump'), /: pump on since T\n/, /: pump off again\n/],
@@ -240,7 +245,7 @@ test('ntfy has a button only for an active alert that nobody has acknowledged, o
     [true, hasButton(quake, { rule: QUORUM_RULES[0], reason: 'escalation' })],
     [false, hasButton(quake, { rule: QUORUM_RULES[0] })],
     [false, hasButton(track(LOW), { route: {} })],
-    [false, hasButton(track(LOW), {}, { purpose: 'summary' })],
+    [true, hasButton(track(LOW), {}, { purpose: 'summary' })],
     [false, hasButton(track(LOW, { acknowledged_by: 'ana' }))],
   ] as const;
   for (const [index, [expected, actual]] of cases.entries()) assert.equal(await actual, expected, `case ${index}`);
