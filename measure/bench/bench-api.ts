@@ -8,7 +8,7 @@ import type { Stack, StackService } from '../../testbed/stack/stack.ts';
 import { valueOf } from '../../testbed/registry/control.ts';
 import { readPeakResidentBytes } from './process-cost.ts';
 
-const SCOPE_OF_ROLE = { viewer: 'read', operator: 'operate' } as const;
+const SCOPE_OF_ROLE = { viewer: 'read', operator: 'operate', admin: 'administer' } as const;
 type BenchRole = keyof typeof SCOPE_OF_ROLE;
 
 export type BenchApi = StackService & {
@@ -18,6 +18,8 @@ export type BenchApi = StackService & {
   readonly get: (path: string) => Promise<unknown>;
   /** The same for a body that is too long to keep. */
   readonly download: (path: string, signal: AbortSignal) => Promise<AsyncIterable<Uint8Array>>;
+  /** Sends a JSON body; rejects on an error status. */
+  readonly send: (method: string, path: string, body: object) => Promise<unknown>;
   /** The peak never falls, so each measurement needs a new process. */
   readonly readPeakMb: () => number;
 };
@@ -29,15 +31,19 @@ export async function startBenchApi(
 ): Promise<BenchApi> {
   const api = await stack.start('api', options);
   const token = await createToken(stack, role);
-  const request = async (path: string, signal: AbortSignal | null = null): Promise<Response> => {
-    const response = await fetch(`${api.url}${path}`, { headers: { authorization: `Bearer ${token}` }, signal });
+  const request = async (path: string, init: RequestInit = {}): Promise<Response> => {
+    const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
+    const response = await fetch(`${api.url}${path}`, { ...init, headers });
     if (!response.ok) throw new Error(`${path} was answered ${response.status}: ${await response.text()}`);
     return response;
   };
   return Object.assign(api, {
     token,
     get: async (path: string): Promise<unknown> => await (await request(path)).json(),
-    download: async (path: string, signal: AbortSignal) => (await request(path, signal)).body ?? new ReadableStream(),
+    download: async (path: string, signal: AbortSignal) =>
+      (await request(path, { signal })).body ?? new ReadableStream(),
+    send: async (method: string, path: string, body: object): Promise<unknown> =>
+      await (await request(path, { method, body: JSON.stringify(body) })).json(),
     readPeakMb: () => round(readPeakResidentBytes(api.pid) / 2 ** 20, 2),
   });
 }

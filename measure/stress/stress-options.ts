@@ -19,6 +19,7 @@ import type { Measurement, MeasurementContext, OutputOptions } from '../../testb
 import { withStage } from '../bench/gateway/gateway-bench.ts';
 import { COMPARE_FLAG, compareWithPreviousRelease } from '../regression/compare-programs.ts';
 import { runArchiveStress } from './archive/stress-archive.ts';
+import { runBadNightStress } from './bad-night/stress-bad-night.ts';
 import { runBroadcastStress } from './broadcast/stress-broadcast.ts';
 import { runDiskStress } from './disk/stress-disk.ts';
 import { runIngestStress } from './ingest/stress-ingest.ts';
@@ -112,6 +113,15 @@ export function parseStressOptions(argv: readonly string[]) {
     'an earthquake during a database outage, an alert storm, a mail backlog and a notifier crash',
     { queued: countFlag('subscriber emails queued when the earthquake begins', 2000) },
     ({ queued }, context) => runWorstCaseStress(queued, context),
+  );
+  define(
+    'bad-night',
+    'a power cut, a wavering value, a leak and a restart; one phone must get few messages, and miss nothing',
+    {
+      ntfy: textFlag('<path>', "ntfy's program (default: installed with micromamba)"),
+      release: textFlag('<release>', 'count the messages of a release, a commit or a built checkout instead'),
+    },
+    runBadNightStress,
   );
   define(
     'public-page',

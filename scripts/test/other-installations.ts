@@ -6,7 +6,7 @@ import { CommandFailure } from '../../runtime/process/failure.ts';
 import { runInForeground } from '../../runtime/process/run-attached.ts';
 
 /** conda-forge packages, by environment. */
-const ENVIRONMENTS = {
+const ENVIRONMENTS: Readonly<Record<string, readonly string[]>> = {
   newest: ['redis-server=8', 'postgresql=18', 'postgis', 'kustomize', 'docker-compose'],
   valkey: ['valkey-server'],
   kubernetes: ['etcd', 'kubernetes-server', 'kubernetes-client'],
@@ -33,21 +33,25 @@ export async function installOtherServers(stop: AbortSignal): Promise<string> {
     console.error('micromamba is not installed, so tests of other servers and tools are skipped: see tests/README.md.');
     return '';
   }
-  for (const [name, packages] of Object.entries(ENVIRONMENTS)) {
-    const folder = join(CACHE, name);
-    const marker = join(folder, `installed-${packages.join('+')}`);
-    if (existsSync(marker)) continue;
-    console.error(`Installing ${packages.join(', ')} from conda-forge into ${folder}...`);
-    rmSync(folder, { recursive: true, force: true });
-    const args = ['create', '-y', '-q', '-p', folder, '-c', 'conda-forge', ...packages];
-    if ((await runInForeground('micromamba', args, process.env, stop)) !== 0) {
-      throw new CommandFailure(
-        'micromamba failed: see its messages above. To skip the tests of other servers, set TELLTALE_TEST_INSTALLATIONS to an empty value.',
-      );
-    }
-    writeFileSync(marker, '');
+  const folders: string[] = [];
+  for (const name of Object.keys(ENVIRONMENTS)) folders.push(await installEnvironment(name, stop));
+  return folders.join(delimiter);
+}
+
+/** Installs one environment, unless it is cached, and returns its folder. */
+export async function installEnvironment(name: string, stop: AbortSignal): Promise<string> {
+  const packages = ENVIRONMENTS[name] ?? [];
+  const folder = join(CACHE, name);
+  const marker = join(folder, `installed-${packages.join('+')}`);
+  if (existsSync(marker)) return folder;
+  console.error(`Installing ${packages.join(', ')} from conda-forge into ${folder}...`);
+  rmSync(folder, { recursive: true, force: true });
+  const args = ['create', '-y', '-q', '-p', folder, '-c', 'conda-forge', ...packages];
+  if ((await runInForeground('micromamba', args, process.env, stop)) !== 0) {
+    throw new CommandFailure(
+      'micromamba failed: see its messages above. To skip the tests of other servers, set TELLTALE_TEST_INSTALLATIONS to an empty value.',
+    );
   }
-  return Object.keys(ENVIRONMENTS)
-    .map((name) => join(CACHE, name))
-    .join(delimiter);
+  writeFileSync(marker, '');
+  return folder;
 }

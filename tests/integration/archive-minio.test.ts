@@ -20,7 +20,7 @@ import { setArchiveUrl } from '../../platform/archive/read-block.ts';
 import { listSeries, readSeries } from '../../platform/postgres/readings/read-series.ts';
 import { chunkPack, evenTimes, noise } from '../../testbed/readings/waveforms.ts';
 import { runTelltale } from '../support/command-line.ts';
-import { startLoopbackServer, type LoopbackServer } from '../support/loopback-server.ts';
+import { startLoopbackServer, type LoopbackServer } from '../../testbed/stack/loopback-server.ts';
 import { findProgram } from '../support/other-programs.ts';
 import { createReadingsStore } from '../support/persisting.ts';
 import { countTableRows } from '../support/waveforms.ts';

@@ -15,7 +15,7 @@ import {
   textOf,
 } from '../../../support/console-browser.ts';
 import { eventually } from '../../../support/eventually.ts';
-import { startLoopbackServer } from '../../../support/loopback-server.ts';
+import { startLoopbackServer } from '../../../../testbed/stack/loopback-server.ts';
 import { npmStart } from '../../../support/npm-start.ts';
 import { findProgram } from '../../../support/other-programs.ts';
 import { paste } from '../../../support/paste.ts';

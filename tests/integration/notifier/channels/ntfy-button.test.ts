@@ -6,7 +6,7 @@ import { channelUpdateSchema } from '../../../../contracts/operations/channels.t
 import { changeChannel } from '../../../../control/notifications/channels/change-channels.ts';
 import { ADMIN, valueOf } from '../../../../testbed/registry/control.ts';
 import { eventually } from '../../../support/eventually.ts';
-import { startLoopbackServer, type LoopbackServer } from '../../../support/loopback-server.ts';
+import { startLoopbackServer, type LoopbackServer } from '../../../../testbed/stack/loopback-server.ts';
 import { openNotifying, type Notifying } from '../../../support/notifying.ts';
 import { findProgram } from '../../../support/other-programs.ts';
 

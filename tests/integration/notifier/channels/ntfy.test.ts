@@ -6,7 +6,7 @@ import type { OutgoingMessage } from '../../../../services/notifier/messages/mes
 import { EPICENTRE, QUORUM_RULES, quorumOf } from '../../../../testbed/alerts/quorums.ts';
 import { channelOf, contentOf, failureOf, messageOf, openTestSenders } from '../../../support/channels/senders.ts';
 import { compose, track, type Setting } from '../../../support/composed-alert.ts';
-import { startLoopbackServer, type LoopbackServer } from '../../../support/loopback-server.ts';
+import { startLoopbackServer, type LoopbackServer } from '../../../../testbed/stack/loopback-server.ts';
 import { findProgram } from '../../../support/other-programs.ts';
 import { shakingOfMagnitude } from '../../../../testbed/alerts/shaking.ts';
 

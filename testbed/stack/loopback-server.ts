@@ -4,8 +4,8 @@ import { basename } from 'node:path';
 import { findFreePort } from '../../runtime/process/free-port.ts';
 import { startProcess } from '../../runtime/process/running-process.ts';
 import { waitUntilReady } from '../../runtime/process/wait-until-ready.ts';
-import { killOnExit } from '../../testbed/stack/child.ts';
-import { openScratchFolder } from '../../testbed/stack/scratch-folder.ts';
+import { killOnExit } from './child.ts';
+import { openScratchFolder } from './scratch-folder.ts';
 
 const READY_DEADLINE_MS = 90_000;
 
