@@ -1,5 +1,6 @@
 /** Chooses the describer for a rule's kind, and has the short ones. */
 import { isRuleKind } from '../../../../core/detection/rules/rule-kinds.ts';
+import { GROUP_TEXTS } from '../../../../core/text/group-texts.ts';
 import { COMPUTED_DIGITS } from '../../../../core/text/shown-numbers.ts';
 import { ALERT_TEXTS } from '../alert-texts.ts';
 import { isBooleanExcursion } from '../describe-boolean.ts';
@@ -8,7 +9,6 @@ import { formatDuration, formatValue, READING_DIGITS } from '../format.ts';
 import { describeThreshold } from './describe-level.ts';
 import { describeResult } from './describe-result.ts';
 import { describeSwitch } from './describe-switch.ts';
-import { GROUP_TEXTS } from './group-texts.ts';
 import {
   dateIfOld,
   describePeriod,
