@@ -6,8 +6,19 @@ import { alertSchema } from './alerts.ts';
 export const acknowledgeByLinkSchema = alertNoteSchema.extend({ token: z.string().max(400) });
 export type AcknowledgeByLinkRequest = z.output<typeof acknowledgeByLinkSchema>;
 
+const groupFields = {
+  group: z
+    .object({ alerts: z.int(), outages: z.int(), devices: z.int().describe('The silent devices of these outages') })
+    .optional()
+    .describe(
+      'For the link of a summary or an outage: what it acknowledges, or if nothing is left, what is acknowledged',
+    ),
+  crossings: z.int().optional().describe('For a value that keeps crossing its limit. Later crossings are covered too'),
+};
+
 export const acknowledgedByLinkSchema = z.object({
   headline: z.string(),
+  ...groupFields,
   /** The username or channel that has acknowledged the alert. */
   acknowledged_by: z.string(),
   /** True if the alert was acknowledged before. Nothing is changed then, and the note is not saved. */
@@ -51,6 +62,8 @@ export const acknowledgeLinkPreviewSchema = z.object({
   device: z.string().nullable(),
   /** The username or channel that has acknowledged the alert. */
   acknowledged_by: z.string().nullable(),
+  ...groupFields,
+  /** Absent for a `group`. */
   alert: linkedAlertSchema.optional(),
   /** False if the link is that of an account which has no password and has never signed in. */
   can_sign_in: z.boolean().optional(),

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import type { AcknowledgedByLink, LinkedAlert } from '../../../contracts/api/acknowledge-link.ts';
+import type { AcknowledgedByLink, AcknowledgeLinkPreview } from '../../../contracts/api/acknowledge-link.ts';
 import { emailLinksApi } from '../../../contracts/api/endpoints/email-links.ts';
 import { ApiError } from '../../api/api-error.ts';
 import { request } from '../../api/request.ts';
@@ -14,11 +14,11 @@ import { LinkedAlertCard } from './linked-alert.tsx';
 import './link-page.css';
 
 /** Why the alert cannot be acknowledged; undefined if it can. */
-function describeObstacle(alert: LinkedAlert | undefined): string | undefined {
+function describeObstacle(preview: AcknowledgeLinkPreview | undefined): string | undefined {
   const t = routeFormTexts.value.link;
-  if (alert === undefined) return undefined;
-  if (alert.state !== 'active') return t.ended;
-  return alert.acknowledged === null ? undefined : t.taken(alert.acknowledged.token_name ?? alert.acknowledged.by);
+  const { alert, crossings, acknowledged_by: by = null } = preview ?? {};
+  if (alert !== undefined && alert.state !== 'active' && crossings === undefined) return t.ended;
+  return by === null ? undefined : t.taken(alert?.acknowledged?.token_name ?? by);
 }
 
 /** Landing page of the link in an email or an ntfy message. Only the button acts, because email scanners follow links. */
@@ -32,13 +32,14 @@ export function AcknowledgePage({ token }: { readonly token: string }) {
     async (signal) => (await request(emailLinksApi.preview, { body: { token, with_alert: true }, signal })).data,
   );
   const { alert, can_sign_in: canSignIn = true } = preview.data.value ?? {};
+  const { group, crossings } = result ?? preview.data.value ?? {};
   const describeRefusal = (error: unknown): string | undefined => {
     const code = error instanceof ApiError ? error.problem?.code : undefined;
     if (code === 'not-found') return t.invalid;
     return code === 'alert-over' ? t.ended : undefined;
   };
   // Any other failure of the preview must not prevent acknowledging.
-  const obstacle = describeObstacle(alert) ?? describeRefusal(preview.error.value);
+  const obstacle = describeObstacle(preview.data.value) ?? describeRefusal(preview.error.value);
   const heading = obstacle === undefined ? t.title : t.viewTitle;
   const acknowledge = async (form: FormData): Promise<void> => {
     const note = getFormText(form, 'note').trim();
@@ -59,7 +60,15 @@ export function AcknowledgePage({ token }: { readonly token: string }) {
             : (result.already ? t.already : t.doneBy)(result.acknowledged_by)}
         </p>
       </div>
-      {alert !== undefined && <LinkedAlertCard alert={alert} justAcknowledgedBy={result?.acknowledged_by} />}
+      {group !== undefined && group.alerts > 0 && <p>{t.alerts(group.alerts)}</p>}
+      {group !== undefined && group.outages > 0 && <p>{t.silent(group.devices)}</p>}
+      {crossings !== undefined && <p>{t.crossings(crossings)}</p>}
+      {alert !== undefined && (
+        <LinkedAlertCard
+          alert={alert}
+          justAcknowledgedBy={result?.acknowledged_by ?? preview.data.value?.acknowledged_by ?? undefined}
+        />
+      )}
       {result === undefined && obstacle === undefined && (
         <Form class="link-form" onSubmit={acknowledge}>
           <TextField label={t.note} name="note" maxLength={200} autocomplete="off" />

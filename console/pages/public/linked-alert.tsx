@@ -7,7 +7,7 @@ import { userLocale, texts } from '../../i18n/texts.ts';
 
 interface LinkedAlertProps {
   readonly alert: LinkedAlert;
-  /** Who has acknowledged the alert since it was loaded. */
+  /** Who has acknowledged the alert since it was loaded, or an earlier crossing. */
   readonly justAcknowledgedBy: string | undefined;
 }
 

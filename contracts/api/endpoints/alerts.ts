@@ -53,7 +53,7 @@ export const alertsApi = {
   }),
   acknowledge: operator(
     'PUT /v1/alerts/:id/acknowledgement',
-    'Acknowledge an alert; subscribers see who acknowledged it',
+    'Acknowledge an alert, or the newest crossing of its recurrence; subscribers see who acknowledged it',
     { ...changed, body: acknowledgeAlertSchema },
   ),
   unacknowledge: operator(

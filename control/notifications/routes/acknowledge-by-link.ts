@@ -5,19 +5,28 @@ import {
   type AcknowledgeByLinkRequest,
   type AcknowledgeLinkPreview,
 } from '../../../contracts/api/acknowledge-link.ts';
+import type { OutageResponse } from '../../../contracts/api/outages.ts';
+import { FIRST_GROUPED_CROSSING } from '../../../core/alerts/recurrence.ts';
 import { isInAudience } from '../../../core/notifications/routing.ts';
 import { successResult } from '../../../core/result.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { Actor } from '../../actor.ts';
+import { findAnswerable, isInZones } from '../../alerting/alerts/alert-records.ts';
+import { answerAlert } from '../../alerting/alerts/answer-alert.ts';
 import { findAlert } from '../../alerting/alerts/find-alert.ts';
-import { listActiveAlerts, acknowledgeAlert } from '../../alerting/alerts/operate-alerts.ts';
+import { acknowledgeAlert } from '../../alerting/alerts/operate-alerts.ts';
+import { authorNameOf } from '../../alerting/alerts/stored-alert.ts';
+import { acknowledgeOutage } from '../../alerting/outages/acknowledge-outage.ts';
+import { findOutage } from '../../alerting/outages/list-outages.ts';
 import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
-import type { ZoneScope } from '../../zone-scope.ts';
+import { intersectZones, type ZoneScope } from '../../zone-scope.ts';
 import { bindToAddress, isBoundTo } from '../address-binding.ts';
 import type { ChannelStores } from '../channels/stored-channel.ts';
 import { signLinkToken, verifyLinkToken } from '../link-token.ts';
 import { resolveChannelLink } from './channel-link.ts';
+import { findLinkedTargets } from './find-linked.ts';
+import { parseLinkTarget, type LinkTarget } from './link-target.ts';
 import { loadRoutes } from './stored-route.ts';
 
 const PURPOSE = 'acknowledge-alert';
@@ -34,15 +43,25 @@ export function createAcknowledgeToken(
   return signLinkToken(keyRing, PURPOSE, [alert, route, account, ...bindToAddress(keyRing, email)].join(SEPARATOR));
 }
 
-interface ResolvedLink {
-  readonly alertId: string;
-  /** The account's username, or the channel's name. */
-  readonly handle: string;
+interface LinkHolder {
+  /** As the token has it. */
+  readonly target: string;
+  readonly routeId: string;
+  /** Named after the account's username, or the channel. */
   readonly actor: Actor;
+  /** The zones of the route's admin. */
+  readonly reach: ZoneScope;
   /** False for an account that has no password and has never signed in. */
   readonly canSignIn: boolean;
-  /** Undefined if the alert has ended. */
-  readonly active: Transition | undefined;
+  /** When the account got its address, if the link names none. */
+  readonly addressChangedAt?: Date | null;
+}
+
+/** What a link can still acknowledge, or has acknowledged: nothing that has ended. */
+interface ResolvedLink extends Pick<LinkHolder, 'actor' | 'reach' | 'canSignIn'> {
+  readonly target: LinkTarget;
+  readonly alerts: readonly Transition[];
+  readonly outages: readonly OutageResponse[];
 }
 
 interface LinkAccount extends Pick<Actor, 'role' | 'zones'> {
@@ -53,6 +72,7 @@ interface LinkAccount extends Pick<Actor, 'role' | 'zones'> {
 }
 
 const INVALID_LINK = errorOutcome('not-found', 'this link is no longer valid: sign in to acknowledge the alert');
+const ALERT_OVER = errorOutcome('alert-over', 'this alert has already ended');
 
 const actorOf = (handle: string, zones: ZoneScope, from: string | null): Actor => ({
   name: `operator:${handle}`,
@@ -61,9 +81,6 @@ const actorOf = (handle: string, zones: ZoneScope, from: string | null): Actor =
   role: 'operator',
   zones,
 });
-
-const findActiveAlert = async (stores: Stores, actor: Actor, alertId: string): Promise<Transition | undefined> =>
-  (await listActiveAlerts(stores, { ...actor, zones: null })).find(({ alert_id: id }) => id === alertId);
 
 async function resolveLink(
   stores: ChannelStores & Stores,
@@ -74,11 +91,12 @@ async function resolveLink(
   if (personalId !== undefined) return await resolvePersonalLink(stores, personalId, from);
   const link = await resolveChannelLink(stores, token);
   if (link === undefined) return INVALID_LINK;
-  const { alertId, name, zones } = link;
-  const actor = actorOf(name, zones, from);
-  const active = await findActiveAlert(stores, actor, alertId);
-  if (active !== undefined && !isInZones(active, zones)) return INVALID_LINK;
-  return successResult({ alertId, handle: name, actor, canSignIn: true, active });
+  return await resolveTarget(stores, {
+    ...link,
+    actor: actorOf(link.name, link.zones, from),
+    reach: null,
+    canSignIn: true,
+  });
 }
 
 /**
@@ -86,7 +104,7 @@ async function resolveLink(
  * and still names the account.
  */
 async function resolvePersonalLink(stores: Stores, id: string, from: string | null): Promise<Outcome<ResolvedLink>> {
-  const [alertId = '', routeId, accountId, binding] = id.split(SEPARATOR);
+  const [target = '', routeId, accountId, binding] = id.split(SEPARATOR);
   if (routeId === undefined) return INVALID_LINK;
   const [stored] = await loadRoutes(stores.database, { id: routeId });
   const { rows } = await stores.database.query<LinkAccount>(
@@ -99,70 +117,125 @@ async function resolvePersonalLink(stores: Stores, id: string, from: string | nu
   if (binding !== undefined && !isBoundTo(binding, account.email_hash)) return INVALID_LINK;
   if (![stored.route, ...stored.route.escalation].some(({ to }) => isInAudience(to, account))) return INVALID_LINK;
   const actor = actorOf(account.handle, account.zones, from);
-  const alert = await findActiveAlert(stores, actor, alertId);
-  // A zone admin's route also delivers earthquakes that only warn the zone, which that admin may not acknowledge.
-  if (alert !== undefined && !(isInZones(alert, stored.reach) && isInZones(alert, account.zones))) return INVALID_LINK;
-  if (alert !== undefined && binding === undefined && (await hasNewAddress(stores, account, alert)))
-    return INVALID_LINK;
-  return successResult({ alertId, handle: account.handle, actor, canSignIn: account.can_sign_in, active: alert });
+  const addressChangedAt = binding === undefined ? account.email_changed_at : null;
+  const holder = { target, routeId, actor, reach: stored.reach, canSignIn: account.can_sign_in, addressChangedAt };
+  return await resolveTarget(stores, holder);
 }
+
+async function resolveTarget(stores: Stores, holder: LinkHolder): Promise<Outcome<ResolvedLink>> {
+  const { actor, reach } = holder;
+  const target = parseLinkTarget(holder.target);
+  const linked = await findLinkedTargets(stores, target, holder.routeId);
+  if (linked.length === 0) return INVALID_LINK;
+  const idsOf = (wanted: LinkTarget['kind']) => linked.flatMap(({ kind, id }) => (kind === wanted ? [id] : []));
+  const open = await findAnswerable(stores, idsOf('alert'));
+  // A zone admin's route also delivers earthquakes that only warn the zone, which that admin may not acknowledge.
+  const alerts = open.filter((alert) => isInZones(alert, reach) && isInZones(alert, actor.zones));
+  const found = await Promise.all(idsOf('outage').map((id) => findOutage(stores, withinReach(holder), id)));
+  const isHidden = alerts.length < open.length || found.some(({ ok }) => !ok);
+  if (isHidden && target.kind !== 'summary') return INVALID_LINK;
+  const outages = found.flatMap((outage) => (outage.ok && outage.value.state !== 'ended' ? [outage.value] : []));
+  const link = { ...holder, target, alerts, outages };
+  return (await hasNewAddress(stores, holder, idsOf('alert'), link)) ? INVALID_LINK : successResult(link);
+}
+
+const withinReach = ({ actor, reach }: Pick<LinkHolder, 'actor' | 'reach'>): Actor => ({
+  ...actor,
+  zones: intersectZones(actor.zones, reach),
+});
 
 /** Links of 0.3.0 name no address. They are known to have gone to the current one only if it is older than the alert. */
-async function hasNewAddress({ database }: Stores, account: LinkAccount, alert: Transition): Promise<boolean> {
-  if (account.email_changed_at === null) return false;
-  const { rows } = await database.query<{ raised_at: Date }>('SELECT raised_at FROM alerts WHERE id = $1', [
-    alert.alert_id,
-  ]);
-  return account.email_changed_at.getTime() > (rows[0]?.raised_at.getTime() ?? alert.decided_us / 1000);
+async function hasNewAddress(
+  { database }: Stores,
+  { addressChangedAt }: LinkHolder,
+  alertIds: readonly string[],
+  { alerts, outages }: ResolvedLink,
+): Promise<boolean> {
+  const startsMs = [
+    ...alerts.map((each) => each.decided_us / 1000),
+    ...outages.map((each) => Date.parse(each.began_at)),
+  ];
+  if (!addressChangedAt || startsMs.length === 0) return false;
+  const { rows } = await database.query<{ raised_at: Date | null }>(
+    'SELECT min(raised_at) AS raised_at FROM alerts WHERE id = ANY($1)',
+    [alertIds],
+  );
+  return addressChangedAt.getTime() > (rows[0]?.raised_at?.getTime() ?? Math.min(...startsMs));
 }
 
-const isInZones = (alert: Transition, zones: ZoneScope): boolean =>
-  zones === null || alert.zones.some((zone) => zones.includes(zone));
+function currentAcknowledger(alert: Transition): string | undefined {
+  const own = { by: alert.acknowledged_by, until_us: alert.acknowledged_until_us };
+  return [own, alert.incident_acknowledged].find((each) => each?.by && (each.until_us ?? Infinity) > Date.now() * 1000)
+    ?.by;
+}
 
-const currentAcknowledger = (alert: Transition): string | undefined =>
-  (alert.acknowledged_until_us ?? Infinity) > Date.now() * 1000 ? alert.acknowledged_by : undefined;
+/** Leaves out what is acknowledged: a second recipient must not silently replace the first one's acknowledgement. */
+const unacknowledgedOf = (link: ResolvedLink): ResolvedLink => ({
+  ...link,
+  alerts: link.alerts.filter((alert) => currentAcknowledger(alert) === undefined),
+  outages: link.outages.filter(({ acknowledged }) => acknowledged === null),
+});
 
-/** Shows the alert of a link, also after it has ended. Changes nothing. */
+/** Describes what the link would acknowledge, or else who has acknowledged it. Undefined if all of it has ended. */
+function describeLink(link: ResolvedLink): Omit<AcknowledgeLinkPreview, 'device'> | undefined {
+  const open = unacknowledgedOf(link);
+  const isOpen = open.alerts.length + open.outages.length > 0;
+  const { alerts, outages } = isOpen ? open : link;
+  const [alert] = alerts;
+  if (alert === undefined && outages.length === 0) return undefined;
+  const devices = outages.reduce((sum, { counts }) => sum + counts.offline + counts.not_due, 0);
+  const isRecurrence = link.target.kind === 'alert' && (alert?.crossing ?? 1) >= FIRST_GROUPED_CROSSING;
+  return {
+    headline: alert?.headline ?? 'Devices are silent',
+    acknowledged_by: (alert ? currentAcknowledger(alert) : outages[0]?.acknowledged?.by) ?? null,
+    ...(link.target.kind !== 'alert' && { group: { alerts: alerts.length, outages: outages.length, devices } }),
+    ...(isRecurrence && { crossings: alert?.crossing }),
+  };
+}
+
+/** Shows the alert of a link, also after it has ended, or the newest crossing of its recurrence. Changes nothing. */
 export async function showLinkedAlert(
   stores: ChannelStores & Stores,
   token: string,
 ): Promise<Outcome<AcknowledgeLinkPreview>> {
   const link = await resolveLink(stores, token, null);
   if (!link.ok) return link;
-  const found = await findAlert(stores, link.value.actor, link.value.alertId);
+  const { target, actor, alerts, canSignIn } = link.value;
+  const described = describeLink(link.value);
+  if (target.kind !== 'alert')
+    return described ? successResult({ ...described, device: null, can_sign_in: canSignIn }) : ALERT_OVER;
+  const found = await findAlert(stores, actor, alerts[0]?.alert_id ?? target.id);
   if (!found.ok) return INVALID_LINK;
   const { headline, device, acknowledged } = found.value;
   return successResult({
+    acknowledged_by: acknowledged?.by ?? null,
+    ...described,
     headline,
     device: device?.name ?? null,
-    acknowledged_by: acknowledged?.by ?? null,
     alert: linkedAlertSchema.parse(found.value),
-    can_sign_in: link.value.canSignIn,
+    can_sign_in: canSignIn,
   });
 }
 
-/** Names the alert that a link would acknowledge. Changes nothing. */
+/** Names what a link would acknowledge. Changes nothing. */
 export async function previewAcknowledgeLink(
   stores: ChannelStores & Stores,
   token: string,
 ): Promise<Outcome<AcknowledgeLinkPreview>> {
   const link = await resolveLink(stores, token, null);
   if (!link.ok) return link;
-  const { active } = link.value;
-  if (active === undefined) return errorOutcome('alert-over', 'this alert has already ended');
+  const described = describeLink(link.value);
+  if (described === undefined) return ALERT_OVER;
+  const [alert] = link.value.alerts;
   const { rows } = await stores.database.query<{ name: string }>(
     'SELECT coalesce(name, id) AS name FROM devices WHERE id = $1',
-    [active.rule_kind === 'quorum' ? null : active.subject],
+    [described.group || alert?.rule_kind === 'quorum' ? null : alert?.subject],
   );
-  return successResult({
-    headline: active.headline,
-    device: rows[0]?.name ?? null,
-    acknowledged_by: currentAcknowledger(active) ?? null,
-  });
+  return successResult({ ...described, device: rows[0]?.name ?? null });
 }
 
 /**
- * Acknowledges one alert as the recipient of a message, without a session and whatever their role.
+ * Acknowledges what a message was about as its recipient, without a session and whatever their role.
  *
  * @param from the client's IP address
  */
@@ -173,12 +246,26 @@ export async function acknowledgeByLink(
 ): Promise<Outcome<AcknowledgedByLink>> {
   const link = await resolveLink(stores, token, from);
   if (!link.ok) return link;
-  const { alertId, handle, actor, active } = link.value;
-  // A second recipient must not silently replace the first one's acknowledgement.
-  const earlier = active && currentAcknowledger(active);
-  if (active !== undefined && earlier !== undefined) {
-    return successResult({ headline: active.headline, acknowledged_by: earlier, already: true });
-  }
-  const done = await acknowledgeAlert(stores, actor, alertId, { note });
-  return done.ok ? successResult({ headline: done.value.headline, acknowledged_by: handle, already: false }) : done;
+  const before = describeLink(link.value);
+  if (before === undefined) return ALERT_OVER;
+  if (before.acknowledged_by !== null)
+    return successResult({ ...before, acknowledged_by: before.acknowledged_by, already: true });
+  const done = describeLink(await acknowledgeAll(stores, unacknowledgedOf(link.value), note));
+  return done
+    ? successResult({ ...done, acknowledged_by: authorNameOf(link.value.actor), already: false })
+    : ALERT_OVER;
+}
+
+/** Returns the link without what has ended meanwhile. */
+async function acknowledgeAll(stores: Stores, link: ResolvedLink, note: string | undefined): Promise<ResolvedLink> {
+  const { actor } = link;
+  // `acknowledgeAlert` reads every record, so it only takes the few alerts that have changed since they were read.
+  const acknowledge = async (alert: Transition): Promise<boolean> =>
+    (await answerAlert(stores, actor, alert, { kind: 'updated', note })) !== undefined ||
+    (await acknowledgeAlert(stores, actor, alert.alert_id, { note })).ok;
+  const alerts = await Promise.all(link.alerts.map(acknowledge));
+  const outages: OutageResponse[] = [];
+  for (const outage of link.outages)
+    if ((await acknowledgeOutage(stores, withinReach(link), outage.id, { note })).ok) outages.push(outage);
+  return { ...link, alerts: link.alerts.filter((_, index) => alerts[index]), outages };
 }

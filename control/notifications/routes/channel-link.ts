@@ -7,7 +7,7 @@ import { signLinkToken, verifyLinkToken } from '../link-token.ts';
 import { loadRoutes } from './stored-route.ts';
 
 const PURPOSE = 'acknowledge-alert-by-channel';
-const TOKEN = /^(?<alertId>[\w-]+)~(?<routeId>[\w-]+)~(?<channelId>[\w-]+)\./;
+const TOKEN = /^(?<target>[\w-]+)~(?<routeId>[\w-]+)~(?<channelId>[\w-]+)\./;
 
 /** Undefined unless the channel may carry links. A zone admin may control the server of one that needs review. */
 function topicUrlOf({ configuration, disabled, needs_review: needsReview }: StoredChannel): string | undefined {
@@ -34,7 +34,8 @@ function authorNameOf(name: string, url: string): string {
 }
 
 interface ChannelLink {
-  readonly alertId: string;
+  readonly target: string;
+  readonly routeId: string;
   /** Under which the acknowledgement is recorded. */
   readonly name: string;
   readonly zones: ZoneScope;
@@ -48,8 +49,8 @@ export async function resolveChannelLink(
   { database, keyRing }: ChannelStores,
   token: string,
 ): Promise<ChannelLink | undefined> {
-  const { alertId, routeId, channelId } = TOKEN.exec(token)?.groups ?? {};
-  if (alertId === undefined || routeId === undefined || channelId === undefined) return undefined;
+  const { target, routeId, channelId } = TOKEN.exec(token)?.groups ?? {};
+  if (target === undefined || routeId === undefined || channelId === undefined) return undefined;
   const [channel] = await loadChannels(database, keyRing, [channelId]);
   const url = channel && topicUrlOf(channel);
   if (channel === undefined || url === undefined) return undefined;
@@ -58,5 +59,5 @@ export async function resolveChannelLink(
   if (stored?.route.acknowledge_by_link !== true || stored.disabled) return undefined;
   if (![stored.route, ...stored.route.escalation].some(({ channels }) => channels?.includes(channelId) === true))
     return undefined;
-  return { alertId, name: authorNameOf(channel.name, url), zones: intersectZones(stored.reach, channel.zones) };
+  return { target, routeId, name: authorNameOf(channel.name, url), zones: intersectZones(stored.reach, channel.zones) };
 }

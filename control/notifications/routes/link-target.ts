@@ -6,3 +6,8 @@ export interface LinkTarget {
 }
 
 export const formatLinkTarget = ({ kind, id }: LinkTarget): string => (kind === 'alert' ? id : `${kind}_${id}`);
+
+export function parseLinkTarget(text: string): LinkTarget {
+  const [kind, id = ''] = text.split('_');
+  return kind === 'outage' || kind === 'summary' ? { kind, id } : { kind: 'alert', id: text };
+}

@@ -212,6 +212,17 @@ test('two colleagues are emailed about the fridges, acknowledge from the email, 
     ),
   );
   assert.equal((await acknowledge(ben)).status, 409);
+
+  // The fridge keeps crossing its limit: the first link now stands for the recurrence, also between crossings.
+  for (let crossing = 2; crossing <= 3; crossing += 1) {
+    await platform.append('raised', { ...alert, subject: 'f1' });
+    await platform.untilStored(await platform.append('cleared', { ...alert, subject: 'f1' }));
+  }
+  const later = await browser.open(ben);
+  await says(later, 'The value has crossed its limit 3 times.');
+  await press(later, 'Acknowledge');
+  await says(later, 'Recorded as ben.');
+  await says(await browser.open(ana), 'ben has already acknowledged it.');
 });
 
 test('another metric needs its own limits, the id comes from the title, and unmatched parts are unticked', async () => {

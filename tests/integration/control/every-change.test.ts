@@ -615,6 +615,8 @@ const OTHER_ACTORS: Readonly<Record<string, readonly [name: string, via: string]
 
 /** Beside them in the same files. */
 const ONLY_READ = [
+  'previewAcknowledgeLink',
+  'showLinkedAlert',
   'countActiveSessions',
   'checkLimit',
   'authenticateGateway',
@@ -672,7 +674,15 @@ const AUTOMATIC = [
   'deleteUnusedObjects',
 ];
 /** These write only through a function in `CHANGES`. */
-const WRAPPERS = ['answerAlert', 'changeRegistryAndWarn', 'changeRollouts', 'importZoneFile', 'saveRule', 'saveLimit'];
+const WRAPPERS = [
+  'acknowledgeByLink',
+  'answerAlert',
+  'changeRegistryAndWarn',
+  'changeRollouts',
+  'importZoneFile',
+  'saveRule',
+  'saveLimit',
+];
 const WRITES =
   /\b(changeRegistry(AndWarn)?|changeWithAudit|changeRollouts|inTransaction|inDropTransaction|appendByOperator|answerAlert)\(/;
 
