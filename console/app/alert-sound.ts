@@ -1,4 +1,5 @@
 import { signal } from '@preact/signals';
+import { ifNewCause } from '../live/active-alerts.ts';
 import { latestTransition } from '../live/live-alerts.ts';
 
 const STORAGE_KEY = 'telltale-alert-sound';
@@ -23,9 +24,11 @@ export function soundNewAlerts(): () => void {
   const playedMs = new Map<string, number>();
   return latestTransition.subscribe((alert) => {
     if (alert === before || alert?.kind !== 'raised' || !isAlertSoundOn.peek()) return;
-    if (performance.now() - (playedMs.get(alert.status) ?? -Infinity) < MIN_INTERVAL_MS) return;
-    playedMs.set(alert.status, performance.now());
-    play(alert.status === 'Actual' ? ACTUAL_TONES_HZ : EXERCISE_TONES_HZ);
+    ifNewCause(alert, () => {
+      if (performance.now() - (playedMs.get(alert.status) ?? -Infinity) < MIN_INTERVAL_MS) return;
+      playedMs.set(alert.status, performance.now());
+      play(alert.status === 'Actual' ? ACTUAL_TONES_HZ : EXERCISE_TONES_HZ);
+    });
   });
 }
 

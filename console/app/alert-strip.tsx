@@ -1,11 +1,10 @@
 import { useEffect } from 'preact/hooks';
 import type { Alert } from '../../contracts/api/alerts.ts';
-import { alertsApi } from '../../contracts/api/endpoints/alerts.ts';
 import { isEarthquakeAlert } from '../../core/alerts/is-earthquake.ts';
 import { now } from '../api/clock.ts';
 import { currentUser, missingCredential } from '../api/session.ts';
-import { useApi } from '../api/use-api.ts';
-import { formatAlertTitle } from '../components/alert-text.ts';
+import { useResource } from '../api/use-resource.ts';
+import { formatCauseTitle } from '../components/cause-text.ts';
 import {
   byPendingShaking,
   compareAlertsByPriority,
@@ -14,24 +13,19 @@ import {
 } from '../components/earthquake.ts';
 import { Icon, severityIcon } from '../components/icon.tsx';
 import { activeAlertTexts } from '../i18n/active-alerts.ts';
-import { texts } from '../i18n/texts.ts';
-import { activeAlertCount, activeAlerts } from '../live/active-alerts.ts';
+import { texts, userLocale } from '../i18n/texts.ts';
+import { activeAlertCount, activeAlerts, causesIntervalMs, loadActiveCauses } from '../live/active-alerts.ts';
+import { byAlertGravity } from '../live/causes.ts';
 import { alertChangeCount, latestAlertMessages } from '../live/live-alerts.ts';
 import { applyAlertMessages } from '../live/streamed-alerts.ts';
 import { soundNewAlerts } from './alert-sound.ts';
 import { currentUrl } from './router.ts';
 
-const RELOAD_INTERVAL_MS = 30_000;
-
 /** The stream keeps the list current, also while the API is down. The API adds names, and alerts from before. */
 function useActiveAlertTracking(): void {
   const enabled = Boolean(currentUser.value) && missingCredential.value === undefined;
-  const list = useApi(alertsApi.list, {
-    query: { state: 'active', limit: 200 },
-    enabled,
-    intervalMs: RELOAD_INTERVAL_MS,
-  });
-  const listed = list.data.value?.items;
+  const list = useResource(enabled ? 'causes' : undefined, loadActiveCauses, causesIntervalMs);
+  const listed = list.data.value;
   const changes = alertChangeCount.value;
   useEffect(() => {
     if (enabled && changes > 0) list.refresh();
@@ -43,13 +37,13 @@ function useActiveAlertTracking(): void {
   useEffect(soundNewAlerts, []);
 }
 
-/** Actual alerts first, then earthquakes, then shaking that is still to come, then unacknowledged ones, then by severity. */
+/** Actual alerts first, then earthquakes, then shaking that is still to come, then unacknowledged ones, then the gravest. */
 const byUrgency = (nowMs: number) => (a: Alert, b: Alert) =>
   Number(b.status === 'Actual') - Number(a.status === 'Actual') ||
   Number(isEarthquakeAlert(b)) - Number(isEarthquakeAlert(a)) ||
   byPendingShaking(nowMs)(a, b) ||
   Number(b.acknowledged === null) - Number(a.acknowledged === null) ||
-  compareAlertsByPriority(a, b);
+  (isEarthquakeAlert(a) ? compareAlertsByPriority(a, b) : byAlertGravity(a, b));
 
 /**
  * The alerts that the strip may show on a page. The front page shows all of them itself. Over the list of alerts, or
@@ -81,7 +75,7 @@ function Strip({ alerts }: { readonly alerts: readonly Alert[] }) {
     >
       <Icon name={severityIcon(alert.severity, alert.status)} />
       <a href={`/alerts/${alert.id}`}>
-        <b>{formatAlertTitle(alert, t)}</b>{' '}
+        <b>{formatCauseTitle({ ...alert, site: undefined }, { t, settings: userLocale.value, nowMs: now.value })}</b>{' '}
         <span>
           {place === undefined ? t.severity[alert.severity] : describeExpectedShaking(alert, place, now.value, t)}
         </span>

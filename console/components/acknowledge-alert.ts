@@ -1,14 +1,24 @@
 import type { Alert } from '../../contracts/api/alerts.ts';
 import { alertsApi } from '../../contracts/api/endpoints/alerts.ts';
+import { outagesApi } from '../../contracts/api/endpoints/outages.ts';
 import { callApi } from '../api/api.ts';
 import { serverNowMs } from '../api/clock.ts';
 import { currentUser } from '../api/session.ts';
 import { showToast, showErrorToast } from '../app/toast.tsx';
 import { formatTimeOfDay } from '../format/times.ts';
 import { userLocale, texts } from '../i18n/texts.ts';
+import { openOutageOf } from '../live/causes.ts';
 
 /** Replaces the displayed alert with a newer version. */
 export type AlertListener = (alert: Alert) => void;
+
+export const acknowledgedByMe = (alert: Alert, until: string | null): Alert => ({
+  ...alert,
+  acknowledged: { by: currentUser.value?.handle ?? '', at: new Date(serverNowMs()).toISOString(), until },
+});
+
+export const isAcknowledgedByMe = ({ acknowledged }: Alert): boolean =>
+  acknowledged !== null && acknowledged.by === currentUser.value?.handle;
 
 /** Acknowledges an alert optimistically, and reverts the display if the request fails. */
 export async function acknowledgeAlert(
@@ -17,11 +27,10 @@ export async function acknowledgeAlert(
   onAlertChange: AlertListener,
 ): Promise<void> {
   const until = durationMs === undefined ? null : new Date(serverNowMs() + durationMs).toISOString();
-  const at = new Date(serverNowMs()).toISOString();
-  onAlertChange({ ...alert, acknowledged: { by: currentUser.value?.handle ?? '', at, until } });
-  const body = until === null ? {} : { until };
+  const expected = acknowledgedByMe(alert, until);
+  onAlertChange(expected);
   try {
-    onAlertChange(await callApi(alertsApi.acknowledge, { params: { id: alert.id }, body }));
+    onAlertChange(await saveAcknowledgement(expected));
   } catch (error) {
     onAlertChange(alert);
     showErrorToast(error);
@@ -35,6 +44,24 @@ export async function acknowledgeAlert(
   showToast(message, () => void unacknowledgeAlert(alert, onAlertChange));
 }
 
-export async function unacknowledgeAlert({ id }: Alert, onAlertChange: AlertListener): Promise<void> {
-  await callApi(alertsApi.unacknowledge, { params: { id } }).then(onAlertChange, showErrorToast);
+export async function unacknowledgeAlert(alert: Alert, onAlertChange: AlertListener): Promise<void> {
+  await saveAcknowledgement({ ...alert, acknowledged: null }).then(onAlertChange, showErrorToast);
+}
+
+/** Saves or withdraws `acknowledged`, for the whole outage if there is one. Returns the alert to display. */
+export async function saveAcknowledgement(alert: Alert): Promise<Alert> {
+  const { acknowledged } = alert;
+  const outage = openOutageOf(alert);
+  const params = { id: outage?.id ?? alert.id };
+  if (outage !== undefined) {
+    await (acknowledged
+      ? callApi(outagesApi.acknowledge, { params, body: {} })
+      : callApi(outagesApi.unacknowledge, { params }));
+    return alert;
+  }
+  const saved = acknowledged
+    ? await callApi(alertsApi.acknowledge, { params, body: { until: acknowledged.until ?? undefined } })
+    : await callApi(alertsApi.unacknowledge, { params });
+  // The reply describes only one crossing.
+  return alert.recurrence === undefined ? saved : alert;
 }

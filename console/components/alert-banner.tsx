@@ -4,6 +4,7 @@ import { now } from '../api/clock.ts';
 import { currentUser } from '../api/session.ts';
 import { formatTimeOfDay, formatShortDate, roundDuration, type LocaleSettings } from '../format/times.ts';
 import { userLocale, texts, type Texts } from '../i18n/texts.ts';
+import { isCauseOpen } from '../live/active-alerts.ts';
 import { isRaiseTimeUnknown } from '../live/raise-time.ts';
 import { describeEnd } from './alert-text.ts';
 import { Icon, severityIcon } from './icon.tsx';
@@ -21,15 +22,15 @@ export function describeAlertState(alert: Alert, t: Texts, localeSettings: Local
   return isMe ? t.alert.acknowledgedByYouUntil(clock) : t.alert.acknowledgedByUntil(name, clock);
 }
 
-export function needsAcknowledgement({ state, acknowledged }: Alert): boolean {
-  return state === 'active' && acknowledged === null;
+export function needsAcknowledgement(alert: Alert): boolean {
+  return isCauseOpen(alert) && alert.acknowledged === null;
 }
 
 /** A band is solid while its alert is unacknowledged, muted afterwards, and grey once the alert has ended. */
 export function bandClassOf(alert: Alert): string {
   const actualVariant = alert.state === 'active' ? alert.severity.toLowerCase() : 'ended';
   const variant = alert.status === 'Actual' ? actualVariant : alert.status.toLowerCase();
-  return `band band-${variant}${needsAcknowledgement(alert) ? '' : ' muted'}`;
+  return `band band-${variant}${alert.state === 'active' && needsAcknowledgement(alert) ? '' : ' muted'}`;
 }
 
 export function AlertBanner({

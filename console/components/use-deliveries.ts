@@ -1,23 +1,29 @@
 import { deliveriesApi } from '../../contracts/api/endpoints/deliveries.ts';
 import type { Delivery } from '../../contracts/api/notifications.ts';
 import { serverNowMs } from '../api/clock.ts';
+import { hasRole } from '../api/permissions.ts';
 import { useApi } from '../api/use-api.ts';
 import { formatNumber } from '../format/measures.ts';
 import { roundDuration } from '../format/times.ts';
 import type { Texts } from '../i18n/texts.ts';
+import { valueTexts } from '../i18n/value.ts';
 
 const REFRESH_INTERVAL_MS = 5000;
 const MAX_DELIVERIES = 2000;
 
-/** Polls an alert's notification deliveries; undefined while loading and after an error. */
-export function useAlertDeliveries(alert: string): readonly Delivery[] | undefined {
+/** Polls the deliveries of an alert, or of its outage or recurrence if given; undefined while loading and after an error. */
+export function useAlertDeliveries(alert: string, cause?: string): readonly Delivery[] | undefined {
   const { data, error } = useApi(deliveriesApi.list, {
-    query: { alert, limit: MAX_DELIVERIES },
+    query: { ...(cause === undefined ? { alert } : { cause }), limit: MAX_DELIVERIES },
     intervalMs: REFRESH_INTERVAL_MS,
   });
   // Notifications are still sent while the database is down, so a cached count would be wrong.
   return error.value === undefined ? data.value?.items : undefined;
 }
+
+/** A channel is often named after its address or topic, so viewers get its type. */
+export const channelNameOf = ({ name, kind }: Delivery['channel']): string =>
+  hasRole('operator') ? name : valueTexts.value.notified.kinds[kind];
 
 interface DeliveryStatistics {
   readonly all: number;

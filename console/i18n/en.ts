@@ -2,11 +2,13 @@ import type { DeviceState } from '../../contracts/api/devices.ts';
 import type { NoTriggerReason } from '../../contracts/api/alerts.ts';
 import type { Severity } from '../../core/alerts/alert.ts';
 import { BOOLEAN_WORDS, SWITCHED_WORDS } from '../../core/text/boolean-words.ts';
+import { GROUP_TEXTS } from '../../core/text/group-texts.ts';
 import { STATE_WORDS } from '../../core/text/state-words.ts';
 import { END_REASON_WORDS } from '../../core/text/end-reason-words.ts';
 import { FORMULA_WORDS } from '../../core/text/formula-words.ts';
 import { NBSP } from '../format/measures.ts';
 import type { RoundedDuration } from '../format/times.ts';
+import { en as causes } from './causes.ts';
 import { management } from './management/en.ts';
 import { notifications } from './notifications/en.ts';
 import { profile, signIn } from './account/en.ts';
@@ -34,6 +36,8 @@ export const en = {
   firmware,
   lifeCycle,
   excursion,
+  causes,
+  groups: GROUP_TEXTS.en,
   booleans: BOOLEAN_WORDS.en,
   switched: SWITCHED_WORDS.en,
   stateWords: STATE_WORDS.en,

@@ -3,11 +3,13 @@ import type { DeviceState } from '../../contracts/api/devices.ts';
 import type { NoTriggerReason } from '../../contracts/api/alerts.ts';
 import type { Severity } from '../../core/alerts/alert.ts';
 import { BOOLEAN_WORDS, SWITCHED_WORDS } from '../../core/text/boolean-words.ts';
+import { GROUP_TEXTS } from '../../core/text/group-texts.ts';
 import { STATE_WORDS } from '../../core/text/state-words.ts';
 import { END_REASON_WORDS } from '../../core/text/end-reason-words.ts';
 import { FORMULA_WORDS } from '../../core/text/formula-words.ts';
 import { NBSP } from '../format/measures.ts';
 import type { RoundedDuration } from '../format/times.ts';
+import { es as causes } from './causes.ts';
 import type { Texts } from './en.ts';
 import { management } from './management/es.ts';
 import { notifications } from './notifications/es.ts';
@@ -41,6 +43,8 @@ export const es: Texts = {
   firmware,
   lifeCycle,
   excursion,
+  causes,
+  groups: GROUP_TEXTS.es,
   booleans: BOOLEAN_WORDS.es,
   switched: SWITCHED_WORDS.es,
   stateWords: STATE_WORDS.es,

@@ -1,12 +1,13 @@
 import type { AlertMessage } from '../../clients/js/src/index.ts';
 import type { Alert } from '../../contracts/api/alerts.ts';
 import type { Place } from '../../contracts/api/zones-and-rules.ts';
+import { concernOf } from '../../core/alerts/concern.ts';
 import { isNewerVersion } from '../../core/alerts/newer-version.ts';
 import { selectPlacesToMention } from '../../core/places/choose-places.ts';
 import { MAX_WARNED_PLACES, toWarnedPlace } from '../../contracts/api/warned-places.ts';
 import { shakingSchema, warningHistorySchema } from '../../core/seismology/shaking-schema.ts';
 import { pointToPosition } from '../components/arrivals.ts';
-import { withoutTakenOver } from './active-alerts.ts';
+import { coversFrame, groupIdOf, withoutTakenOver } from './causes.ts';
 import type { LatestAlertMessage } from './raise-time.ts';
 
 const toIsoTime = (us: number): string => new Date(us / 1000).toISOString();
@@ -23,9 +24,11 @@ export function applyAlertMessages(
   places: readonly Place[] = [],
 ): readonly Alert[] {
   const alerts = new Map(listed.map((alert) => [alert.id, alert]));
+  const groups = listed.filter(groupIdOf);
   for (const frame of frames) {
     const { alert_id: id, kind, version, severity, status, acknowledged_by: by } = frame;
     const known = alerts.get(id);
+    if ((!known || groups.includes(known)) && groups.some((group) => coversFrame(group, frame))) continue;
     // `updated_at` has whole milliseconds.
     const next = { version, publishedMs: Math.floor(frame.decided_us / 1000) };
     if (known && !isNewerVersion(next, { version: known.version, publishedMs: Date.parse(known.updated_at) })) continue;
@@ -96,6 +99,7 @@ function describeFrame(frame: LatestAlertMessage, nameOf: (device: string) => st
     id: frame.alert_id,
     state: 'active',
     headline: frame.headline,
+    concern: concernOf(frame.rule_kind, frame.evidence.readings),
     rule: { id: frame.rule, kind: frame.rule_kind, version: frame.evidence.rule_version },
     device: frame.rule_kind === 'quorum' ? null : { id: subject, name: nameOf(subject) },
     position: position && { type: 'Point', coordinates: [position.lon, position.lat] },

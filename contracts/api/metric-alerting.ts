@@ -45,6 +45,7 @@ export const metricAlertingSchema = z.object({
           .nullable()
           .describe("What a threshold rule allows, in the metric's unit."),
         duration_s: z.number().nullable().describe('The delay of a threshold rule.'),
+        muted_until: timestampSchema.optional().describe('Present while it is muted for this device.'),
       }),
     )
     .describe('The rules that watch the value in addition to the limit.'),

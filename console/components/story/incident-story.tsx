@@ -4,10 +4,12 @@ import { capitaliseClause } from '../../../core/text/capitalise-clause.ts';
 import { mayCall } from '../../api/permissions.ts';
 import { formatDateTime } from '../../format/times.ts';
 import { storyTexts } from '../../i18n/story/texts.ts';
+import { groupIdOf } from '../../live/causes.ts';
 import { acknowledgeAlert } from '../acknowledge-alert.ts';
 import { bandClassOf, describeAlertState, needsAcknowledgement } from '../alert-banner.tsx';
 import { formatAlertTitle, summariseAlertEvidence } from '../alert-text.ts';
 import { AsyncContent, LoadFailure, Loading } from '../async-content.tsx';
+import { CauseNote } from '../cause-parts.tsx';
 import { Icon, severityIcon } from '../icon.tsx';
 import { AlertChart, useAlertReadings } from './alert-chart.tsx';
 import { plottedMetricsOf } from './alert-plot.ts';
@@ -74,6 +76,7 @@ function StoryHeader({ incident, onChange }: { readonly incident: Incident; read
         <a href={`/alerts/${newest.id}`}>{formatAlertTitle(newest, t)}</a>
       </h2>
       <p class="soft">{newest.site === undefined ? capitaliseClause(when) : `${newest.site} · ${when}`}</p>
+      {groupIdOf(newest) !== undefined && <CauseNote alert={newest} />}
       {newest.device === null && <p class="soft">{summariseAlertEvidence(newest, t, settings.locale)}</p>}
       {newest.state === 'active' && !mayAcknowledge && <p>{describeAlertState(newest, t, settings)}</p>}
       {mayAcknowledge && (

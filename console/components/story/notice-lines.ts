@@ -5,6 +5,7 @@ import { groupBy } from '../../../core/group-by.ts';
 import { MINUTE_MS } from '../../../core/time/units.ts';
 import { formatNumber } from '../../format/measures.ts';
 import { formatDateTime, formatExactDuration } from '../../format/times.ts';
+import { groupIdOf } from '../../live/causes.ts';
 import { joinParts, lineAt, type Incident, type StoryLine, type Wording } from './story-model.ts';
 
 /** The first messages take a moment to be sent, recorded and loaded. */
@@ -70,12 +71,18 @@ export function describeEndNotices({ notices = [] }: Incident, alertId: string, 
 export function describeNobody({ newest, areNoticesExpired }: Incident, { words }: Wording): string {
   if (areNoticesExpired) return words.nobody.expired;
   if (newest.warned_only === true) return words.nobody.outsideZones;
+  if (groupIdOf(newest) !== undefined) return words.nobody.grouped;
   if (isEarthquakeAlert(newest)) return words.nobody.earthquake;
   return newest.state === 'active' ? words.nobody.active : words.nobody.ended;
 }
 
+/** The messages of an outage or a recurrence replace those of its alerts, whose all-clears wait for its end. */
+const isLeftToGroup = ({ outcome, occasion }: Notice): boolean =>
+  outcome === 'skipped' || (outcome === 'waiting' && (occasion === 'end' || occasion === 'missed'));
+
 export function noticeLinesOf(incident: Incident, wording: Wording): StoryLine[] {
-  const { notices } = incident;
+  const isGrouped = groupIdOf(incident.newest) !== undefined;
+  const notices = incident.notices?.filter((each) => !isGrouped || !isLeftToGroup(each));
   if (notices === undefined) return [];
   const delivered = notices.filter(isDelivered);
   const isTooEarly = wording.nowMs - Date.parse(incident.first.raised_at) < RECORDING_DELAY_MS;
@@ -160,6 +167,8 @@ function waitingLineOf(notice: Notice, { alerts }: Incident, wording: Wording): 
 function nobodyLineOf(incident: Incident, wording: Wording): StoryLine {
   const { first, notices = [], areNoticesExpired } = incident;
   const { words } = wording;
+  if (groupIdOf(incident.newest) !== undefined)
+    return lineAt(first.raised_at, 'fact', describeNobody(incident, wording));
   const detail = joinParts([
     notices.length === 0 && !areNoticesExpired && words.noMessages,
     isEarthquakeAlert(first) && words.notListed,

@@ -8,6 +8,8 @@ import { useApi } from '../../api/use-api.ts';
 import { useResource, type AsyncResource } from '../../api/use-resource.ts';
 import { storyTexts } from '../../i18n/story/texts.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
+import { isCauseOpen } from '../../live/active-alerts.ts';
+import { withCauseAcknowledgement } from '../../live/causes.ts';
 import { alertChangeCount } from '../../live/live-alerts.ts';
 import { toIncident, type Incident, type Wording } from './story-model.ts';
 
@@ -19,8 +21,8 @@ const SETTLED_INTERVAL_MS = 30_000;
 const SETTLING_MS = 15_000;
 
 /** Peaks and notifications change without a new version of the alert, and for a while after its end. */
-const isLive = ({ state, updated_at: updatedAt }: AlertDetails): boolean =>
-  state === 'active' || serverNowMs() - Date.parse(updatedAt) < SETTLING_MS;
+const isLive = (alert: AlertDetails): boolean =>
+  isCauseOpen(alert) || serverNowMs() - Date.parse(alert.updated_at) < SETTLING_MS;
 
 const alertIntervalMs = (alert: AlertDetails | undefined): number =>
   alert?.excursion !== undefined && isLive(alert) ? LIVE_INTERVAL_MS : SETTLED_INTERVAL_MS;
@@ -46,7 +48,11 @@ interface LoadedIncident {
 
 /** Loads the incident that an alert belongs to, and keeps it current. */
 export function useIncident(id: string): LoadedIncident {
-  const details = useApi(alertsApi.get, { params: { id }, intervalMs: alertIntervalMs });
+  const details = useResource(
+    id,
+    async (signal) => withCauseAcknowledgement(await callApi(alertsApi.get, { params: { id }, signal })),
+    alertIntervalMs,
+  );
   const alert = details.current();
   const mayHaveOthers = alert?.incident !== undefined && (alert.follows !== undefined || alert.state === 'cancelled');
   const others = useResource(

@@ -3,16 +3,22 @@ import { formatNumber } from '../../format/measures.ts';
 import { formatExactDuration } from '../../format/times.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
 import { timelineTexts } from '../../i18n/timeline.ts';
+import { outagePlaceOf } from '../cause-text.ts';
 import { describeFormulaPeak, formatExcursionValue } from '../excursion-text.ts';
 import type { Level } from './scale.ts';
 
-export const laneNameOf = ({ kind, name }: TimelineLane): string =>
-  kind === 'rule' ? texts.value.alert.headline(name, '') : name;
+export function laneNameOf({ kind, name, incidents: [first] }: TimelineLane): string {
+  if (first?.outage !== undefined) return outagePlaceOf(first.outage, texts.value);
+  return kind === 'rule' ? texts.value.alert.headline(name, '') : name;
+}
 
-/** `Too warm`, or `Earthquake near Pinotepa Nacional` */
-export function incidentTitleOf({ headline: stored, excursion, near }: TimelineIncident): string {
-  const t = texts.value.alert;
+/** `Too warm`, `30 devices silent`, or `Earthquake near Pinotepa Nacional` */
+export function incidentTitleOf({ headline: stored, excursion, near, outage, crossings }: TimelineIncident): string {
+  const { alert: t, causes, groups } = texts.value;
+  if (outage !== undefined)
+    return outage.cause === 'telltale' ? causes.notWatching : causes.silent(outage.counts.total);
   const headline = t.headline(stored, excursion?.metric ?? '');
+  if (crossings !== undefined) return groups.times(headline, crossings);
   return near === undefined ? headline : t.near(headline, near);
 }
 

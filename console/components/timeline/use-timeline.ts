@@ -31,7 +31,7 @@ export function useTimeline(
     key,
     async (signal) => {
       loaded.current = { atMs: performance.now(), changes: alertChangeCount.peek() };
-      return await callApi(alertsApi.getTimeline, { query: queryNow(), signal });
+      return await callApi(alertsApi.getTimeline, { query: { ...queryNow(), group: 'cause' }, signal });
     },
     intervalMs,
   );

@@ -12,6 +12,7 @@ import { AsyncContent } from '../async-content.tsx';
 import { Icon } from '../icon.tsx';
 import { findMetric, mayChangeMetrics, titleOf } from '../metric/metric-actions.ts';
 import { MetricCorrections } from '../metric/metric-corrections.tsx';
+import { MuteNote } from '../mute.tsx';
 import { LimitEditor } from './limit-editor.tsx';
 import { LimitSummary } from './limit-summary.tsx';
 import { canHaveLimits } from './probe.ts';
@@ -43,6 +44,7 @@ export function ValuePanel({ deviceId, metric, onClose, onChange }: ValuePanelPr
     intervalMs: ALERTING_REFRESH_MS,
   });
   const device = loaded.current();
+  const limit = alerting.current()?.limit;
   const latest = device && findMetric(device, metric);
   const close = (): void => element.current?.close();
   useEffect(() => element.current?.showModal(), []);
@@ -63,7 +65,7 @@ export function ValuePanel({ deviceId, metric, onClose, onChange }: ValuePanelPr
     if (latest === undefined || latest.value === null) return null;
     const shown: ShownValue = {
       device: found,
-      probe: { ...latest, metric, value: latest.value, limitUnit: alerting.current()?.limit?.unit },
+      probe: { ...latest, metric, value: latest.value, limitUnit: limit?.unit },
       at: latest.at,
       isStale: latest.stale,
       isUnreachable: loaded.error.value !== undefined,
@@ -93,6 +95,10 @@ export function ValuePanel({ deviceId, metric, onClose, onChange }: ValuePanelPr
           <Icon name="cross" />
         </button>
       </div>
+      {limit && <MuteNote rule={limit.rule} device={deviceId} until={limit.muted_until} />}
+      {alerting.current()?.other_rules.map(({ id, muted_until: until }) => (
+        <MuteNote key={id} rule={id} device={deviceId} until={until} />
+      ))}
       <AsyncContent from={loaded}>{showValue}</AsyncContent>
       {/* The page's own toast is inert behind a modal dialog, and corrections offer Undo there. */}
       <Toasts />

@@ -75,6 +75,7 @@ export const en = {
   nobody: {
     ended: 'Nobody was notified',
     active: 'Nobody has been notified',
+    grouped: 'No separate message: this alert is reported with its group',
     expired: 'Notifications are no longer on record',
     earthquake: 'No route notified anyone',
     outsideZones: 'No route notified anyone in your zones',

@@ -73,6 +73,7 @@ export const es: StoryTexts = {
   nobody: {
     ended: 'No se notificó a nadie',
     active: 'No se ha notificado a nadie',
+    grouped: 'Sin mensaje propio: esta alerta se notifica con su grupo',
     expired: 'Las notificaciones ya no se conservan',
     earthquake: 'Ninguna ruta notificó a nadie',
     outsideZones: 'Ninguna ruta notificó a nadie en sus zonas',

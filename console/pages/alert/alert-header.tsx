@@ -5,17 +5,29 @@ import { HOUR_MS } from '../../../core/time/units.ts';
 import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { hasGlobalRole, mayCall } from '../../api/permissions.ts';
-import { currentUser } from '../../api/session.ts';
 import { isAcknowledgeLink } from '../../app/acknowledge-link.ts';
-import { navigate } from '../../app/router.ts';
-import { acknowledgeAlert, unacknowledgeAlert } from '../../components/acknowledge-alert.ts';
+import { currentUrl, navigate } from '../../app/router.ts';
+import {
+  acknowledgeAlert,
+  acknowledgedByMe,
+  saveAcknowledgement,
+  isAcknowledgedByMe,
+  unacknowledgeAlert,
+} from '../../components/acknowledge-alert.ts';
+import { needsAcknowledgement } from '../../components/alert-banner.tsx';
 import { describeQuorum, describePeakReading, formatAlertTitle } from '../../components/alert-text.ts';
+import { CauseNote } from '../../components/cause-parts.tsx';
+import { formatCauseTitle } from '../../components/cause-text.ts';
 import { Dialog } from '../../components/dialog.tsx';
 import { describeMagnitude, summariseEarthquake } from '../../components/earthquake.ts';
 import { TextField } from '../../components/form.tsx';
+import { mayMute, MuteDialog, MuteNote, offersMute } from '../../components/mute.tsx';
+import { currentWording } from '../../components/story/use-incident.ts';
 import { getFormText } from '../../format/form-data.ts';
 import { formatExactDuration } from '../../format/times.ts';
 import { userLocale, texts, type Texts } from '../../i18n/texts.ts';
+import { isCauseOpen } from '../../live/active-alerts.ts';
+import { groupIdOf, openOutageOf } from '../../live/causes.ts';
 import { IncidentLinks } from './incident.tsx';
 import { findDetectionDelayS, findFirstWarningForPlace, formatWarningTime } from './warning-times.ts';
 
@@ -26,6 +38,8 @@ interface CancelDialogProps {
 }
 
 const MAX_REASON_LENGTH = 200;
+
+const dropHash = (): void => navigate(location.pathname + location.search, 'replace');
 
 /** Cancels an alert as a false alarm; its recipients are notified with the reason. */
 function CancelAlertDialog({ alert, onAlertChange, onClose }: CancelDialogProps) {
@@ -71,9 +85,8 @@ export function AlertHeader({ alert, incident, hasAllStations, onAlertChange }: 
   const late = delayS === undefined ? undefined : t.earthquake.raisedLate(formatExactDuration(delayS));
   const [first, ...rest] = [summary, evidence, late, describeWarningTime(alert, t)].filter(Boolean);
   const isViewer = !mayCall(alertsApi.acknowledge);
-  const mayAct = alert.state === 'active' && !isViewer && !alert.warned_only;
-  const isOwnAcknowledgement = alert.acknowledged !== null && alert.acknowledged.by === currentUser.value?.handle;
-  const wantsAcknowledge = isAcknowledgeLink() && alert.state === 'active' && alert.acknowledged === null;
+  const mayAct = isCauseOpen(alert) && !isViewer && !alert.warned_only;
+  const wantsAcknowledge = isAcknowledgeLink() && needsAcknowledgement(alert);
   return (
     <header class="lead">
       <div>
@@ -90,6 +103,9 @@ export function AlertHeader({ alert, incident, hasAllStations, onAlertChange }: 
             </a>
           </p>
         )}
+        {groupIdOf(alert) !== undefined && <CauseNote alert={alert} />}
+        <MuteNote rule={alert.rule.id} device={alert.device?.id} until={alert.muted_until} />
+        {currentUrl.value.hash === '#mute' && mayMute(alert) && <MuteDialog alert={alert} onClose={dropHash} />}
         <IncidentLinks alert={alert} incident={incident} />
         {alert.past === true && (
           <p class="why">{t.sensorHealth[alert.rule.kind === 'quorum' ? 'pastEventHint' : 'pastAlertHint']}</p>
@@ -110,19 +126,26 @@ export function AlertHeader({ alert, incident, hasAllStations, onAlertChange }: 
               >
                 {t.alert.acknowledge}
               </button>
-              <select ref={length} class="select" aria-label={t.alertPage.duration}>
-                <option value={HOUR_MS}>{t.alertPage.acknowledgeFor1h}</option>
-                <option value={8 * HOUR_MS}>{t.alertPage.acknowledgeFor8h}</option>
-                <option value="">{t.alertPage.acknowledgeUntilResolved}</option>
-              </select>
+              {openOutageOf(alert) === undefined && (
+                <select ref={length} class="select" aria-label={t.alertPage.duration}>
+                  <option value={HOUR_MS}>{t.alertPage.acknowledgeFor1h}</option>
+                  <option value={8 * HOUR_MS}>{t.alertPage.acknowledgeFor8h}</option>
+                  <option value="">{t.alertPage.acknowledgeUntilResolved}</option>
+                </select>
+              )}
             </span>
           )}
-          {isOwnAcknowledgement && (
+          {isAcknowledgedByMe(alert) && (
             <button class="btn" onClick={() => void unacknowledgeAlert(alert, onAlertChange)}>
               {t.alert.unacknowledge}
             </button>
           )}
-          {!alert.spans_other_zones && (
+          {offersMute(alert) && (
+            <a class="btn" href="#mute">
+              {t.causes.mute}
+            </a>
+          )}
+          {alert.state === 'active' && !alert.spans_other_zones && (
             <button class="btn" onClick={() => setCancelling(true)}>
               {t.alertPage.cancel}
             </button>
@@ -158,15 +181,16 @@ interface Props {
 /** Opened by a notification's acknowledge link. It asks for confirmation, because email scanners open links too. */
 function AcknowledgeDialog({ alert, onAlertChange }: Props) {
   const t = texts.value;
-  const dropHash = (): void => navigate(location.pathname + location.search, 'replace');
   const acknowledge = async (): Promise<void> => {
-    const acknowledged = await callApi(alertsApi.acknowledge, { params: { id: alert.id }, body: {} });
+    const acknowledged = await saveAcknowledgement(acknowledgedByMe(alert, null));
     dropHash();
     onAlertChange(acknowledged);
   };
   return (
     <Dialog
-      title={t.alert.acknowledgeTitle(formatAlertTitle(alert, t))}
+      title={t.alert.acknowledgeTitle(
+        groupIdOf(alert) ? formatCauseTitle(alert, currentWording()) : formatAlertTitle(alert, t),
+      )}
       hint={t.alert.acknowledgeHint}
       submitLabel={t.alert.acknowledge}
       onSubmit={acknowledge}

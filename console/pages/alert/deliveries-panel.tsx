@@ -1,9 +1,9 @@
 import type { Delivery } from '../../../contracts/api/notifications.ts';
-import { hasRole } from '../../api/permissions.ts';
 import { channelIcon } from '../../components/channel-icon.ts';
 import { Icon } from '../../components/icon.tsx';
 import { Panel, Table } from '../../components/layout.tsx';
 import {
+  channelNameOf,
   formatDelay,
   isDeliveryDue,
   summariseDeliveries,
@@ -11,7 +11,6 @@ import {
 } from '../../components/use-deliveries.ts';
 import { formatNumber } from '../../format/measures.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
-import { valueTexts } from '../../i18n/value.ts';
 
 /** How many of an earthquake's warnings arrived on each channel, and how fast. */
 export function DeliveriesPanel({ alertId }: { readonly alertId: string }) {
@@ -23,10 +22,6 @@ export function DeliveriesPanel({ alertId }: { readonly alertId: string }) {
     </Panel>
   );
 }
-
-/** A channel is often named after its address or topic, so viewers get its type. */
-const nameOf = ({ name, kind }: Delivery['channel']): string =>
-  hasRole('operator') ? name : valueTexts.value.notified.kinds[kind];
 
 function ByChannel({ deliveries }: { readonly deliveries: readonly Delivery[] }) {
   const t = texts.value;
@@ -46,7 +41,7 @@ function ByChannel({ deliveries }: { readonly deliveries: readonly Delivery[] })
         return (
           <tr key={channel?.id}>
             <td>
-              {channel !== undefined && <Icon name={channelIcon(channel.kind)} />} {channel && nameOf(channel)}
+              {channel !== undefined && <Icon name={channelIcon(channel.kind)} />} {channel && channelNameOf(channel)}
             </td>
             <td class="num">
               {t.deliveries.deliveredOfTotal(formatNumber(arrived, locale), formatNumber(own.length, locale))}

@@ -13,10 +13,10 @@ import {
   withIncidentPeriod,
 } from '../../components/alert-text.ts';
 import { userLocale, texts, type Texts } from '../../i18n/texts.ts';
-import { withoutTakenOver } from '../../live/active-alerts.ts';
+import { withoutTakenOver } from '../../live/causes.ts';
 
 /** Actual alerts before exercises, then by severity. Equal ones keep their order. */
-export function worstFirst(alerts: readonly Alert[]): Alert[] {
+function worstFirst(alerts: readonly Alert[]): Alert[] {
   const rank = ({ status, severity }: Alert): number =>
     severitySchema.options.indexOf(severity) + (status === 'Actual' ? 0 : severitySchema.options.length);
   return alerts.toSorted((a, b) => rank(a) - rank(b));

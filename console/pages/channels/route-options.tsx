@@ -33,6 +33,13 @@ export function RouteOptions({ route, choices, change }: RouteFieldProps) {
           onToggle={(isChecked) => change({ ...route, acknowledge_by_link: isChecked || undefined })}
         />
       )}
+      <Checkbox
+        class="whole-row"
+        label={t.everyCrossing}
+        name="every_crossing"
+        checked={route.every_crossing === true}
+        onToggle={(isChecked) => change({ ...route, every_crossing: isChecked || undefined })}
+      />
       <TextField
         label={t.name}
         name="name"

@@ -31,7 +31,7 @@ export function DeviceRow({ device, context }: { readonly device: SensorTile; re
   const { id, name, alert, hours = [] } = device;
   const { isOutdated, hourLabels, onOpen } = context;
   const metrics = device.metrics.filter(isShown);
-  const alerts = context.alerts.filter((each) => each.device?.id === id);
+  const alerts = context.alerts.filter((each) => each.device?.id === id && each.settles_at === undefined);
   const isOnChip = alerts.some((each) => each.id === alert?.id && metrics.some((metric) => isAbout(each, metric.name)));
   const newest = device.metrics.flatMap(({ at }) => at ?? []).toSorted((a, b) => Date.parse(b) - Date.parse(a))[0];
   const isWaiting = device.metric_count === 0 && device.state === 'silent' && device.maintenance === null;

@@ -16,7 +16,8 @@ import { useCurrentAndNextDrill } from '../../components/use-drills.ts';
 import { homeTexts } from '../../i18n/home.ts';
 import { overviewTexts } from '../../i18n/overview.ts';
 import { texts } from '../../i18n/texts.ts';
-import { withoutTakenOver } from '../../live/active-alerts.ts';
+import { MAX_ACTIVE_ALERTS } from '../../live/active-alerts.ts';
+import { groupIdOf, withoutTakenOver } from '../../live/causes.ts';
 import { alertStreamStatus } from '../../live/live-alerts.ts';
 import { overview, showsSeismic } from '../../live/overview.ts';
 import { AlertCard, MAX_CARDS } from '../overview/alert-card.tsx';
@@ -25,7 +26,7 @@ import { DemoNotice } from '../overview/demo.tsx';
 import { PagingControls, usePaging } from '../overview/ranked-list.tsx';
 import { SetupChecklist } from '../overview/setup-checklist.tsx';
 import { sortForHome } from '../overview/urgency.ts';
-import { MAX_ACTIVE_ALERTS, type ActiveAlerts } from '../overview/use-active-alerts.ts';
+import type { ActiveAlerts } from '../overview/use-active-alerts.ts';
 import { Advice, NewSensors } from './advice.tsx';
 import { RecapCard } from './recap-card.tsx';
 import {
@@ -146,7 +147,7 @@ function Lead({ alerts, platform, onAlertChange }: LeadProps) {
   return (
     <div class="lead">
       {alerts.slice(0, MAX_CARDS).map((alert) => (
-        <AlertCard key={alert.id} alert={alert} showDeliveries={unshown <= 0} onAlertChange={onAlertChange} isOnHome />
+        <AlertCard key={groupIdOf(alert) ?? alert.id} alert={alert} onAlertChange={onAlertChange} isOnHome />
       ))}
       {unshown > 0 && (
         <a class="more-alerts" href="/alerts?view=list">

@@ -10,6 +10,7 @@ import {
   incidentEndOf,
   incidentTitleOf,
   incidentValueOf,
+  laneNameOf,
   levelOf,
 } from '../../components/timeline/incident-text.ts';
 import { boxOf, bySeverity, spanOf } from '../../components/timeline/scale.ts';
@@ -83,9 +84,9 @@ function Sentence({ lane, incident, nowMs, more }: SentenceProps) {
   const t = timelineTexts.value;
   const { fromMs, toMs } = spanOf(incident, nowMs);
   const title = incidentTitleOf(incident);
-  const isDevice = lane.kind === 'device';
+  const isNamed = lane.kind !== 'rule';
   const facts = [
-    isDevice && title,
+    isNamed && title,
     incidentValueOf(incident),
     t.recap.when(formatPast(fromMs, nowMs), formatRoughDuration((toMs - fromMs) / 1000)),
     incidentEndOf(incident),
@@ -95,7 +96,7 @@ function Sentence({ lane, incident, nowMs, more }: SentenceProps) {
   );
   return (
     <p>
-      <b>{isDevice ? lane.name : title}</b>: {facts.filter(Boolean).join(', ')}
+      <b>{isNamed ? laneNameOf(lane) : title}</b>: {facts.filter(Boolean).join(', ')}
       {concerns.length > 0 && <b> · {concerns.join(', ')}</b>}
       {more > 0 && <span class="recap-more"> · {t.recap.more(more)}</span>}
     </p>

@@ -7,10 +7,10 @@ import { DateTime } from '../../components/badges.tsx';
 import { formatNumber } from '../../format/measures.ts';
 import { homeTexts } from '../../i18n/home.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
+import { MAX_ACTIVE_ALERTS } from '../../live/active-alerts.ts';
 import { health } from '../../live/health.ts';
 import { overview } from '../../live/overview.ts';
 import { isPresenceUnknown } from '../overview/devices-online.ts';
-import { MAX_ACTIVE_ALERTS } from '../overview/use-active-alerts.ts';
 
 /** `14 of 15 online · 1 in maintenance` */
 export function describePresence({ devices, online, maintenance }: SensorCounts): string {

@@ -8,6 +8,7 @@ import { Age } from '../../components/age.tsx';
 import { startedMsOf } from '../../components/alert-text.ts';
 import { describeBand } from '../../components/band-text.ts';
 import { Icon, severityIcon } from '../../components/icon.tsx';
+import { describeMute } from '../../components/mute.tsx';
 import { linePath } from '../../components/trace.ts';
 import { formatBoolean } from '../../format/booleans.ts';
 import { formatInUnit } from '../../format/measures.ts';
@@ -57,6 +58,7 @@ export function ValueChip({ metric, look, alert, isOutdated, onOpen }: Props) {
       <small class={showsName ? 'label' : 'sr'}>{title}</small> <b>{text}</b>{' '}
       {crossed !== undefined && <small>{crossed}</small>}
       {alert && isBeyond && !isStale && <AlertAge alert={alert} />}
+      {metric.muted_until !== undefined && <small>{describeMute(metric.muted_until)}</small>}
       {isStale ? <StaleAge at={metric.at} /> : <Trend metric={metric} isBattery={look.icon === 'battery'} />}
     </button>
   );

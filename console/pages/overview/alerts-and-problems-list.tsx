@@ -5,16 +5,19 @@ import type { SystemStatus } from '../../../contracts/api/platform.ts';
 import { isEarthquakeAlert } from '../../../core/alerts/is-earthquake.ts';
 import { now, serverNowMs } from '../../api/clock.ts';
 import { needsAcknowledgement, describeAlertState } from '../../components/alert-banner.tsx';
-import { summariseAlertEvidence, formatAlertTitleWithSite } from '../../components/alert-text.ts';
+import { summariseAlertEvidence } from '../../components/alert-text.ts';
 import { LoadFailure, Loading } from '../../components/async-content.tsx';
 import { DateTime } from '../../components/badges.tsx';
+import { describeGroup, formatCauseTitle } from '../../components/cause-text.ts';
 import { DisconnectedNotice } from '../../components/disconnected-notice.tsx';
 import { summariseEarthquake } from '../../components/earthquake.ts';
 import { Icon, severityIcon } from '../../components/icon.tsx';
 import { NewSensorsNotice } from '../../components/new-sensors-notice.tsx';
+import { currentWording } from '../../components/story/use-incident.ts';
 import { useCurrentAndNextDrill } from '../../components/use-drills.ts';
 import { formatDateTime } from '../../format/times.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
+import { groupIdOf } from '../../live/causes.ts';
 import { alertStreamStatus } from '../../live/live-alerts.ts';
 import { AlertCard, MAX_CARDS } from './alert-card.tsx';
 import { DemoNotice } from './demo.tsx';
@@ -68,12 +71,7 @@ export function AlertsAndProblemsList({ active: source, platform, devices, onSet
         </Group>
         {first.length > 0 && <ProblemSummary />}
         {first.slice(0, MAX_CARDS).map((alert) => (
-          <AlertCard
-            key={alert.id}
-            alert={alert}
-            showDeliveries={first.length <= MAX_CARDS}
-            onAlertChange={onAlertChange}
-          />
+          <AlertCard key={groupIdOf(alert) ?? alert.id} alert={alert} onAlertChange={onAlertChange} />
         ))}
         <Group name={texts.value.alerts.title} count={first.length - MAX_CARDS}>
           <AlertRows alerts={first.slice(MAX_CARDS)} />
@@ -165,13 +163,15 @@ function AlertRow({ alert }: { readonly alert: Alert }) {
       <div>
         <h3>
           {!isActual && <span class={`status status-${status}`}>{t.status[alert.status]}</span>}
-          <a href={`/alerts/${alert.id}`}>{formatAlertTitleWithSite({ ...alert, status: 'Actual' }, t)}</a>
+          <a href={`/alerts/${alert.id}`}>{formatCauseTitle({ ...alert, status: 'Actual' }, currentWording())}</a>
         </h3>
         {alert.shaking !== undefined && <p>{summariseEarthquake(alert, now.value, t, locale)}</p>}
         {!needsAcknowledgement(alert) ? (
           <p>{describeAlertState(alert, t, userLocale.value)}</p>
         ) : (
-          alert.shaking === undefined && <p>{summariseAlertEvidence(alert, t, locale, now.value)}</p>
+          alert.shaking === undefined && (
+            <p>{describeGroup(alert, currentWording()) ?? summariseAlertEvidence(alert, t, locale, now.value)}</p>
+          )
         )}
       </div>
       <time dateTime={alert.raised_at}>

@@ -1,16 +1,17 @@
 import type { Alert } from '../../../contracts/api/alerts.ts';
+import { byGravity } from '../../../core/alerts/concern.ts';
 import { isEarthquakeAlert } from '../../../core/alerts/is-earthquake.ts';
 import { byPendingShaking } from '../../components/earthquake.ts';
+import { byAlertGravity, type RankedAlert } from '../../live/causes.ts';
 
-type RankedAlert = Pick<Alert, 'severity' | 'raised_at' | 'wave' | 'shaking'>;
+type Ranked = RankedAlert & Pick<Alert, 'wave' | 'shaking'>;
 
-const SEVERITIES = ['Extreme', 'Severe', 'Moderate', 'Minor', 'Unknown'];
-
-/** Sorts earthquakes first, because they leave only seconds to act; then by severity, and the newest first. */
-export function byUrgency(a: RankedAlert, b: RankedAlert): number {
+/** Sorts earthquakes first, because they leave only seconds to act, and the newest of equal ones; then the gravest. */
+export function byUrgency(a: Ranked, b: Ranked): number {
+  if (!isEarthquakeAlert(a) && !isEarthquakeAlert(b)) return byAlertGravity(a, b);
   return (
     Number(isEarthquakeAlert(b)) - Number(isEarthquakeAlert(a)) ||
-    SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity) ||
+    byGravity({ severity: a.severity }, { severity: b.severity }) ||
     Date.parse(b.raised_at) - Date.parse(a.raised_at)
   );
 }

@@ -1,26 +1,19 @@
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import type { MapDevice } from '../../../contracts/api/devices.ts';
-import { alertsApi } from '../../../contracts/api/endpoints/alerts.ts';
 import type { Place } from '../../../contracts/api/zones-and-rules.ts';
-import { callApi } from '../../api/api.ts';
 import { useResource } from '../../api/use-resource.ts';
+import { causesIntervalMs, loadActiveCauses } from '../../live/active-alerts.ts';
 import { alertChangeCount, latestAlertMessages } from '../../live/live-alerts.ts';
 import { applyAlertMessages } from '../../live/streamed-alerts.ts';
 
-export const MAX_ACTIVE_ALERTS = 200;
-const RELOAD_INTERVAL_MS = 30_000;
 /** If the alert list takes longer than this to reload after a change, it is treated as stale. */
 const MAX_WAIT_MS = 1500;
 /** A list that is merely slow is completed from the stream without a notice, for this long. */
 const NOTICE_AFTER_MS = 5000;
 const RETRY_MS = 3000;
 /** Stream frames are applied this long after an outage, while the database catches up. */
-const CATCH_UP_MS = 2 * RELOAD_INTERVAL_MS;
-
-async function loadActive(signal: AbortSignal): Promise<readonly Alert[]> {
-  return (await callApi(alertsApi.list, { query: { state: 'active', limit: MAX_ACTIVE_ALERTS }, signal })).items;
-}
+const CATCH_UP_MS = 60_000;
 
 export interface ActiveAlerts {
   readonly alerts: readonly Alert[] | undefined;
@@ -42,11 +35,11 @@ export function useActiveAlerts(
     'alerts',
     async (signal) => {
       const before = alertChangeCount.peek();
-      const loaded = await loadActive(signal);
+      const loaded = await loadActiveCauses(signal);
       setLoadedChanges(before);
       return loaded;
     },
-    RELOAD_INTERVAL_MS,
+    causesIntervalMs,
   );
   useEffect(() => {
     if (changes > 0) list.refresh();

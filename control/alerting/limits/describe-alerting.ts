@@ -8,6 +8,7 @@ import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { deviceNotFound } from '../../fleet/devices/stored-device.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
+import { mutedUntilField } from '../rules/mute-rule.ts';
 import { ruleVisibleSql } from '../rules/stored-rule.ts';
 import { loadTargetsWithSeries, type TargetWithSeries } from '../rules/watched-devices.ts';
 import { findNotified } from './find-notified.ts';
@@ -44,6 +45,7 @@ export async function describeAlerting(
       headline: rule.headline,
       band: rule.kind === 'threshold' ? allowedBand([rule], unit) : null,
       duration_s: rule.kind === 'threshold' ? rule.duration_s : null,
+      ...mutedUntilField(rule.mutes, id),
     })),
     notified: isAlerting ? await findNotified(database, actor, nearest, target) : null,
   });

@@ -7,11 +7,13 @@ import { reportSchema } from '../../../contracts/api/records.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { AlertStore } from '../../../control/alerting/alerts/alert-store.ts';
 import { acknowledgeAlert } from '../../../control/alerting/alerts/operate-alerts.ts';
+import { storeOutage } from '../../../control/alerting/outages/stored-outage.ts';
 import { updateDevice } from '../../../control/fleet/devices/change-device.ts';
 import { changeDevices } from '../../../control/fleet/devices/change-devices.ts';
 import type { Reading } from '../../../core/telemetry/reading.ts';
 import { storePastAlerts } from '../../../services/worker/alerts/store-past-alerts.ts';
 import { ExcursionLoop } from '../../../services/worker/evidence/excursion-loop.ts';
+import { transitionRequest } from '../../../testbed/alerts/alert-requests.ts';
 import { says, untilLoaded, visibleTexts, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
 import { metricName, numberReading } from '../../../testbed/readings/packs.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
@@ -32,6 +34,7 @@ import { differenceRule } from '../../support/formula-alerts.ts';
 import { insertSite } from '../../support/insert-site.ts';
 import { ObservedRegion, PLACES } from '../../support/observed-region.ts';
 import { openApi, type RunningApi } from '../../support/running-api.ts';
+import { seededUuid } from '../../support/seeded.ts';
 import { startStoringAlerts } from '../../support/storing-alerts.ts';
 import { SHARD_COUNT } from '../../support/worker-stores.ts';
 
@@ -515,4 +518,84 @@ test("after a move, an alert calls the site the current one, and the old zone's 
   const viewer = await browser.open(`/alerts#welcome=${await api.createLink('sol')}`);
   await viewer.waitForSelector('.timeline-lanes h2');
   assert.match(await textOf(viewer, '.timeline-lanes'), /Devices that were moved or deleted.*Too warm/s);
+});
+
+/** Stores an outage of these devices and their alerts, as the notifier and the worker would. */
+async function silenceSite(devices: readonly string[]): Promise<void> {
+  const { database, redis } = api.stores;
+  const beganMs = Date.now() - 600_000;
+  const members = devices.map((device) => ({ device, name: device, zones: [], silentSinceMs: beganMs, allowedMs: 0 }));
+  const outage = {
+    id: seededUuid(),
+    cause: 'site',
+    subject: { id: 'depot', name: 'Depot' },
+    beganMs,
+    members,
+  } as const;
+  await redis.hset(redisKeys.outages, outage.id, JSON.stringify(outage));
+  const client = await database.connect();
+  await storeOutage(client, outage).finally(() => client.release());
+  const nowUs = Date.now() * 1000;
+  const raised = devices.map((subject) => {
+    const silence = {
+      subject,
+      rule_kind: 'absence',
+      status: 'Actual',
+      headline: 'Sensor silent',
+      at_us: nowUs,
+    } as const;
+    const { transition } = transitionRequest('raised', 0, silence);
+    return {
+      cursor: seededUuid(),
+      transition: { ...transition, alert_id: seededUuid(), version: 1, decided_us: nowUs },
+    };
+  });
+  await new AlertStore(database).store(raised);
+}
+
+test('Home has one card for an outage and one for a value that keeps crossing, which are acknowledged and muted there', async () => {
+  const { stores } = api;
+  await query(`UPDATE alerts SET state = 'cleared', ended_at = now() WHERE state = 'active'`);
+  const damp = { id: 'damp', headline: 'Too damp', status: 'Actual', scope: { metrics: ['humidity'] } } as const;
+  await new Registry(stores.database).applyRules([thresholdRule({ ...damp, unit: '%RH', limit: 70, clear_limit: 69 })]);
+  await region.project();
+  await using _storing = await startStoringAlerts(stores);
+  for (const value of [72.5, 67.5, 72.5, 67.5, 72.5, 67.5, 72.5, 67.5]) {
+    await region.send({ device: 'north-1', readings: [numberReading('humidity', Date.now() * 1000, value, '%RH')] });
+  }
+  await silenceSite(['south-1', 'nowhere-1']);
+  await browser.load(page, '/');
+  await shows(page, /keeps crossing 70.%.+Crossed 4 times since .+ Now: 67.5.%/s, '.alert-card:first-child');
+  await shows(page, /Depot: 2 devices silent since .+Not watched: .+south-1/s, '.alert-card');
+  assert.equal(await textOf(page, 'h1'), '2 active alerts');
+  await press(page, 'Devices');
+  await shows(page, 'south-1 · Offline', 'dialog');
+  await press(page, 'Close');
+
+  await press(page, 'Acknowledge');
+  await shows(page, /Acknowledged by you.+keeps crossing/s, '.alert-card');
+  await press(page, 'Acknowledge');
+  await shows(page, /Acknowledged by you.+devices silent/s, '.alert-card');
+  await eventually(async () =>
+    assert.deepEqual(await query(`SELECT acknowledgements->0->>'by' FROM outages`), ['ana']),
+  );
+  await browser.load(page, '/');
+  await press(page, 'Unacknowledge');
+  await eventually(async () => assert.deepEqual(await query('SELECT acknowledgements FROM outages'), [[]]));
+  await shows(page, /Acknowledged by you.+keeps crossing/s, '.alert-card');
+
+  const [crossing] = await query(`SELECT id FROM alerts WHERE rule_id = 'damp' AND crossing = 2`);
+  await browser.load(page, `/alerts/${String(crossing)}#mute`);
+  await choose(page, 'Mute for', '8');
+  await press(page, 'Mute');
+  await says(page, 'Muted until');
+  await says(page, 'Part of “north-1 keeps crossing');
+  await browser.go(page, '/');
+  await shows(page, 'Muted until', '.alert-card');
+  await shows(page, 'Muted until', '[data-device=north-1] [data-metric=humidity]');
+  await assertForEverybody(page);
+  await clickOn(page, '[data-device=north-1] [data-metric=humidity]');
+  await shows(page, 'Muted until', '.value-panel');
+  await press(page, 'Unmute');
+  await page.waitForSelector('.muted-until', { hidden: true });
 });

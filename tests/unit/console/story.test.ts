@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { progressOf } from '../../../console/components/delivery-progress.ts';
+import { describeGroup, describeValueNow, formatCauseTitle } from '../../../console/components/cause-text.ts';
+import { describeProgress, progressOf } from '../../../console/components/delivery-progress.ts';
 import { buildStory } from '../../../console/components/story/story-lines.ts';
 import { toIncident, type Incident, type Wording } from '../../../console/components/story/story-model.ts';
 import { summariseIncident } from '../../../console/components/story/story-summary.ts';
@@ -11,6 +12,8 @@ import { en as storyEn } from '../../../console/i18n/story/en.ts';
 import { es as storyEs } from '../../../console/i18n/story/es.ts';
 import type { Notice } from '../../../contracts/api/alert-notices.ts';
 import type { AlertDetails, AlertTransition, Excursion } from '../../../contracts/api/alerts.ts';
+import type { Delivery } from '../../../contracts/api/notifications.ts';
+import { OUTAGE } from '../../support/listed-outage.ts';
 
 const at = (clock: string): string => `2027-01-05T${clock}:00.000Z`;
 const settings = { locale: 'en-GB', timeZone: 'UTC' };
@@ -303,4 +306,72 @@ test('each kind of rule begins and ends in its own words', () => {
     'Peak: 33.1 K',
     'Resolved',
   ]);
+});
+
+const plain = (text: string | undefined) => text?.replaceAll('\u00a0', ' ');
+
+test('a card names who was notified and who was not, and says when it escalates', () => {
+  const delivery = (name: string, state: Delivery['state'], more: Partial<Delivery> = {}): Delivery => ({
+    id: name,
+    purpose: 'alert',
+    alert: null,
+    route: null,
+    channel: { id: name, name, kind: 'webhook' },
+    recipient: null,
+    recipient_key: name,
+    state,
+    reason: null,
+    attempts: [],
+    created_at: at('07:34'),
+    due_at: null,
+    done_at: null,
+    ...more,
+  });
+  const describe = (...deliveries: Delivery[]) => plain(describeProgress(deliveries, ENGLISH, ({ name }) => name));
+  assert.equal(
+    describe(
+      delivery('Email', 'delivered', { recipient: { handle: 'ana', name: 'Ana' } }),
+      delivery('Phone', 'delivered'),
+      delivery('Phone', 'delivered', { purpose: 'reminder' }),
+      delivery('Pager', 'failed'),
+      delivery('Ben', 'delivered', { purpose: 'escalation' }),
+      delivery('Owner', 'waiting', { purpose: 'escalation', due_at: at('07:44') }),
+    ),
+    'Ana and Phone notified · Escalated to Ben · Could not reach Pager · Escalates in 2 min',
+  );
+  assert.equal(describe(delivery('Phone', 'waiting', { due_at: at('07:41') })), 'Notifying Phone');
+  assert.equal(
+    describe(delivery('Phone', 'skipped'), delivery('Phone', 'waiting', { due_at: at('23:00') })),
+    undefined,
+  );
+});
+
+test('a card gives the value now in its display unit, and says if it is stale', () => {
+  const latest = { name: 'temperature', value: 30, unit: 'Cel', at: at('07:30'), stale: false, per_s: null };
+  const inFahrenheit = { display_unit: 'degF' };
+  assert.equal(
+    plain(describeValueNow({ ...EXCURSION, ...inFahrenheit }, { ...latest, ...inFahrenheit }, false, ENGLISH)),
+    'Now: 86 °F (limit when raised: above 82.4 °F).',
+  );
+  assert.match(plain(describeValueNow(EXCURSION, latest, true, ENGLISH)) ?? '', /^Stale value from 12 min ago: 30 °C/);
+});
+
+test('an outage and a recurrence are worded as their messages are', () => {
+  const describe = (more: Partial<AlertDetails>) =>
+    [formatCauseTitle, describeGroup].map((word) => plain(word({ ...ALERT, ...more }, ENGLISH)));
+  assert.deepEqual(describe({ outage: OUTAGE }), [
+    'North: 30 devices silent since 02:10',
+    'Several devices at this site fell silent together. Check its power and network. Not watched: Freezer 1, Freezer 2, Gate and 27 more.',
+  ]);
+  assert.deepEqual(describe({ recurrence: 'first', crossings: 17, first_crossing_at: at('02:25') }), [
+    'Server room keeps crossing 28 °C',
+    'Crossed 17 times since 02:25.',
+  ]);
+});
+
+test("the story of an outage's alert calls its covered messages neither failed nor late", () => {
+  const covered = [notice('start', '02:25', { outcome: 'skipped' }), notice('end', '23:00', { outcome: 'waiting' })];
+  const story = read(incidentOf({ outage: OUTAGE }, covered)).join('\n');
+  assert.match(story, /this alert is reported with its group/);
+  assert.doesNotMatch(story, /Nobody|Not sent|scheduled|waiting/);
 });

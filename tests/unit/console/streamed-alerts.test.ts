@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { AlertMessage } from '../../../clients/js/src/index.ts';
+import { toActiveCause } from '../../../console/live/causes.ts';
 import { isRaiseTimeUnknown, withRaiseTime } from '../../../console/live/raise-time.ts';
 import { applyAlertMessages } from '../../../console/live/streamed-alerts.ts';
 import { alertSchema } from '../../../contracts/api/alerts.ts';
 import { shakingOfMagnitude } from '../../../testbed/alerts/shaking.ts';
 import { createTransition } from '../../support/create-transition.ts';
+import { OUTAGE } from '../../support/listed-outage.ts';
 
 const frame = (kind: AlertMessage['kind'], version: number, more = {}): AlertMessage => ({
   ...createTransition(kind, { rule: 'warm', alert: 1, version, atUs: 1e15 }),
@@ -65,4 +67,30 @@ test('an update never counts as the time at which an unlisted alert was raised',
     .flatMap((message) => applyAlertMessages([], [message], nameOf))
     .map((alert) => (isRaiseTimeUnknown(alert) ? 'unknown' : alert.raised_at));
   assert.deepEqual(shown, ['1970-01-01T00:00:01.000Z', 'unknown']);
+});
+
+test('the frames of an outage or a recurrence neither add to it nor end it, but a later silence is shown', () => {
+  const silence = (id: string, decidedUs: number) =>
+    frame('raised', 1, { alert_id: id, rule: 'offline', rule_kind: 'absence', decided_us: decidedUs });
+  const [crossing, member] = applyAlertMessages([], [frame('raised', 1), silence('first', 1e15)], nameOf);
+  assert.ok(crossing && member);
+  const listedAt = new Date(2e12).toISOString();
+  const listed = [
+    { ...crossing, recurrence: 'r' },
+    { ...member, outage: OUTAGE },
+  ].map((each) => toActiveCause(each, listedAt));
+  const covered = [
+    frame('cleared', 2),
+    frame('raised', 1, { alert_id: 'next crossing' }),
+    silence('second', 1e15),
+    { ...silence('first', 3e15), kind: 'cleared', version: 2 } as const,
+  ];
+  assert.deepEqual(applyAlertMessages(listed, covered, nameOf), listed);
+  const others = [silence('later', 3e15), frame('raised', 1, { alert_id: 'worse', severity: 'Extreme' })];
+  assert.deepEqual(
+    applyAlertMessages(listed, others, nameOf)
+      .slice(2)
+      .map(({ id }) => id),
+    ['later', 'worse'],
+  );
 });

@@ -71,6 +71,17 @@ test("a lane's line starts when its device was added", () => {
 test('Home names ended incidents of different devices, and an escalated one before a longer one', () => {
   const tank = { incidents: [incident(10, 15), { ...incident(16, 17), escalated: true } as const, incident(18)] };
   const named = (...lanes: (typeof tank)[]) => worstEnded(lanes, SCALE.toMs).map((each) => each.incident.id);
-  assert.deepEqual(named(tank, { incidents: [incident(11, 12)] }), ['16', '11']);
+  assert.deepEqual(named(tank, { incidents: [incident(11, 12)] }), ['16', '11', '10']);
   assert.deepEqual(named(tank), ['16', '10']);
+});
+
+test('Home names a leak and the heat before a longer, escalated outage', () => {
+  const outage = { ...incident(10, 19), concern: 'silence', escalated: true } as const;
+  const heat = { ...incident(11, 13), concern: 'temperature' } as const;
+  const leak = { ...incident(12, 13), concern: 'hazard' } as const;
+  const lanes = [outage, heat, leak].map((each) => ({ incidents: [each] }));
+  assert.deepEqual(
+    worstEnded(lanes, SCALE.toMs).map((each) => each.incident),
+    [leak, heat, outage],
+  );
 });

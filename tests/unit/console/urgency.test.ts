@@ -11,16 +11,18 @@ const WAVE = {
   slow_m_s: 3700,
 };
 
-test('the overview lists a Moderate earthquake before Severe alerts of other kinds', () => {
+test('the overview lists a Moderate earthquake before Severe alerts of other kinds, and those by what they are about', () => {
   const alerts = [
     { id: 'door', severity: 'Minor', raised_at: '2026-11-22T10:03:00Z', wave: null },
     { id: 'older fridge', severity: 'Severe', raised_at: '2026-11-22T10:01:00Z', wave: null },
     { id: 'newer fridge', severity: 'Severe', raised_at: '2026-11-22T10:02:00Z', wave: null },
+    { id: 'silent', severity: 'Severe', concern: 'silence', raised_at: '2026-11-22T09:00:00Z', wave: null },
+    { id: 'leak', severity: 'Severe', concern: 'hazard', raised_at: '2026-11-22T10:04:00Z', wave: null },
     { id: 'blast', severity: 'Minor', raised_at: '2026-11-22T10:00:00Z', wave: { ...WAVE, fast_m_s: 340 } },
     { id: 'earthquake', severity: 'Moderate', raised_at: '2026-11-22T10:00:05Z', wave: WAVE },
   ] as const;
   assert.deepEqual(
     alerts.toSorted(byUrgency).map(({ id }) => id),
-    ['earthquake', 'newer fridge', 'older fridge', 'door', 'blast'],
+    ['earthquake', 'leak', 'older fridge', 'newer fridge', 'silent', 'blast', 'door'],
   );
 });

@@ -131,7 +131,8 @@ function IncidentBar({ bar, name, nowMs, isSelected, onSelect }: IncidentBarProp
       data-level={levelOf(incident)}
       data-active={state === 'active' || undefined}
       data-unacknowledged={incident.unacknowledged}
-      onClick={() => onSelect(incident.id)}
+      // Telltale's own outage has no alert whose story could be shown.
+      onClick={() => incident.outage?.cause !== 'telltale' && onSelect(incident.id)}
     >
       <Icon name={severityIcon(severity, status)} />
       <BarLabel {...{ title, detail }} width={bar.width} room={bar.room} />

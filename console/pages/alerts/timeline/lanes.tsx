@@ -47,6 +47,7 @@ export function Lanes({ timeline, endsNow, selected, onSelect }: LanesProps) {
 
 function laneHeadingOf({ kind, site, devices_hidden: areDevicesHidden }: TimelineLane): string {
   if (kind === 'device') return site ?? homeTexts.value.ungrouped.site;
+  if (kind === 'outage') return timelineTexts.value.outages;
   return areDevicesHidden ? timelineTexts.value.hiddenDevices : timelineTexts.value.rules;
 }
 
