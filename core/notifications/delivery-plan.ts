@@ -54,6 +54,7 @@ export class DeliveryPlan {
   readonly #byId = new Map<string, Delivery>();
   /** Delivery ids by `deliveryTrackKey`. */
   readonly #byRecipient = new Map<string, string[]>();
+  readonly #groupMessages = new Map<string, Delivery>();
   readonly #wanted = new Set<string>();
   readonly #covered = new Set<string>();
   #wakeMs = Infinity;
@@ -75,6 +76,11 @@ export class DeliveryPlan {
 
   wakeAt(atMs: number): void {
     if (atMs > this.#nowMs) this.#wakeMs = Math.min(this.#wakeMs, atMs);
+  }
+
+  /** Those of the log's deliveries that are about a group. */
+  groupMessagesOn(route: string | null): readonly Delivery[] {
+    return [...this.#groupMessages.values()].filter((each) => each.route === route);
   }
 
   has({ id }: Delivery): boolean {
@@ -140,8 +146,7 @@ export class DeliveryPlan {
     need: RequiredNotification,
     by: { cause: string; note: string },
   ): void {
-    const isRecorded = ({ version, coveredBy }: Delivery): boolean =>
-      version === need.version && coveredBy !== undefined;
+    const isRecorded = ({ version, note }: Delivery): boolean => version === need.version && note === by.note;
     const recorded = this.historyOf(scope, hop).find(isRecorded);
     const planned = recorded ?? this.#plan(scope, hop, need, [], []);
     if (planned.state !== 'waiting') return this.retain(planned);
@@ -217,7 +222,6 @@ export class DeliveryPlan {
       dueMs: due,
       firstDueMs: due > this.#nowMs ? undefined : isWaiting ? existing.firstDueMs : causedMs,
       doneMs: undefined,
-      coveredBy: undefined,
     };
     this.#add(delivery);
     return delivery;
@@ -250,6 +254,7 @@ export class DeliveryPlan {
       this.#byRecipient.set(key, [...(this.#byRecipient.get(key) ?? []), id]);
     }
     this.#byId.set(id, delivery);
+    if (delivery.cause !== undefined) this.#groupMessages.set(id, delivery);
     if (isResend(delivery)) this.#wanted.add(id);
   }
 }

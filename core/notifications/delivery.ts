@@ -63,7 +63,7 @@ export interface Delivery {
   readonly groupId?: string | undefined;
   /** For a message about a group: the id of the outage or recurrence. The alert only carries it. */
   readonly cause?: string | undefined;
-  /** If skipped because of a group's message: the id of that group. */
+  /** The id of a group whose message has covered this one. It stays if the alert is later sent by itself. */
   readonly coveredBy?: string | undefined;
   /** When an operator last requested a resend. */
   readonly repeatedMs?: number | undefined;

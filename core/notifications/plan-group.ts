@@ -132,8 +132,8 @@ export class GroupPlanner {
   /** The group's messages on this route. The plan has the newer state of those in its own log. */
   #messages(): readonly Delivery[] {
     const { plan, groups, group, scope } = this.#member;
-    const others = groups.messagesOf(group.id).filter((each) => !plan.has(each));
-    return [...others, ...plan.deliveries].filter(({ cause, route }) => cause === group.id && route === scope.route);
+    const others = groups.messagesOf(group.id).filter((each) => each.route === scope.route && !plan.has(each));
+    return [...others, ...plan.groupMessagesOn(scope.route).filter(({ cause }) => cause === group.id)];
   }
 
   #sentTo(chain: FallbackChain): readonly Delivery[] {

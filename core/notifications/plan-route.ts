@@ -216,12 +216,15 @@ class RoutePlanner {
     };
   }
 
+  /** A group's escalation counts too, even if the group is lost: its recipients are owed an end. */
   #isEscalated(chain: FallbackChain): boolean {
-    return chain.some((hop) =>
-      [...this.#historyOf(hop), ...this.#inheritedEscalationsOf(hop), ...(this.#group?.historyOf(hop) ?? [])].some(
-        isSentEscalation,
-      ),
-    );
+    const { plan } = this.#context;
+    const carried = plan.groupMessagesOn(this.#route.id).filter(({ alert }) => alert === this.#alert.id);
+    return chain.some((hop) => {
+      const forGroups = [...plan.selectSentTo(this.#scope, hop, carried), ...(this.#group?.historyOf(hop) ?? [])];
+      const sent = [...this.#historyOf(hop), ...this.#inheritedEscalationsOf(hop), ...forGroups];
+      return sent.some((each) => isSentEscalation(each) || each.coveredBy !== undefined);
+    });
   }
 
   #historyOf(hop: ChannelRecipient): readonly Delivery[] {

@@ -129,6 +129,7 @@ function explainUnwanted(
 /** Whether a finished delivery can be pruned. This bounds the log of a long alert; PostgreSQL has the full history. */
 function isObsolete(delivery: Delivery, siblings: readonly Delivery[], policy: NotificationPolicy): boolean {
   const mayHaveArrived = isDeliverySettled(delivery) || delivery.arrived !== undefined;
+  if (delivery.coveredBy !== undefined) return false;
   if (!mayHaveArrived && delivery.sentVersion === undefined) return delivery.route !== null || siblings[0] !== delivery;
   // A group's escalation counts from its first message.
   if (delivery.cause !== undefined && isStateUpdate(delivery)) return false;

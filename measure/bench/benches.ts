@@ -37,6 +37,7 @@ import { runRv32Bench } from './rv32/rv32-bench.ts';
 import { runScrapeBench } from './scrape/scrape-bench.ts';
 import { runSequences } from './sequences/sequences-bench.ts';
 import { runSeriesBench } from './series/series-bench.ts';
+import { runOutageBench } from './outage/outage-bench.ts';
 import { runSitesBench } from './sites/sites-bench.ts';
 import { runSizingBench } from './sizing/sizing-bench.ts';
 import { runSmallBench } from './small/small-bench.ts';
@@ -137,6 +138,10 @@ const BENCH_BY_NAME: Readonly<Record<string, Omit<Bench, 'name'>>> = {
   sites: {
     description: 'saving a limit, and listing devices, with 10,000 devices, 500 sites and 5,000 exceptions',
     run: runSitesBench,
+  },
+  outage: {
+    description: 'the messages about an outage of 10,000 devices, and what it costs another alert',
+    run: runOutageBench,
   },
   erasure: {
     description: 'what erasing a device with ten million readings costs other alerts',

@@ -79,10 +79,11 @@ test('while detection is behind, who sends much is told to come back and who sen
     behind.large.push(...answers.large);
     const count = behind.large.filter((status) => status === 503).length;
     assert.ok(count > 5, `${count} of ${behind.large.length} were refused`);
+    // The queue's bound admits nothing large until a later reading of the lag shows progress.
+    assert.ok(answers.large.slice(answers.large.indexOf(503)).includes(202), 'all were refused');
     return count;
   });
   assert.deepEqual(new Set(behind.small), new Set([202]));
-  assert.ok(refused < behind.large.length, 'all were refused');
   assert.equal(await readSample(platform.ingest.adminUrl, 'ingest_behind_shards'), 1);
   assert.equal(await readRefused(), refused);
   // A balancer would only move the load.
