@@ -205,7 +205,8 @@ test("a site's operator mutes an inherited limit for one device, which shows on 
   const farmer = actorWith({ role: 'operator', zones: ['barn'] });
   const shown = async () => {
     const tiles = new TileMetricLoader({
-      ...stores,
+      database: stores.database,
+      redis: stores.redis,
       contacts: new PresenceReader(stores.redis),
       rules: new ActiveRuleCache(stores.database),
     });
