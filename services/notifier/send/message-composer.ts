@@ -164,8 +164,11 @@ export class MessageComposer {
   #sourcesOf({ item, alert, rights, subscriber }: ComposeRequest): ComposeSources {
     const { directory, registry } = this.#context;
     const { definition: rule, rule: parsedRule } = registry.rules.get(alert.rule) ?? {};
+    // Each view visits all its devices, so those of the whole job would make a large summary quadratic.
+    const devices = deviceIdsOfAlert(alert).flatMap((id) => this.#registry.devices.get(id) ?? []);
     return {
       ...this.#registry,
+      devices: new Map(devices.map((device) => [device.id, device])),
       rule,
       parsedRule,
       named: filterPlacesByZones(registry.places, subscriber ? null : rights),
