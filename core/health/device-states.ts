@@ -12,6 +12,8 @@ export interface RuleStates {
   readonly suppressed: ReadonlyMap<string, ReadonlySet<string>>;
   /** The active alerts, as `<rule>|<device>`. */
   readonly active?: ReadonlySet<string>;
+  /** Where in the log the other alerts ended, by the same key. */
+  readonly ends?: ReadonlyMap<string, { readonly entryMs: number }>;
   /** Whether an absence rule times the device's silence, or a worker is about to start that timer. */
   countsSilence(rule: string, device: string): boolean;
 }

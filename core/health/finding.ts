@@ -360,6 +360,7 @@ export interface FleetDevice {
   readonly id: string;
   readonly name?: string | undefined;
   readonly site: string | null;
+  readonly site_id?: string | undefined;
   readonly owner: string | null;
   readonly position: Position | null;
   readonly zones: readonly string[];

@@ -7,6 +7,7 @@ import { checkMisreadings, type Misreading } from './misreadings.ts';
 export const GATEWAY_OFFLINE_AFTER_MS = 30_000;
 /** Applies once all its public stations are lost, so that their feed is not blamed for a stopped gateway. */
 const OFFLINE_WITH_STATIONS_AFTER_MS = 10_000;
+const BLAMED_AFTER_MS = 15_000;
 const RELEASE_WITHOUT_UNITS = /^0\.[0-7]\.\d+$/;
 const QUEUE_WARNING_SHARE = 0.8;
 /** How long a discarded reading stays a finding. */
@@ -70,6 +71,32 @@ export function checkGateways(gateways: readonly GatewayHealth[], context: Gatew
     }
   }
   return { findings, cutOff };
+}
+
+/** Why a gateway's devices cannot be heard. */
+export interface GatewayFault {
+  readonly cause: 'gateway' | 'broker';
+  readonly devices: readonly string[];
+  /** Known only for an offline gateway. */
+  readonly sinceMs?: number;
+}
+
+/** Blames a gateway sooner than its finding does, so that the first message about its devices can name it. */
+export function findGatewayFault(
+  gateway: GatewayHealth,
+  states: DeviceStates,
+  nowMs: number,
+): GatewayFault | undefined {
+  const { devices, lastSeenMs } = gateway;
+  const sinceMs = devices.reduce((last, device) => Math.max(last, states.lastSeenMs(device) ?? 0), lastSeenMs);
+  // A gateway whose devices went on after its last sync has only lost the API.
+  if (nowMs - lastSeenMs > BLAMED_AFTER_MS && sinceMs - lastSeenMs < BLAMED_AFTER_MS)
+    return { cause: 'gateway', devices, sinceMs };
+  const finding = findOutage(gateway, { states, nowMs, visible: undefined });
+  if (finding?.code === 'gateway-not-delivering') return { cause: 'gateway', devices };
+  return finding?.code === 'gateway-input-down'
+    ? { cause: 'broker', devices: devicesBehind(finding, gateway) }
+    : undefined;
 }
 
 /** The devices whose silence an outage explains. */

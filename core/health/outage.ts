@@ -1,4 +1,5 @@
 /** An outage is one cause that silences several devices. Each device keeps its alert. Times are Unix milliseconds. */
+import type { ReadingDelay } from '../detection/kinds/reading-delay.ts';
 
 /** The first four go from the narrowest to the widest. A `telltale` outage is a gap in ingest, and groups no alerts. */
 export const OUTAGE_CAUSES = ['gateway', 'broker', 'site', 'network', 'telltale'] as const;
@@ -43,8 +44,15 @@ export interface Outage {
   readonly withdrawnMs?: number | undefined;
 }
 
+export interface FoundMember extends OutageMember {
+  /** Its last message that was no backlog. Later than `silentSinceMs` if it has come back and fallen silent again. */
+  readonly heardMs: number;
+  readonly delay?: ReadingDelay | undefined;
+}
+
 /** An outage as the health check knows it. */
 export interface FoundOutage extends Omit<Outage, 'acknowledgements' | 'withdrawnMs'> {
+  readonly members: readonly FoundMember[];
   /** None of its members has had an alert, so nobody knows of it. */
   readonly isTentative?: boolean | undefined;
 }

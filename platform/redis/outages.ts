@@ -1,8 +1,10 @@
 /** Outages in Redis. A record that cannot be read counts as absent: the coordinator finds its outage again. */
 import { z } from 'zod';
 import { OUTAGE_CAUSES } from '../../core/health/outage.ts';
+import { parseJsonWithSchema } from '../../core/text/parse-json-with.ts';
 
 const optionalMs = z.number().optional();
+const backlogSchema = z.object({ delayUs: z.number(), arrivedUs: z.number() });
 
 const memberSchema = z.object({
   device: z.string(),
@@ -10,6 +12,8 @@ const memberSchema = z.object({
   zones: z.array(z.string()),
   silentSinceMs: z.number(),
   allowedMs: z.number(),
+  heardMs: z.number(),
+  delay: z.object({ usualUs: z.number(), backlog: backlogSchema.optional() }).optional(),
   backMs: optionalMs,
   releaseMs: optionalMs,
   isUnwatched: z.boolean().optional(),
@@ -33,15 +37,7 @@ const answersSchema = z.object({
   withdrawnMs: optionalMs,
 });
 
-function parseRecord<T>(schema: z.ZodType<T>, json: string | null | undefined): T | undefined {
-  try {
-    return schema.parse(JSON.parse(json ?? ''));
-  } catch {
-    return undefined;
-  }
-}
-
-export const parseOutage = (json: string | null) => parseRecord(outageSchema, json);
+export const parseOutage = (json: string | null) => parseJsonWithSchema(outageSchema, json ?? '');
 
 export const parseAcknowledgements = (json: string | null | undefined) =>
-  parseRecord(answersSchema, json) ?? { acknowledgements: [] };
+  parseJsonWithSchema(answersSchema, json ?? '') ?? { acknowledgements: [] };

@@ -57,6 +57,9 @@ export const notifierSettings = {
     .stringbool()
     .default(true)
     .describe('notify global admins when health degrades and recovers'),
+  TELLTALE_NOTIFIER_OUTAGE_SETTLE_S: integerSetting(1, 3600)
+    .default(300)
+    .describe('seconds that devices have to report once the cause of an outage is gone, before its all-clear'),
   TELLTALE_NOTIFIER_DISK_DIR: z
     .string()
     .min(1)

@@ -32,6 +32,7 @@ import { AdminHealthNotifier } from './health/admin-health-notifier.ts';
 import { createDetectionRecorder } from './health/detection-periods.ts';
 import { HealthReporter } from './health/health-watch.ts';
 import { HeartbeatPinger } from './health/heartbeat.ts';
+import { OutageTracker } from './health/outage-tracker.ts';
 import { createAlertMapCache } from './map/create-map-cache.ts';
 import {
   createNotifierMetrics,
@@ -70,6 +71,7 @@ const SYNC_INTERVAL_MS = 100;
 /** Pause of the heartbeat and the projection while there is nothing to send. */
 const IDLE_INTERVAL_MS = 1000;
 const PUSH_SYNC_INTERVAL_MS = 2000;
+const OUTAGE_SYNC_INTERVAL_MS = 500;
 const TRACK_RECORD_INTERVAL_MS = 30_000;
 /** The notifier also starts without Redis, in order to report that. */
 const FIRST_READ_TIMEOUT_MS = 1000;
@@ -152,8 +154,17 @@ export async function startNotifier({
   );
   const activity = new Activity();
   const progress = new Activity();
+  const healthRedis = openRedis({ url: config.REDIS_URL, name: 'notifier proofs', mode: 'fail-fast' }, log);
+  resources.defer('Redis of proofs', () => healthRedis.disconnect());
+  const outages = new OutageTracker({
+    database,
+    redis: healthRedis,
+    settleMs: config.TELLTALE_NOTIFIER_OUTAGE_SETTLE_S * 1000,
+    isCoordinator: (): boolean => coordinator.isCoordinating,
+  });
   const coordinator = new Coordinator({
     ...shared,
+    outages,
     activity,
     progress,
     database,
@@ -175,8 +186,6 @@ export async function startNotifier({
       runner.abandon().then(async () => await Promise.all([coordinator.close(), queue.close()])),
     );
   });
-  const healthRedis = openRedis({ url: config.REDIS_URL, name: 'notifier proofs', mode: 'fail-fast' }, log);
-  resources.defer('Redis of proofs', () => healthRedis.disconnect());
   const probe = new HealthProbe({
     stores,
     redis: healthRedis,
@@ -209,7 +218,7 @@ export async function startNotifier({
     diskDir: config.TELLTALE_NOTIFIER_DISK_DIR,
     haveNoticesRecipient: () => notices?.hasRecipient,
   });
-  const health = new HealthReporter(new HealthMonitor({ database, redis: healthRedis }), notices, heartbeat);
+  const health = new HealthReporter(new HealthMonitor({ database, redis: healthRedis }), notices, heartbeat, outages);
   const recordDetection = createDetectionRecorder(healthRedis);
   const backlog = new BacklogMetrics(stores, redis);
   const residents = new ResidentPush({ stores: { ...stores, redis }, config, attempts: metrics.residentPushes, fail });
@@ -271,6 +280,12 @@ export async function startNotifier({
           );
           await recordDetection(await health.pass());
         },
+      },
+      {
+        name: 'sync outages',
+        pauseMs: OUTAGE_SYNC_INTERVAL_MS,
+        idle: { pauseMs: 60_000, until: outages.activity },
+        pass: () => outages.sync(),
       },
       {
         name: 'keep the track record',

@@ -1,5 +1,5 @@
 /** The copy of outages in PostgreSQL, which outlives the records in Redis. */
-import type { PoolClient } from 'pg';
+import type { Pool, PoolClient } from 'pg';
 import type { FoundOutage } from '../../../core/health/outage.ts';
 import { unixMsSql } from '../alerts/stored-alert.ts';
 
@@ -48,5 +48,14 @@ export async function storeOutage(client: PoolClient, outage: FoundOutage): Prom
      FROM json_to_recordset($2) AS m (device text, zones text[], "silentSinceMs" float8, "backMs" float8,
        "releaseMs" float8, "isUnwatched" boolean) JOIN devices d ON d.id = m.device`,
     [id, JSON.stringify(members)],
+  );
+}
+
+/** Ends the outages that Redis has lost, and releases their members. */
+export async function endLostOutages(database: Pool, knownIds: readonly string[]): Promise<void> {
+  await database.query(
+    `WITH lost AS (UPDATE outages SET ended_at = now() WHERE ended_at IS NULL AND id <> ALL($1) RETURNING id)
+     UPDATE outage_devices SET release_at = least(release_at, now()) WHERE outage_id IN (TABLE lost)`,
+    [knownIds],
   );
 }

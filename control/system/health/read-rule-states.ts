@@ -45,6 +45,7 @@ export async function readRuleStates(
   return {
     suppressed,
     active: statuses.active,
+    ends: statuses.ends,
     countsSilence: (rule, device) => {
       if (hasContact(device)) return true;
       const state = states.get(keyOf(rule, device));

@@ -6,6 +6,7 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { awaitWithTimeout } from '../../../platform/lifecycle/await-with-timeout.ts';
 import { isDozing, UNTIL_COMMIT } from '../../../platform/lifecycle/solo.ts';
 import type { Activity } from '../../../platform/lifecycle/ticks.ts';
+import type { OutageTracker } from '../health/outage-tracker.ts';
 import type { SendJob } from '../send-job.ts';
 import { findSirenDemands } from './siren-demands.ts';
 import type { Sirens } from '../sirens/sirens.ts';
@@ -124,6 +125,7 @@ export interface CoordinatorTermContext extends DispatcherContext, AlertConsumer
   /** Hands a job to the queue, or runs it in this process. */
   readonly submit: (job: SendJob, isLocal: boolean) => void;
   readonly sirens: Sirens;
+  readonly outages: Pick<OutageTracker, 'current' | 'load'>;
   /** Noted whenever there is something to send or to record. */
   readonly activity: Activity;
   /** Noted whenever further transitions are planned, even if they concern nobody. */
@@ -227,6 +229,7 @@ export class CoordinatorTerm {
       store.findRecordedCursor(),
       directory.refresh(),
       registry.refresh(),
+      this.#context.outages.load(this.#context.redis, () => this.wake()),
     ]);
     this.dispatcher.restore(fields, Date.now());
     this.#past.restore(fields);

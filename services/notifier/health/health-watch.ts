@@ -5,18 +5,22 @@ import type { GaugeSamples } from '../../../platform/metrics/metric-factory.ts';
 import type { HealthGauges } from '../metrics.ts';
 import type { AdminHealthNotifier } from './admin-health-notifier.ts';
 import type { HeartbeatPinger } from './heartbeat.ts';
+import type { OutageTracker } from './outage-tracker.ts';
 
 export class HealthReporter implements HealthGauges {
   readonly #monitor: HealthMonitor;
   readonly #notices: AdminHealthNotifier | undefined;
   readonly #heartbeat: HeartbeatPinger | undefined;
+  readonly #outages: OutageTracker;
   #report: HealthReport | undefined;
 
   constructor(
     monitor: HealthMonitor,
     notices: AdminHealthNotifier | undefined,
     heartbeat: HeartbeatPinger | undefined,
+    outages: OutageTracker,
   ) {
+    this.#outages = outages;
     this.#monitor = monitor;
     this.#notices = notices;
     this.#heartbeat = heartbeat;
@@ -25,7 +29,11 @@ export class HealthReporter implements HealthGauges {
   async pass(): Promise<HealthReport> {
     const report = await this.#monitor.invalidate().report();
     this.#report = report;
-    await Promise.all([this.#heartbeat?.beat(report), this.#notices?.follow(report)]);
+    await Promise.all([
+      this.#heartbeat?.beat(report),
+      this.#notices?.follow(report),
+      this.#outages.follow(report.snapshot),
+    ]);
     return report;
   }
 

@@ -33,6 +33,7 @@ const STATEMENTS: Partial<Record<RetentionTable, string>> = {
   detection_periods: deleteRowsWhere('detection_periods', `ends_at < least($1, ${GRADED_SINCE})`),
   storage_samples: deleteRowsWhere('storage_samples', 'time < $1'),
   drills: deleteRowsWhere('drills', 'ends_at < $1'),
+  outages: deleteRowsWhere('outages', 'ended_at < $1'),
   // `ended_at` is device time: `updated_at` protects an alert that was just raised from old readings.
   alerts: deleteAlertBatchSql(
     `a.ended_at < $1 AND a.updated_at < $1
