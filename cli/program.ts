@@ -2,7 +2,7 @@ import { Command } from 'commander';
 import { VERSION } from '../platform/version.ts';
 import { addTrackRecordCommand } from './alerting/track-record/commands.ts';
 import { addAccountCommands } from './identity/accounts/commands.ts';
-import { addAlertCommands } from './alerting/alerts/commands.ts';
+import { addAlertCommands, addOutageCommands } from './alerting/alerts/commands.ts';
 import { addApiKeyCommands } from './fleet/api-keys/commands.ts';
 import { addAuditCommands } from './security/audit/commands.ts';
 import { addBacktestCommands } from './alerting/backtest/commands.ts';
@@ -82,6 +82,7 @@ export function createProgram(openBackupStores?: StoreOpener): Command {
   addLimitCommands(program);
   addRuleCommands(program);
   addAlertCommands(program);
+  addOutageCommands(program);
   addNotificationCommands(program);
   addSendCommands(program);
   addReadingCommands(program);

@@ -147,6 +147,8 @@ export const redisKeys = {
   outages: 'tt:{alerts}:outages',
   /** Hash: outage id to its acknowledgements, written by operators. */
   outageAcknowledgements: 'tt:{alerts}:outage-acknowledgements',
+  /** The recipients who have not had the notice of this gap in ingest yet, separated by spaces. Expires. */
+  downtimeNotice: (outageId: string) => `tt:{alerts}:downtime-notice:${outageId}`,
   /** Set: the overdue calibrations that admins know of. */
   overdueNotices: 'tt:{alerts}:overdue-notices',
   /** Hash: the counts of recent earthquakes and drills. See platform/redis/tallies.ts. */

@@ -28,6 +28,8 @@ export interface GatewayHealth {
   readonly brokenInput:
     | { readonly address: string; readonly error: string | null; readonly isRefused?: boolean }
     | undefined;
+  /** Some input still works, so a broken one may affect only some devices. */
+  readonly hasWorkingInput?: boolean | undefined;
   /** By device. */
   readonly adopted?: ReadonlyMap<string, GatewayDeviceState>;
   readonly misreadings?: readonly Misreading[] | undefined;

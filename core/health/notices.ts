@@ -25,6 +25,8 @@ export interface HealthNoticeState {
   readonly isRelapse: boolean;
   /** Checks without an outage since the last one that admins know of. */
   readonly checksSinceOutage?: number | undefined;
+  /** The recipients who have had no notice of the open incident, because an outage's message reaches them. */
+  readonly spared?: readonly string[] | undefined;
 }
 
 export const INITIAL_HEALTH_NOTICE_STATE: HealthNoticeState = {

@@ -206,6 +206,7 @@ export async function startNotifier({
         sender,
         keyRing,
         publicUrl,
+        outages,
         redis: healthRedis,
         isCoordinator: () => coordinator.isCoordinating,
       })
@@ -286,6 +287,11 @@ export async function startNotifier({
         pauseMs: OUTAGE_SYNC_INTERVAL_MS,
         idle: { pauseMs: 60_000, until: outages.activity },
         pass: () => outages.sync(),
+      },
+      {
+        name: 'report downtime',
+        pauseMs: HEALTH_CHECK_INTERVAL_MS,
+        pass: async () => await notices?.reportDowntime(outages.found ?? []),
       },
       {
         name: 'keep the track record',

@@ -3,6 +3,7 @@ import { addCommand, addCommandGroup } from '../../command.ts';
 import type { printAlertHistory } from './alert-history.ts';
 import type { OutputOptions } from '../../output/print.ts';
 import type { acknowledgeAlert } from './operate-alerts.ts';
+import type { printOutages } from './outages.ts';
 import type { tailAlerts } from './tail-alerts.ts';
 
 export function addAlertCommands(program: Command): void {
@@ -89,5 +90,24 @@ export function addAlertCommands(program: Command): void {
     .requiredOption('--by <name>', 'your name')
     .action(async (id: string, text: string, options: Parameters<typeof acknowledgeAlert>[1]) =>
       (await import('./operate-alerts.ts')).recordAlertCause(id, text, options),
+    );
+}
+
+export function addOutageCommands(program: Command): void {
+  const outages = addCommandGroup(program, 'outages', 'list and acknowledge causes that silence several devices');
+  addCommand(outages, { usage: 'list', description: 'list outages, newest first', examples: ['outages list'] })
+    .option('--limit <number>', 'maximum number of results', '50')
+    .action(async (options: Parameters<typeof printOutages>[0]) =>
+      (await import('./outages.ts')).printOutages(options),
+    );
+  addCommand(outages, {
+    usage: 'ack <outage-id>',
+    description: 'acknowledge an outage, which stops its reminders and escalation',
+    examples: ['outages ack 3f1c9a52-7b1e-4d04-9c55-0a61f2c4e7b9 --by ana --note "Power cut."'],
+  })
+    .requiredOption('--by <name>', 'your name')
+    .option('--note <text>', 'note, visible to everybody who sees these devices')
+    .action(async (id: string, options: Parameters<typeof acknowledgeAlert>[1]) =>
+      (await import('./outages.ts')).acknowledgeOutage(id, options),
     );
 }

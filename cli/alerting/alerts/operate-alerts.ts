@@ -19,7 +19,7 @@ import { describeAlertSubject } from './describe-alert-subject.ts';
 
 const NAME = /^[A-Za-z0-9][A-Za-z0-9@_.-]{0,63}$/;
 
-interface ActionOptions extends OutputOptions {
+export interface ActionOptions extends OutputOptions {
   readonly by: string;
   readonly note?: string;
 }
@@ -89,7 +89,7 @@ async function changeAlert(
   return unwrapOutcome(outcome);
 }
 
-function operatorOf({ by }: Pick<ActionOptions, 'by'>): Actor {
+export function operatorOf({ by }: Pick<ActionOptions, 'by'>): Actor {
   if (!NAME.test(by)) throw new UsageFailure('--by must be a name without spaces, such as ana or ana@example.org');
   return localOperator(by);
 }

@@ -173,7 +173,11 @@ export const ROLLBACK_CHECKS: Record<RollbackTarget['release'], ReleaseChecks> =
   '0.7.0': {
     blockers: BLOCKERS_OF_0_7,
     losses: LOSSES_OF_0_7,
-    unknownSettings: ['TELLTALE_DEV_BACKUP_DIR', 'TELLTALE_NOTIFIER_OUTAGE_SETTLE_S', 'TELLTALE_WORKER_RECURRENCE_WINDOW_S'],
+    unknownSettings: [
+      'TELLTALE_DEV_BACKUP_DIR',
+      'TELLTALE_NOTIFIER_OUTAGE_SETTLE_S',
+      'TELLTALE_WORKER_RECURRENCE_WINDOW_S',
+    ],
   },
   '0.6.0': { blockers: BLOCKERS_OF_0_6, losses: LOSSES_OF_0_6, unknownSettings: ['TELLTALE_INGEST_LINGER_MS'] },
 };

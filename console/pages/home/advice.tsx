@@ -23,6 +23,9 @@ export function Advice() {
   const findings = health.value?.findings.filter((finding) => !isInChecklist(finding)) ?? [];
   const [first, ...others] = levels.flatMap((level) => findings.filter((finding) => finding.level === level));
   if (first === undefined) return null;
+  // Rules that cannot fire are only symptoms of several devices that are offline in one place.
+  const outage = findings.find(({ details }) => details?.kind === 'silent-devices' && details.silent > 1);
+  const lead = first.code === 'devices-offline' ? (outage ?? first) : first;
   return (
     <>
       <button
@@ -32,7 +35,7 @@ export function Advice() {
         onClick={() => (areFindingsOpen.value = !isOpen)}
       >
         <Icon name={FINDING_ICONS[first.level]} />
-        <span>{capitalise(first.title, first.device_names)}</span>
+        <span>{capitalise(lead.title, lead.device_names)}</span>
         {others.length > 0 && <b>{healthTexts.value.andMore(others.length)}</b>}
         <Icon name="next" />
       </button>

@@ -66,6 +66,7 @@ export async function readGatewayHealth(
       misreadings: reports.get(id)?.misreadings,
       feeds: feeds.get(id),
       brokenInput: input && { address: input.address, error: input.error, ...(input.connected && { isRefused: true }) },
+      hasWorkingInput: status?.inputs.some((each) => !isFeed(each) && each.connected),
       ingestError: status?.ingest_error ?? null,
       queueShare: maxBytes === 0 ? 0 : bytes / maxBytes,
       dropped: droppedS === null ? undefined : { readings: dropped, lastMs: droppedS * 1000 },

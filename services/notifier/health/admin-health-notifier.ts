@@ -13,17 +13,24 @@ import {
   advanceHealthNoticeState,
   type HealthNoticeState,
 } from '../../../core/health/notices.ts';
+import { findOutageAudience } from '../../../core/health/outage-audience.ts';
+import type { FoundOutage } from '../../../core/health/outage.ts';
 import { isOverdue } from '../../../core/records/calibration.ts';
+import { DAY_S } from '../../../core/time/units.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { writeTransient } from '../../../platform/redis/script.ts';
 import type { HealthEvent } from '../channels/health-events.ts';
-import { buildHealthNotice } from './notice-text.ts';
-import { findNoticeRecipients, sendToAdmins, type AdminSenderContext } from './send-to-admins.ts';
+import type { Language } from '../messages/texts.ts';
+import { buildDowntimeNotice, buildHealthNotice } from './notice-text.ts';
+import type { OutageTracker } from './outage-tracker.ts';
+import { findNoticeRecipients, sendToAdmins, type AdminSenderContext, type NoticeRecipient } from './send-to-admins.ts';
 import { tellOfFailures } from './track-record-notice.ts';
 
 /** Between notices, only counts of checks change. A crash may set them back by this many. */
 const CHECKS_PER_LASTING_SAVE = 30;
+/** Longer than its outage stays in Redis, even with devices that report once a week. */
+const DOWNTIME_NOTICE_KEPT_S = 30 * DAY_S;
 
 const stateSchema = z.object({
   pending: z.record(z.string(), z.int()),
@@ -32,6 +39,7 @@ const stateSchema = z.object({
   checksSinceNotice: z.int().nullable(),
   isRelapse: z.boolean(),
   checksSinceOutage: z.int().optional(),
+  spared: z.array(z.string()).optional(),
 });
 
 export interface AdminHealthNotifierContext extends AdminSenderContext {
@@ -39,6 +47,7 @@ export interface AdminHealthNotifierContext extends AdminSenderContext {
   readonly redis: Redis;
   readonly log: Logger;
   readonly isCoordinator: () => boolean;
+  readonly outages: Pick<OutageTracker, 'current'>;
 }
 
 /** Notifies admins when health degrades and recovers. Runs on the coordinator, and continues while Redis is down. */
@@ -80,16 +89,38 @@ export class AdminHealthNotifier {
     );
     const { state, notice } = advanceHealthNoticeState(this.#state, problems.flatMap(problemKeysOf), isCertain);
     const listed = notice?.kind === 'recovered' ? warningAndSetupFindings(findings, this.#state) : problems;
-    const isSent = notice !== undefined && (await this.#send(notice.kind, listed, ruleNames));
+    const all = findNoticeRecipients(this.#context.directory);
+    const { spared = [], reported } = this.#state;
+    const skipped =
+      notice?.kind === 'degraded' ? this.#findOtherwiseInformed(all, problems, reported, snapshot) : spared;
+    const recipients = all.filter(({ key }) => !skipped.includes(key));
+    const isNeedless = recipients.length === 0 && skipped.length > 0;
+    const isSent =
+      notice !== undefined && (isNeedless || (await this.#send(notice.kind, listed, ruleNames, recipients)));
     if (isSent) log.info({ problems: problems.map(findingKey) }, `admins were notified: health has ${notice.kind}`);
     else if (notice !== undefined && !this.#isUnreachable)
       log.warn({ problems: problems.map(findingKey) }, 'no admin can be notified about health');
     this.#isUnreachable = notice !== undefined && !isSent;
-    this.#state = isSent ? notice.state : state;
+    const stillSpared = skipped.filter((key) => reported.length === 0 || spared.includes(key));
+    this.#state = isSent ? { ...notice.state, spared: notice.kind === 'degraded' ? stillSpared : undefined } : state;
     if (!isRedisUp) return;
     await this.#save(this.#state, !isSent && checksSinceStart % CHECKS_PER_LASTING_SAVE !== 0);
     await this.#notifyOverdue(snapshot).catch(() => undefined);
     await this.#notifyFailedBackup(snapshot, findings).catch(() => undefined);
+  }
+
+  /** The keys of the people whom an outage's message will tell of every new problem. */
+  #findOtherwiseInformed(
+    recipients: readonly NoticeRecipient[],
+    problems: readonly Finding[],
+    reported: readonly string[],
+    snapshot: HealthReport['snapshot'],
+  ): string[] {
+    const audiences = problems
+      .filter((finding) => !problemKeysOf(finding).every((key) => reported.includes(key)))
+      .map((finding) => findOutageAudience(finding, this.#context.outages.current, snapshot));
+    const isInformed = (key: string): boolean => audiences.length > 0 && audiences.every((each) => each.has(key));
+    return recipients.flatMap(({ key, isMachine }) => (!isMachine && isInformed(key) ? key : []));
   }
 
   async #notifyOverdue({ model, nowMs }: HealthReport['snapshot']): Promise<void> {
@@ -119,6 +150,26 @@ export class AdminHealthNotifier {
     }
   }
 
+  /** Tells each person once of each gap in ingest. A recipient who cannot be reached is tried again. */
+  async reportDowntime(outages: readonly FoundOutage[]): Promise<void> {
+    const { redis, directory, registry, publicUrl } = this.#context;
+    for (const outage of outages) {
+      if (outage.cause !== 'telltale' || outage.endedMs === undefined || directory.revision === undefined) continue;
+      const stored = await redis.get(redisKeys.downtimeNotice(outage.id));
+      const due = findNoticeRecipients(directory).filter(
+        ({ key, isMachine }) => !isMachine && (stored?.split(' ').includes(key) ?? true),
+      );
+      const build = (language: Language) =>
+        buildDowntimeNotice(outage, { language, timeZone: registry.settings.time_zone, nowMs: Date.now() }, publicUrl);
+      const sent = await Promise.all(
+        due.map((each) => sendToAdmins(this.#context, { health: 'notice', build }, [each])),
+      );
+      const remaining = due.flatMap(({ key }, at) => (sent[at] === true ? [] : key)).join(' ');
+      if (remaining !== stored)
+        await redis.set(redisKeys.downtimeNotice(outage.id), remaining, 'EX', DOWNTIME_NOTICE_KEPT_S);
+    }
+  }
+
   async tellOfFailures(database: Pool): Promise<void> {
     const { isCoordinator, publicUrl } = this.#context;
     if (isCoordinator())
@@ -126,12 +177,15 @@ export class AdminHealthNotifier {
   }
 
   /** @param findings the problems or, for a recovery, the lesser findings that remain */
-  #send(health: HealthEvent, findings: readonly Finding[], ruleNames?: RuleNames): Promise<boolean> {
-    return sendToAdmins(this.#context, {
-      health,
-      build: (language, isMachine) =>
-        buildHealthNotice(findings, language, this.#context.publicUrl, ruleNames, isMachine),
-    });
+  #send(
+    health: HealthEvent,
+    findings: readonly Finding[],
+    ruleNames?: RuleNames,
+    recipients?: readonly NoticeRecipient[],
+  ): Promise<boolean> {
+    const build = (language: Language, isMachine: boolean) =>
+      buildHealthNotice(findings, language, this.#context.publicUrl, ruleNames, isMachine);
+    return sendToAdmins(this.#context, { health, build }, recipients);
   }
 
   async #save(state: HealthNoticeState, isTransient = false): Promise<void> {

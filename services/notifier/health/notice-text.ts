@@ -1,8 +1,12 @@
 import { describeFinding, deviceNamesIn, type RuleNames } from '../../../core/health/describe-finding.ts';
 import { groupBy } from '../../../core/group-by.ts';
 import type { Finding } from '../../../core/health/finding.ts';
+import type { FoundOutage } from '../../../core/health/outage.ts';
+import { describeOutage } from '../../../core/notifications/group-facts.ts';
 import { capitaliseClause } from '../../../core/text/capitalise-clause.ts';
 import type { SystemNotice } from '../messages/notice.ts';
+import { describeOutageEnd } from '../messages/people/describe-group.ts';
+import { formatMinute, type Clock } from '../messages/people/scene.ts';
 import type { Language } from '../messages/texts.ts';
 
 const MAX_LISTED = 5;
@@ -18,6 +22,8 @@ const TEXTS = {
     more: (count: number) => `And ${count} more.`,
     andMore: (title: string, count: number) => `${title}, and ${count} more`,
     open: 'Open the console',
+    notWatching: (from: string, to: string) => `Telltale was not watching from ${from} to ${to}`,
+    noReadings: 'It received no readings in that time. If you did not stop it, check its power and its log.',
   },
   es: {
     degraded: (title: string) => `Telltale requiere atención: ${title}`,
@@ -29,6 +35,8 @@ const TEXTS = {
     more: (count: number) => `Y ${count} más.`,
     andMore: (title: string, count: number) => `${title}, y ${count} más`,
     open: 'Abrir la consola',
+    notWatching: (from: string, to: string) => `Telltale no estuvo vigilando entre ${from} y ${to}`,
+    noReadings: 'No recibió lecturas en ese tiempo. Si nadie lo detuvo, revisa su alimentación y su registro.',
   },
 } satisfies Record<Language, unknown>;
 
@@ -61,4 +69,15 @@ export function buildHealthNotice(
   if (findings.some(({ level }) => level === 'problem'))
     return { title: texts.degraded(subject), text: paragraphs.join('\n\n'), action };
   return { title: texts.improved(subject), text: [texts.improvedText, ...paragraphs].join('\n\n'), action };
+}
+
+export function buildDowntimeNotice(outage: FoundOutage, clock: Clock, publicUrl: string): SystemNotice {
+  const texts = TEXTS[clock.language];
+  const { beganMs, recoveredMs = beganMs } = outage;
+  const facts = describeOutage({ ...outage, acknowledgements: [] }, () => true);
+  return {
+    title: texts.notWatching(formatMinute(beganMs, clock), formatMinute(recoveredMs, clock)),
+    text: [texts.noReadings, ...describeOutageEnd(facts, clock).sentences].join(' '),
+    action: { text: texts.open, url: publicUrl },
+  };
 }

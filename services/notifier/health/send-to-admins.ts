@@ -26,7 +26,10 @@ interface AdminNotice {
   readonly build: (language: Language, isMachine: boolean) => SystemNotice;
 }
 
-interface NoticeRecipient {
+export interface NoticeRecipient {
+  /** `account:<id>` or `channel:<id>`. */
+  readonly key: string;
+  readonly isMachine: boolean;
   /** In order of preference. Never empty. */
   readonly chain: readonly StoredChannel[];
   readonly account?: DirectoryAccount;
@@ -45,9 +48,20 @@ export function findNoticeRecipients({ accounts, channels, routes }: RoutingDire
   return [
     ...[...accounts.values()]
       .filter(({ role, zones }) => role === 'admin' && zones === null)
-      .map((account) => ({ account, chain: personal.filter((channel) => hasAddress(account, channel)) }))
+      .map((account) => ({
+        key: `account:${account.id}`,
+        isMachine: false,
+        account,
+        chain: personal.filter((channel) => hasAddress(account, channel)),
+      }))
       .filter(({ chain }) => chain.length > 0),
-    ...carriers.filter((channel) => !personal.includes(channel)).map((channel) => ({ chain: [channel] })),
+    ...carriers
+      .filter((channel) => !personal.includes(channel))
+      .map((channel) => ({
+        key: `channel:${channel.id}`,
+        isMachine: channelTraitsOf(channel.configuration).isMachine,
+        chain: [channel],
+      })),
   ];
 }
 
@@ -56,12 +70,16 @@ export function findNoticeRecipients({ accounts, channels, routes }: RoutingDire
  *
  * @returns whether at least one send succeeded
  */
-export async function sendToAdmins(context: AdminSenderContext, notice: AdminNotice): Promise<boolean> {
+export async function sendToAdmins(
+  context: AdminSenderContext,
+  notice: AdminNotice,
+  recipients = findNoticeRecipients(context.directory),
+): Promise<boolean> {
   const sendFirst = async ({ chain, account }: NoticeRecipient): Promise<boolean> => {
     for (const channel of chain) if (await send(context, notice, channel, account).catch(() => false)) return true;
     return false;
   };
-  return (await Promise.all(findNoticeRecipients(context.directory).map(sendFirst))).includes(true);
+  return (await Promise.all(recipients.map(sendFirst))).includes(true);
 }
 
 async function send(
