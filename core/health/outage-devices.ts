@@ -64,7 +64,9 @@ export function findWatchedDevices({ model, states, intervalsUs, downtime, nowMs
     const device = watched.get(id);
     // The alert of an offline switch may be about one value of a device that goes on.
     if (!rule || !device || (isOfflineSwitch(rule) && states.connection(id) !== 'offline')) continue;
-    device.dueMs = Math.min(device.dueMs, device.seenMs + rule.absent_s * 1000);
+    // Only an offline switch adapts to the interval. Another rule says how long its device may take.
+    if (!isOfflineSwitch(rule)) device.allowedMs = Math.min(device.allowedMs, rule.absent_s * 1000);
+    device.dueMs = Math.min(device.dueMs, isOfflineSwitch(rule) ? nowMs - 1 : device.seenMs + rule.absent_s * 1000);
     device.alertedUntilMs = Infinity;
   }
   return watched;

@@ -50,12 +50,23 @@ export class OutageWorld {
     this.#absentS = absentS;
     const rule = { id: 'offline', version: 1, kind: 'absence', headline: 'Offline', severity: 'Severe' };
     this.#model = new RuleCoverageAnalyser({
-      rules: [ruleSchema.parse({ ...rule, status: 'Actual', scope: { metrics: ['*'] }, per_metric: true, absent_s: absentS })],
+      rules: [
+        ruleSchema.parse({ ...rule, status: 'Actual', scope: { metrics: ['*'] }, per_metric: true, absent_s: absentS }),
+      ],
       unreadableRules: [],
       zones: new Map(),
       devices: devices.map(({ id, site = null }) => {
         const metrics = new Map([['t', 'Cel']]);
-        return { id, site, zones: site ? [site] : [], owner: null, position: null, tags: [], status: 'Actual', metrics };
+        return {
+          id,
+          site,
+          zones: site ? [site] : [],
+          owner: null,
+          position: null,
+          tags: [],
+          status: 'Actual',
+          metrics,
+        };
       }),
     });
     for (const device of devices) this.#hear(device, START_S - ((START_S + (device.phaseS ?? 0)) % device.everyS));

@@ -1,5 +1,5 @@
 /** The copy of outages in PostgreSQL, which outlives the records in Redis. */
-import type { Pool, PoolClient } from 'pg';
+import type { PoolClient } from 'pg';
 import type { FoundOutage } from '../../../core/health/outage.ts';
 import { unixMsSql } from '../alerts/stored-alert.ts';
 
@@ -52,8 +52,8 @@ export async function storeOutage(client: PoolClient, outage: FoundOutage): Prom
 }
 
 /** Ends the outages that Redis has lost, and releases their members. */
-export async function endLostOutages(database: Pool, knownIds: readonly string[]): Promise<void> {
-  await database.query(
+export async function endLostOutages(client: PoolClient, knownIds: readonly string[]): Promise<void> {
+  await client.query(
     `WITH lost AS (UPDATE outages SET ended_at = now() WHERE ended_at IS NULL AND id <> ALL($1) RETURNING id)
      UPDATE outage_devices SET release_at = least(release_at, now()) WHERE outage_id IN (TABLE lost)`,
     [knownIds],

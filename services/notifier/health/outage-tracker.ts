@@ -110,11 +110,8 @@ export class OutageTracker {
     const { found } = this;
     if (found === undefined) return false;
     if (isOpen) this.#publish(found);
-    if (this.#mayHaveLost)
-      await endLostOutages(
-        database,
-        found.map(({ id }) => id),
-      );
+    const ids = found.map(({ id }) => id);
+    if (this.#mayHaveLost) await inTransaction(database, (client) => endLostOutages(client, ids));
     this.#mayHaveLost = false;
     for (const outage of found.filter((each) => each.isTentative !== true && !this.#stored.has(each))) {
       await inTransaction(database, (client) => storeOutage(client, outage));

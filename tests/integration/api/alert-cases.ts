@@ -18,6 +18,12 @@ function ofAlert(suffix: string, needs: 'viewer' | 'operator', right: Right, bad
   };
 }
 
+function ofOutage(suffix: string, needs: 'viewer' | 'operator', right: Right, bad?: object): RouteCases {
+  const text = JSON.stringify(ofAlert(suffix, needs, right, bad));
+  const cases = JSON.parse(text.replaceAll('/alerts/', '/outages/').replaceAll('-alert}', '-outage}')) as RouteCases;
+  return { ...cases, right: { ...cases.right, ...right } };
+}
+
 interface Told {
   readonly id: string;
   readonly state: string;
@@ -96,6 +102,28 @@ export const ALERT_CASES: Readonly<Record<string, RouteCases>> = {
     { body: { text: 'Hello' }, status: 201, check: ({ text }: { text: string }) => assert.equal(text, 'Hello') },
     { text: 'two\nlines' },
   ),
+  'GET /v1/outages': {
+    needs: 'viewer',
+    right: {
+      path: '/v1/outages?ended=false',
+      check: ({ items }: { items: readonly { devices: readonly { id: string }[] }[] }) =>
+        assert.deepEqual(
+          items.map(({ devices }) => devices.map(({ id }) => id)),
+          [['north-1']],
+        ),
+    },
+    bad: { path: '/v1/outages?after=x', pointer: '/after' },
+  },
+  'GET /v1/outages/{id}': ofOutage('', 'viewer', { check: ({ state }: Told) => assert.equal(state, 'active') }),
+  'PUT /v1/outages/{id}/acknowledgement': ofOutage(
+    '/acknowledgement',
+    'operator',
+    { body: { note: 'Power cut.' }, check: ({ acknowledged }: Told) => assert.ok(acknowledged) },
+    { note: '' },
+  ),
+  'DELETE /v1/outages/{id}/acknowledgement': ofOutage('/acknowledgement', 'operator', {
+    check: ({ acknowledged }: Told) => assert.equal(acknowledged, null),
+  }),
   // What ends it comes last.
   'POST /v1/alerts/{id}/cancellation': ofAlert(
     '/cancellation',

@@ -11,6 +11,7 @@ import { FENCE } from '../../support/held.ts';
 import { ObservedRegion, PLACES } from '../../support/observed-region.ts';
 import { openApi, type ApiReply, type AskedApi } from '../../support/asked-api.ts';
 import { startRegistryWorker } from '../../support/registry-worker.ts';
+import { seedOutage } from '../../support/seed-outage.ts';
 import { seedRollout } from '../../support/seed-rollout.ts';
 import { tellPeople } from '../../support/told-people.ts';
 import { startStoringAlerts } from '../../support/storing-alerts.ts';
@@ -44,6 +45,7 @@ before(async () => {
     const about = { at_us: Date.now() * 1000, subject: `${zone}-1`, zones: [zone], position: PLACES[zone] };
     const raised = await log.append(transitionRequest('raised', index + 1, about), FENCE);
     made.set(`${zone}-alert`, raised?.alert_id ?? '');
+    made.set(`${zone}-outage`, await seedOutage(api.stores, `${zone}-1`, zone));
     made.set(`${zone}-rollout`, await seedRollout(api.stores, `${zone}-1`));
   }
   for (const role of ['viewer', 'operator', 'admin'] as const) {

@@ -1,5 +1,6 @@
 import { createOptOutToken } from '../../../control/notifications/routes/email-opt-out.ts';
 import { PLACES } from '../../support/observed-region.ts';
+import { seedOutage } from '../../support/seed-outage.ts';
 import { seedRollout } from '../../support/seed-rollout.ts';
 import { PUSH_KEYS } from '../../support/told-people.ts';
 import type { Platform } from './platform.ts';
@@ -85,6 +86,10 @@ export async function seedTargets(
     devices: { own: ['north-1'], foreign: ['canary-device', 'nowhere-1'] },
     'named-places': { shared: ['north-school'], foreign: ['canary-school'] },
     gateways: { foreign: ['canary-gateway'] },
+    outages: {
+      own: [await seedOutage(api.stores, 'north-1', 'north')],
+      foreign: [await seedOutage(api.stores, 'canary-device', 'south')],
+    },
     rollouts: {
       own: [await seedRollout(api.stores, 'north-1')],
       shared: [await seedRollout(api.stores, 'north-1', 'canary-device')],

@@ -44,6 +44,8 @@ import { deleteFirmwareImage, uploadFirmwareImage } from '../../../control/fleet
 import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
 import { seedRollout } from '../../support/seed-rollout.ts';
 import { setAlertCause } from '../../../control/alerting/alerts/set-alert-cause.ts';
+import { acknowledgeOutage, unacknowledgeOutage } from '../../../control/alerting/outages/acknowledge-outage.ts';
+import { seedOutage } from '../../support/seed-outage.ts';
 import { acknowledgeAlert, cancelAlert, unacknowledgeAlert } from '../../../control/alerting/alerts/operate-alerts.ts';
 import {
   addChannel,
@@ -202,6 +204,7 @@ let lastCodeMs = Date.now();
 let recoveryCodes: readonly string[] = [];
 let invitation: AddedInvitation | undefined;
 let tokenId = '';
+let outageId = '';
 let alertId = '';
 let deliveryId = '';
 let pushId = '';
@@ -361,6 +364,11 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
     valueOf(await unacknowledgeAlert(stores, ADMIN, alertId));
     await storeAlerts();
   },
+  acknowledgeOutage: async () => {
+    outageId = await seedOutage(stores, 'dev-1', 'harbour');
+    valueOf(await acknowledgeOutage(stores, ADMIN, outageId, {}));
+  },
+  unacknowledgeOutage: async () => valueOf(await unacknowledgeOutage(stores, ADMIN, outageId)),
   addComment: async () => valueOf(await addComment(stores, ADMIN, alertId, { text: 'The road is closed.' })),
   setAlertCause: async () => {
     valueOf(await setAlertCause(stores, ADMIN, alertId, 'Lorry'));

@@ -3,7 +3,8 @@ import { test } from 'node:test';
 import { memberStateOf, type FoundOutage } from '../../../../core/health/outage.ts';
 import { fleetOf, OutageWorld, SETTLE_S, type WorldDevice } from '../../../support/outage-world.ts';
 
-const north = (count: number, more: Partial<WorldDevice> = {}) => fleetOf('n', count, { everyS: 10, site: 'north', ...more });
+const north = (count: number, more: Partial<WorldDevice> = {}) =>
+  fleetOf('n', count, { everyS: 10, site: 'north', ...more });
 const SOUTH = fleetOf('s', 8, { everyS: 10, site: 'south' });
 const TANK = { id: 'tank', everyS: 3600, site: 'north', phaseS: 60 };
 
@@ -134,7 +135,10 @@ test('a device that was not due at the end of one outage moves on to the next', 
   world.run(SETTLE_S + 60);
   world.down.add('north');
   world.run(4 * 3600);
-  assert.deepEqual(world.outages.map((outage) => inState(outage, 'offline')), [[], ['n0', 'n1', 'n2', 'tank']]);
+  assert.deepEqual(
+    world.outages.map((outage) => inState(outage, 'offline')),
+    [[], ['n0', 'n1', 'n2', 'tank']],
+  );
 });
 
 test('a gateway is not back, and its outage does not widen, only because PostgreSQL is down', () => {
@@ -171,8 +175,8 @@ test('an outage without an alert leaves no trace, but one whose alerts came and 
   assert.deepEqual([brief.outage.isTentative, inState(brief.outage, 'back').length], [undefined, 3]);
 });
 
-test('lost state is found again', () => {
-  const world = afterFailure([...north(3), TANK, ...SOUTH], ['north'], 7200);
+test('an outage whose state is gone is found again', () => {
+  const world = afterFailure([...north(3), TANK, ...SOUTH], ['north'], 4 * 3600);
   const { members } = world.outage;
   world.outages = [];
   world.run(10);
