@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { alertDetailsSchema, alertsSchema, type Alert } from '../../../contracts/api/alerts.ts';
+import { alertDetailsSchema, alertSchema, alertsSchema, type Alert } from '../../../contracts/api/alerts.ts';
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import { AlertLog, type TransitionRequest } from '../../../platform/redis/alert-log/alert-log.ts';
 import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
@@ -320,4 +320,24 @@ test('an earthquake that only warns a zone is readable there in the public view,
     assert.match(String(reply.body['detail']), /only warns your zones/);
   }
   assert.equal((await api.ask('GET', `${path}/waveforms`, { token: elsewhere })).status, 404);
+});
+
+test('acknowledging any alert of a recurrence replies with its newest crossing', async () => {
+  const humid = { rule: 'humid', subject: 'dev-2' };
+  const crossings: string[] = [];
+  for (let count = 0; count < 3; count += 1) {
+    crossings.push((await tell('raised', humid)).alert_id);
+    await tell('cleared', humid);
+  }
+  const answer = async (method: 'PUT' | 'DELETE') => {
+    const options = { token: operator, ...(method === 'PUT' && { body: {} }) };
+    const { body } = await api.ask(method, `/v1/alerts/${crossings[0]}/acknowledgement`, options);
+    const alert = alertSchema.parse(body);
+    return [alert.id, alert.state, alert.acknowledged?.by, alert.incident_acknowledged?.by];
+  };
+  assert.deepEqual(await answer('PUT'), [crossings[2], 'cleared', undefined, 'ana']);
+  assert.deepEqual(await answer('DELETE'), [crossings[2], 'cleared', undefined, undefined]);
+  const { alert_id: fourth } = await tell('raised', humid);
+  assert.deepEqual(await answer('PUT'), [fourth, 'active', 'ana', 'ana']);
+  assert.deepEqual(await answer('DELETE'), [fourth, 'active', undefined, undefined]);
 });
