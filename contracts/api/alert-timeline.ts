@@ -51,11 +51,10 @@ const briefIncidentSchema = z.tuple([z.number(), z.number().nullable(), severity
 export type BriefIncident = z.infer<typeof briefIncidentSchema>;
 
 const timelineLaneSchema = namedRefSchema.extend({
-  /**
-   * A rule's lane has the incidents that are not about one device that the caller may see. Its name is their headline.
-   * With `group=cause`, each gateway or site with outages has an `outage` lane. The lanes `network` and `telltale` are named by their ids.
-   */
-  kind: z.enum(['device', 'rule', 'outage']),
+  /** A rule's lane has the incidents that are not about one device that the caller may see. Its name is their headline. */
+  kind: z.enum(['device', 'rule']),
+  /** With `group=cause`: this lane of the kind `rule` has the outages of a gateway or site, or of `network` or `telltale`. */
+  outages: z.literal(true).optional(),
   /**
    * Set on a rule's lane if all its incidents are about devices that the caller can no longer see, because they were
    * deleted or have left the caller's zones.

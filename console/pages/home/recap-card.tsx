@@ -84,7 +84,7 @@ function Sentence({ lane, incident, nowMs, more }: SentenceProps) {
   const t = timelineTexts.value;
   const { fromMs, toMs } = spanOf(incident, nowMs);
   const title = incidentTitleOf(incident);
-  const isNamed = lane.kind !== 'rule';
+  const isNamed = lane.kind === 'device' || lane.outages === true;
   const facts = [
     isNamed && title,
     incidentValueOf(incident),

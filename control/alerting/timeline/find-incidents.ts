@@ -49,7 +49,7 @@ export interface FoundIncident extends Pick<
   TimelineIncident,
   'id' | 'headline' | 'state' | 'severity' | 'status' | 'concern' | 'outage' | 'crossings'
 > {
-  readonly lane: Pick<TimelineLane, 'kind' | 'id' | 'name' | 'site' | 'added_at' | 'devices_hidden'>;
+  readonly lane: Pick<TimelineLane, 'kind' | 'id' | 'name' | 'site' | 'added_at' | 'devices_hidden' | 'outages'>;
   /** Oldest first. */
   readonly alerts: readonly string[];
   readonly startedMs: number;
@@ -131,7 +131,9 @@ const SELECT_ALERTS = `
     CASE WHEN $6 AND ${HAS_INHERITED_ACKNOWLEDGEMENT_SQL} THEN true ELSE ${IS_ACKNOWLEDGED} END AS is_acknowledged,
     CASE WHEN d.id IS NOT NULL AND a.rule_kind <> 'absence' THEN ${RAISING_VALUES} END AS raising_values,
     newest.*, $6 AND ${IS_UNSETTLED_SQL} AS is_unsettled
-  FROM found JOIN alerts a ON ${inIncidentSql('found.id')}
+  FROM found
+  -- As a join, this compares every pair of rows while the statistics are missing: 56 s for 10,000 incidents.
+  CROSS JOIN LATERAL (SELECT * FROM alerts a WHERE ${inIncidentSql('found.id')} OFFSET 0) a
   LEFT JOIN devices d ON d.id = a.subject AND a.rule_kind IS DISTINCT FROM 'quorum' AND ${deviceVisibleSql('$1')}
   LEFT JOIN LATERAL (SELECT later.recurrence_id AS recurrence, later.crossing AS crossings FROM alerts later
     WHERE $6 AND ${IS_GROUPED_CROSSING_SQL} ORDER BY later.crossing DESC LIMIT 1) newest ON true

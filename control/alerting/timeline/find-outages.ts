@@ -44,7 +44,7 @@ export async function findOutages(stores: DatabaseStore, actor: Actor, scope: Ti
       outage,
       concern: 'silence',
       state: isActive ? 'active' : 'cleared',
-      lane: { kind: 'outage', ...(subject ?? { id: cause, name: cause }), site: null, added_at: null },
+      lane: { kind: 'rule', outages: true, ...(subject ?? { id: cause, name: cause }), site: null, added_at: null },
       alerts: [],
       startedMs: Date.parse(outage.began_at),
       endedMs: isActive ? null : Date.parse(endedAt),

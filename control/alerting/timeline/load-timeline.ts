@@ -31,7 +31,8 @@ const MAX_CLOCK_LEAD_MS = HOUR_MS;
 
 type Lane = FoundIncident['lane'];
 
-const keyOf = ({ kind, id }: Lane): string => `${kind} ${id}`;
+const keyOf = ({ kind, id, outages }: Lane): string => `${outages ? 'outages' : kind} ${id}`;
+const isRuleLane = ({ kind, outages }: Lane): boolean => kind === 'rule' && outages !== true;
 const trueFirst = (a: boolean, b: boolean): number => Number(b) - Number(a);
 
 function gravityOf({ severity, concern, isEscalated, startedMs, endedMs }: FoundIncident): Gravity {
@@ -40,14 +41,14 @@ function gravityOf({ severity, concern, isEscalated, startedMs, endedMs }: Found
 
 /** Rules come first, so that no storm of device alerts displaces an earthquake. */
 const byUrgency = (a: FoundIncident, b: FoundIncident): number =>
-  trueFirst(a.lane.kind === 'rule', b.lane.kind === 'rule') ||
+  trueFirst(isRuleLane(a.lane), isRuleLane(b.lane)) ||
   trueFirst(a.state === 'active', b.state === 'active') ||
   byGravity(gravityOf(a), gravityOf(b)) ||
   b.startedMs - a.startedMs;
 
 const bySiteAndName = (a: Lane, b: Lane): number =>
-  trueFirst(a.kind === 'rule', b.kind === 'rule') ||
-  trueFirst(a.kind === 'outage', b.kind === 'outage') ||
+  trueFirst(isRuleLane(a), isRuleLane(b)) ||
+  trueFirst(a.outages === true, b.outages === true) ||
   trueFirst(a.site !== null, b.site !== null) ||
   byName.compare(a.site ?? '', b.site ?? '') ||
   byName.compare(a.name, b.name) ||

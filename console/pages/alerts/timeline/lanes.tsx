@@ -45,9 +45,9 @@ export function Lanes({ timeline, endsNow, selected, onSelect }: LanesProps) {
   );
 }
 
-function laneHeadingOf({ kind, site, devices_hidden: areDevicesHidden }: TimelineLane): string {
+function laneHeadingOf({ kind, site, outages, devices_hidden: areDevicesHidden }: TimelineLane): string {
   if (kind === 'device') return site ?? homeTexts.value.ungrouped.site;
-  if (kind === 'outage') return timelineTexts.value.outages;
+  if (outages === true) return timelineTexts.value.outages;
   return areDevicesHidden ? timelineTexts.value.hiddenDevices : timelineTexts.value.rules;
 }
 

@@ -196,9 +196,9 @@ const CASES: readonly (readonly [name: string, Changes, summary: string, RegExp]
     /escalate to nobody; .* in north/,
   ],
   [
-    'a rule that is muted for its only device cannot fire',
+    'a rule that is muted for its only device cannot fire, which is only a note',
     { rule: { mutes: [{ ...MUTE, devices: ['dev-0'] }] } },
-    'warning no yes',
+    'ok no yes',
     /cannot fire; readings of dev-0 are ignored/,
   ],
   [
