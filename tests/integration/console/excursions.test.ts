@@ -524,7 +524,14 @@ test("after a move, an alert calls the site the current one, and the old zone's 
 async function silenceSite(devices: readonly string[]): Promise<void> {
   const { database, redis } = api.stores;
   const beganMs = Date.now() - 600_000;
-  const members = devices.map((device) => ({ device, name: device, zones: [], silentSinceMs: beganMs, allowedMs: 0 }));
+  const members = devices.map((device) => ({
+    device,
+    name: device,
+    zones: [],
+    silentSinceMs: beganMs,
+    heardMs: beganMs,
+    allowedMs: 0,
+  }));
   const outage = {
     id: seededUuid(),
     cause: 'site',
