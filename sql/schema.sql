@@ -3089,6 +3089,12 @@ CREATE INDEX deliveries_account ON public.deliveries USING btree (recipient, cre
 CREATE INDEX deliveries_alert ON public.deliveries USING btree (alert_id) WHERE (alert_id IS NOT NULL);
 
 --
+-- Name: deliveries_cause; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX deliveries_cause ON public.deliveries USING btree (((about ->> 'cause'::text))) WHERE ((about ->> 'cause'::text) IS NOT NULL);
+
+--
 -- Name: deliveries_created; Type: INDEX; Schema: public; Owner: -
 --
 
@@ -3117,6 +3123,12 @@ CREATE INDEX deliveries_instead ON public.deliveries USING btree (instead_of) WH
 --
 
 CREATE INDEX deliveries_last_result ON public.deliveries USING btree (recipient, channel_id, done_at DESC) WHERE ((state = ANY (ARRAY['delivered'::text, 'failed'::text])) AND (recipient ~~ 'account:%'::text));
+
+--
+-- Name: deliveries_message; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX deliveries_message ON public.deliveries USING btree (told_as) WHERE (told_as IS NOT NULL);
 
 --
 -- Name: deliveries_queued; Type: INDEX; Schema: public; Owner: -

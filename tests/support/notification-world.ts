@@ -5,6 +5,7 @@ import type { StoredChannel } from '../../control/notifications/channels/stored-
 import type { StoredRoute } from '../../control/notifications/routes/stored-route.ts';
 import type { Severity } from '../../core/alerts/alert.ts';
 import type { MuteWindow } from '../../core/detection/rules/active-hours.ts';
+import type { Outage } from '../../core/health/outage.ts';
 import type { SendResult } from '../../core/notifications/delivery.ts';
 import { isSeverityAtLeast } from '../../core/notifications/route-match.ts';
 import type { RoutingAccount, PublicSubscriber } from '../../core/notifications/routing.ts';
@@ -44,6 +45,7 @@ const CHANNELS = {
   horn: HOOK,
   relay: { ...HOOK, preset: 'shelly' },
   pager: { kind: 'pagerduty' },
+  ringer: { kind: 'pushover' },
   chats: { kind: 'telegram' },
   sms: { kind: 'twilio', to: Array.from({ length: 20 }, (_, index) => `+5255000000${10 + index}`) },
 };
@@ -97,6 +99,10 @@ export class NotificationWorld {
   /** What each channel answers, and how many milliseconds that takes. */
   readonly replies = new Map<string, SendResult | ((message: SendJobDelivery) => SendResult)>();
   readonly delays = new Map<string, number>();
+  /** As the health check has found them. */
+  readonly outages = { current: [] as readonly Outage[] };
+  /** Adds what the alert log decides to a transition. */
+  completeChange = (change: AlertChange): AlertChange => change;
   onAttempt = (_attempted: Attempted): void => undefined;
   readonly #subscribers = new Map<string, PublicSubscriber[]>();
   readonly #registry = {
@@ -137,9 +143,12 @@ export class NotificationWorld {
     return this.#registry.mutes.get('warm') ?? [];
   }
 
-  /** Of the rule `warm`. */
+  /** Of the rules `warm` and `offline`. */
   set mutes(mutes: readonly MuteWindow[]) {
-    this.#registry.mutes = new Map([['warm', mutes]]);
+    this.#registry.mutes = new Map([
+      ['warm', mutes],
+      ['offline', mutes],
+    ]);
   }
 
   namePlaces(places: readonly Place[]): void {
@@ -335,7 +344,14 @@ export class NotificationWorld {
 
   #open(): Dispatcher {
     const log = { error: ({ err }: { err: unknown }) => assert.ifError(err) };
-    const context = { directory: this.#directory, registry: this.#registry, defaultConcurrency: 16, metrics, log };
+    const context = {
+      directory: this.#directory,
+      registry: this.#registry,
+      defaultConcurrency: 16,
+      metrics,
+      log,
+      outages: this.outages,
+    };
     const dispatcher = new Dispatcher(context as unknown as DispatcherContext);
     dispatcher.restore(this.#committed, this.nowMs);
     return dispatcher;
@@ -343,12 +359,12 @@ export class NotificationWorld {
 
   #append(next: AlertChange): string {
     this.nowMs += 1;
-    const change = {
+    const change = this.completeChange({
       ...next,
       version: next.version + 1,
       at_us: (this.nowMs - this.detectionLagMs) * 1000,
       decided_us: this.nowMs * 1000,
-    };
+    });
     this.alerts.set(change.alert_id, change);
     this.#transitions.push(change);
     this.#dispatcher.receive({ change, isPublic: change.rule === 'earthquake' }, this.nowMs);
