@@ -146,10 +146,9 @@ async function loadLeadingDevice(api: BenchApi): Promise<string | undefined> {
 
 function checkMessages(messages: readonly PhoneMessage[], freezer: string, humidity: string): Report['problems'] {
   const about = (name: string) => messages.filter(({ title }) => title.includes(name));
-  const isEscalation = ({ title, text }: PhoneMessage): boolean => /escalat|unacknowledged/i.test(title + text);
-  const isAllClear = ({ title }: PhoneMessage): boolean => title.startsWith('✅');
-  const outageEnd = about(SITES[0]).find(isAllClear);
-  const humidityEnd = about(humidity).at(-1);
+  const isEscalation = ({ title }: PhoneMessage): boolean => title.startsWith('Unacknowledged');
+  const outageEnd = messages.find(({ title }) => title.includes('of 30 back'));
+  const hasHumidityEnded = about(humidity).at(-1)?.text.includes(`${CROSSINGS} times; back`) === true;
   return [
     ...unless(outageEnd?.text.includes(freezer) === true, "the outage's all-clear does not name the freezer"),
     ...unless(
@@ -158,9 +157,6 @@ function checkMessages(messages: readonly PhoneMessage[], freezer: string, humid
     ),
     ...unless(about(freezer).some(isEscalation), 'the freezer did not escalate'),
     ...unless(about(humidity).some(isEscalation), 'the humidity did not escalate'),
-    ...unless(
-      humidityEnd !== undefined && isAllClear(humidityEnd) && humidityEnd.text.includes(`${CROSSINGS} times`),
-      "the humidity's end was not announced",
-    ),
+    ...unless(hasHumidityEnded, "the humidity's end was not announced"),
   ];
 }
