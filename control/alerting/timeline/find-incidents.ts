@@ -132,9 +132,10 @@ const SELECT_ALERTS = `
     CASE WHEN d.id IS NOT NULL AND a.rule_kind <> 'absence' THEN ${RAISING_VALUES} END AS raising_values,
     newest.*, $6 AND ${IS_UNSETTLED_SQL} AS is_unsettled
   FROM found
-  -- As a join, this compares every pair of rows while the statistics are missing: 56 s for 10,000 incidents.
+  -- As plain joins, these compare every pair of rows while the statistics are missing: 56 s for 10,000 incidents.
   CROSS JOIN LATERAL (SELECT * FROM alerts a WHERE ${inIncidentSql('found.id')} OFFSET 0) a
-  LEFT JOIN devices d ON d.id = a.subject AND a.rule_kind IS DISTINCT FROM 'quorum' AND ${deviceVisibleSql('$1')}
+  LEFT JOIN LATERAL (SELECT * FROM devices d
+    WHERE d.id = a.subject AND a.rule_kind IS DISTINCT FROM 'quorum' AND ${deviceVisibleSql('$1')} OFFSET 0) d ON true
   LEFT JOIN LATERAL (SELECT later.recurrence_id AS recurrence, later.crossing AS crossings FROM alerts later
     WHERE $6 AND ${IS_GROUPED_CROSSING_SQL} ORDER BY later.crossing DESC LIMIT 1) newest ON true
   WHERE ${IS_READABLE} AND ${IS_LISTED} ORDER BY ${incidentOrderSql('a')}`;

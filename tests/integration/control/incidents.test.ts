@@ -321,7 +321,14 @@ test('an outage is one row and one bar until it ends, and a device that stays de
     valueOf(await updateDevice(stores, ADMIN, opened.device, { site }));
     const detect = (hour: number, kind: Transition['kind'], changes: Changes = {}) =>
       opened.detect(hour, kind, 'offline', { rule_kind: 'absence', zones: [site], ...changes }, { readings: [] });
-    const member = { device: opened.device, name: '', zones: [site], silentSinceMs: usOf(60) / 1000, allowedMs: 1 };
+    const member = {
+      device: opened.device,
+      name: '',
+      zones: [site],
+      silentSinceMs: usOf(60) / 1000,
+      allowedMs: 1,
+      heardMs: 0,
+    };
     return { ...opened, silence: detect, member };
   };
   const [cellar, freezer, tank, gate] = [
