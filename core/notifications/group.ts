@@ -5,14 +5,13 @@
 import type { Outage, OutageMember } from '../health/outage.ts';
 import { isStateUpdate, type Delivery } from './delivery.ts';
 import type { NotificationLog } from './notification-log.ts';
+import type { Unacknowledged } from './recurrence.ts';
 import { overlapsZones } from './route-match.ts';
 import type { RoutingConfig } from './routing.ts';
 import type { TrackedAlert } from './tracked-alert.ts';
 
-export interface Unacknowledged {
-  readonly sinceMs: number;
-  readonly isExpiry: boolean;
-}
+/** The health check that ends an outage comes first, so that a dead device's alarm follows the all-clear. */
+const RELEASE_DELAY_MS = 15_000;
 
 /** A group, as one of its alerts sees it. */
 export interface AlertGroup {
@@ -50,7 +49,7 @@ export function toOutageGroup(outage: Outage, member: OutageMember): AlertGroup 
     unacknowledged: isAcknowledged || isCauseGone ? null : { sinceMs: withdrawnMs, isExpiry: false },
     silencesAlert: isAcknowledged,
     endsMs: endedMs,
-    releaseMs: member.releaseMs ?? endedMs,
+    releaseMs: (member.releaseMs ?? endedMs) + RELEASE_DELAY_MS,
   };
 }
 

@@ -1,7 +1,16 @@
 /** What the notifier keeps of a recurrence. Each crossing continues from the one before. Times are Unix milliseconds. */
-import { FIRST_GROUPED_CROSSING } from '../alerts/recurrence.ts';
-import type { Unacknowledged } from './group.ts';
-import type { AlertChange, TrackedAlert } from './tracked-alert.ts';
+import { FIRST_GROUPED_CROSSING, type RecurrenceFields } from '../alerts/recurrence.ts';
+
+interface CrossingChange extends RecurrenceFields {
+  readonly decided_us: number;
+  readonly acknowledged_by?: string | undefined;
+  readonly acknowledged_until_us?: number | undefined;
+}
+
+export interface Unacknowledged {
+  readonly sinceMs: number;
+  readonly isExpiry: boolean;
+}
 
 export interface TrackedRecurrence {
   readonly id: string;
@@ -14,7 +23,7 @@ export interface TrackedRecurrence {
   readonly leftMs?: number | undefined;
 }
 
-export function trackRecurrence(change: AlertChange, before?: TrackedRecurrence): TrackedRecurrence | undefined {
+export function trackRecurrence(change: CrossingChange, before?: TrackedRecurrence): TrackedRecurrence | undefined {
   const { recurrence: id, crossing = 0, first_crossing_us: beganUs = 0, recurrence_window_s: windowS = 0 } = change;
   if (id === undefined || crossing < FIRST_GROUPED_CROSSING)
     return before && { ...before, leftMs: before.leftMs ?? change.decided_us / 1000 };
@@ -23,14 +32,11 @@ export function trackRecurrence(change: AlertChange, before?: TrackedRecurrence)
 }
 
 /** Escalation still counts from when the previous crossing was unacknowledged. */
-export function continueRecurrence(next: TrackedAlert, previous: TrackedAlert | undefined): TrackedAlert {
-  const { recurrence } = next;
-  if (recurrence === undefined || previous?.recurrence?.id !== recurrence.id) return next;
-  const unacknowledged = earlierOf(recurrence.unacknowledged, previous.recurrence);
-  return { ...next, recurrence: { ...recurrence, unacknowledged } };
+export function continueRecurrence(next: TrackedRecurrence, previous: TrackedRecurrence | undefined): TrackedRecurrence {
+  return previous?.id === next.id ? { ...next, unacknowledged: earlierOf(next.unacknowledged, previous) } : next;
 }
 
-function unacknowledgedAt(change: AlertChange): Unacknowledged | null {
+function unacknowledgedAt(change: CrossingChange): Unacknowledged | null {
   const own = change.acknowledged_by === undefined ? undefined : { until_us: change.acknowledged_until_us };
   const acknowledged = own ?? change.incident_acknowledged;
   if (acknowledged === undefined) return { sinceMs: change.decided_us / 1000, isExpiry: false };

@@ -11,6 +11,8 @@ export interface SendJobAlertItem extends Pick<Delivery, 'alert' | 'kind' | 'rea
   readonly reach: readonly string[] | null;
   /** For the end of an earthquake: true if the recipient was warned of another one that is still active. */
   readonly hasOtherEarthquake?: boolean | undefined;
+  /** True if a group's message has stood for this one until now, so that it is not late. */
+  readonly wasCovered?: boolean | undefined;
   /** Set if the message is about the alert's whole group. The alert may then be in any state. */
   readonly group?: GroupFacts | undefined;
 }

@@ -9,7 +9,7 @@ import { tokenNameSql } from '../../identity/tokens/token-names.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { loadOutages } from '../outages/list-outages.ts';
 import { outageOfAlertSql } from '../outages/stored-outage.ts';
-import { mutedUntilField } from '../rules/mute-rule.ts';
+import { mutedUntilField } from '../rules/muted-until.ts';
 import { alertVisibleSql, IS_ACKNOWLEDGED_SQL, unixMsSql } from './stored-alert.ts';
 import { optionalTokenName, toIsoTimestamp, toIsoTimestampOrNull } from './wire.ts';
 

@@ -8,7 +8,7 @@ import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { deviceNotFound } from '../../fleet/devices/stored-device.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { mutedUntilField } from '../rules/mute-rule.ts';
+import { mutedUntilField } from '../rules/muted-until.ts';
 import { ruleVisibleSql } from '../rules/stored-rule.ts';
 import { loadTargetsWithSeries, type TargetWithSeries } from '../rules/watched-devices.ts';
 import { findNotified } from './find-notified.ts';

@@ -11,7 +11,7 @@ import { ignoringUnknownFields } from '../../../core/unknown-fields.ts';
 import type { Actor } from '../../actor.ts';
 import { findSite } from '../../fleet/zones/find-site.ts';
 import { fieldErrorOutcome, type Outcome } from '../../outcome.ts';
-import { mutedUntilField } from '../rules/mute-rule.ts';
+import { mutedUntilField } from '../rules/muted-until.ts';
 import { loadTargetsWithSeries } from '../rules/watched-devices.ts';
 
 export type Queryable = Pick<PoolClient, 'query'>;

@@ -18,7 +18,7 @@ import { loadRulesSelecting } from '../limits/load-limits.ts';
 import { loadLimitPlan, type LimitPlan, type LimitStores } from '../limits/plan-limit.ts';
 import { saveLimit } from '../limits/set-limit.ts';
 import { detectsSilence, rulesReading, rulesWatching } from '../limits/watching-rules.ts';
-import { mutedUntilField } from './mute-rule.ts';
+import { mutedUntilField } from './muted-until.ts';
 import { loadTargetsWithSeries } from './watched-devices.ts';
 
 const DEFAULT_DELAY_S = 600;

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { MuteRequest } from '../../../contracts/operations/rules.ts';
-import { mutesAt, muteWindowSchema, type MuteWindow } from '../../../core/detection/rules/active-hours.ts';
+import { muteWindowSchema, type MuteWindow } from '../../../core/detection/rules/active-hours.ts';
 import { ruleSchema } from '../../../core/detection/rules/rule.ts';
 import { mutesWithout } from '../../../core/detection/rules/without-device.ts';
 import { successResult } from '../../../core/result.ts';
@@ -9,6 +9,7 @@ import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
 import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
+import { mutedUntilField } from './muted-until.ts';
 import { findEditableRule, ruleVisibleSql } from './stored-rule.ts';
 import { insertRuleVersions } from './write-rules.ts';
 
@@ -19,12 +20,6 @@ export interface MutedRule {
   /** Null if the rule is not muted. */
   readonly muted_until: string | null;
   readonly unknown_devices: readonly string[];
-}
-
-/** The field `muted_until` of a reply. Without a device, only mutes for all devices count. */
-export function mutedUntilField(mutes: readonly MuteWindow[], device: string | undefined): { muted_until?: string } {
-  const endsMs = mutesAt(mutes, device, Date.now()).map(({ until }) => Date.parse(until));
-  return endsMs.length === 0 ? {} : { muted_until: new Date(Math.max(...endsMs)).toISOString() };
 }
 
 /** Adds a mute to a rule as a new version, and drops its expired mutes. */

@@ -3,7 +3,7 @@ import type { RuleTargetDevice } from '../../../core/detection/engine/rule-index
 import { allowedBand, selectBandRules, watchesValues } from '../../../core/detection/rules/allowed-band.ts';
 import type { NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
 import type { ActiveRuleCache } from '../../alerting/rules/active-rules.ts';
-import { mutedUntilField } from '../../alerting/rules/mute-rule.ts';
+import { mutedUntilField } from '../../alerting/rules/muted-until.ts';
 import { deviceZonesSql } from '../zones/device-in-zone.ts';
 
 /** Loads the tags, zones and metrics that rules are matched against, in one statement. */

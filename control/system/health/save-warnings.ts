@@ -18,7 +18,7 @@ import type { Actor } from '../../actor.ts';
 import { readBooleanMetricNames } from '../../fleet/devices/sensor-health.ts';
 import { waitForProjection } from '../../projection.ts';
 import { loadActiveRules } from '../../alerting/rules/active-rules.ts';
-import { mutedUntilField } from '../../alerting/rules/mute-rule.ts';
+import { mutedUntilField } from '../../alerting/rules/muted-until.ts';
 import { ruleVisibleSql } from '../../alerting/rules/stored-rule.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { getHealthMonitor } from './monitor.ts';

@@ -122,7 +122,8 @@ export class Dispatcher {
     const last = this.logs.lastOf(rule, subject);
     // Stream order, not the clock, determines which alert is the newest.
     const order = Math.max(alert.order, (last?.order ?? 0) + 1);
-    this.#put({ ...continueRecurrence(alert, last), order }, nowMs);
+    const recurrence = alert.recurrence && continueRecurrence(alert.recurrence, last?.recurrence);
+    this.#put({ ...alert, order, recurrence }, nowMs);
   }
 
   endAsLost(id: string, nowMs: number): void {

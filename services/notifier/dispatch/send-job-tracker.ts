@@ -202,7 +202,8 @@ export class SendJobTracker {
         return logs.isNotifiedOfAnother(runningPublicAlerts().filter(isWarning), delivery, nowMs);
       };
       const facts = alert && isAlertEndNotification({ kind }) ? policyOf(alert).factsOfEnd(isToldOfAnother) : {};
-      return { alert: delivery.alert, kind, reason, version, reach, ...facts };
+      const wasCovered = delivery.coveredBy === undefined ? undefined : true;
+      return { alert: delivery.alert, kind, reason, version, reach, wasCovered, ...facts };
     });
     return { id: sends.length > 1 ? groupId : first.id, channel, recipient, route, purpose, dueMs, addresses, items };
   }

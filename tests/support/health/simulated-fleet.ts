@@ -31,8 +31,9 @@ const SAMPLE_US = 50_000;
 const QUAKE = { lat: 0.02, lon: 0.03, depthKm: 10, magnitude: 7, originMs: NOW_MS, seed: 7 };
 /** Seconds before and after the start of the events: enough to learn baselines and, with two more reports, for any rule to fire. */
 const SPAN_S = { seismic: [22, 8], other: [70, 40] } as const;
-/** A device with an on/off metric is known to be regular only after six reports. It is offline after missing three. */
+/** A device with an on/off metric is known to be regular only after six reports, and `LEARNING_S`. It is offline after missing three. */
 const REPORTS = { toLearn: 6, toMiss: 4 };
+const LEARNING_S = 120;
 
 const isGauge = (quantity: Quantity): quantity is Gauge => quantity in GAUGES;
 const unitOf = ({ habit }: SimulatedDevice, gauge: Gauge): string => (habit === 'volts' ? 'V' : GAUGES[gauge].stored);
@@ -102,7 +103,8 @@ export class SimulatedFleet {
       const { intervalS, habit } = device;
       const own: ReplayPack[] = [];
       const pause = habit === 'stopped' ? REPORTS.toMiss : 0;
-      const first = fromS < 0 ? -Math.max(REPORTS.toLearn, Math.ceil(-fromS / intervalS)) - pause : 0;
+      const toLearn = REPORTS.toLearn + (device.quantities.includes('door') ? Math.ceil(LEARNING_S / intervalS) : 0);
+      const first = fromS < 0 ? -Math.max(toLearn, Math.ceil(-fromS / intervalS)) - pause : 0;
       // Devices are out of step with each other.
       const phase = (0.13 + 0.37 * index) % 1;
       for (let atS = (first + phase) * intervalS; atS < untilS && habit !== 'disabled'; atS += intervalS) {

@@ -116,11 +116,12 @@ test('a device that stays dead is named, alerts and escalates, although the outa
   world.run(500);
   const end = world.attempts.find(({ group }) => group?.endedMs !== undefined)?.group;
   assert.deepEqual(end?.kind === 'outage' && [end.silent.names, end.notDue.names], [['north-1'], ['north-30']]);
-  assert.deepEqual(takeMessages(world).sort(), [
-    'ben escalation: north-1',
-    'horn escalation: north-1',
-    'phone raised: north-1',
+  assert.equal(world.attempts.find(({ channel, group }) => channel === 'phone' && !group)?.wasCovered, true);
+  assert.deepEqual(takeMessages(world), [
     'phone resolved: outage 28/30',
+    'phone raised: north-1',
+    'horn escalation: north-1',
+    'ben escalation: north-1',
   ]);
 });
 
