@@ -64,5 +64,7 @@ export function findCandidates(
     );
   };
   const local = [...unexplainedBy(gateways, 'site'), ...gateways];
-  return [...unexplainedBy(local, 'network'), ...local];
+  const network = unexplainedBy(local, 'network');
+  const held = new Set(network[0]?.silent);
+  return [...network, ...local.filter(({ silent }) => !silent.every((device) => held.has(device)))];
 }

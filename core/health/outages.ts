@@ -15,6 +15,7 @@ import type { WatchedDevice } from './outage-devices.ts';
 import { OUTAGE_CAUSES, type FoundMember, type FoundOutage } from './outage.ts';
 
 const KEPT_MS = 25 * HOUR_MS;
+/** Any number stay for their first hour, in which their all-clears are sent. */
 const MAX_ENDED = 200;
 /** If some members are back and no more return for this many settle times, the rest have faults of their own. */
 const STALLED_SETTLE_TIMES = 6;
@@ -58,7 +59,9 @@ export function findOutages(before: readonly FoundOutage[], check: OutageCheck):
     if (endedMs === undefined || isTentative === true) return false;
     return nowMs - members.reduce((last, { releaseMs = 0 }) => Math.max(last, releaseMs), endedMs) < KEPT_MS;
   });
-  const kept = new Set(ended.slice(-MAX_ENDED));
+  const kept = new Set(
+    ended.filter(({ endedMs = 0 }, at) => ended.length - at <= MAX_ENDED || nowMs - endedMs < HOUR_MS),
+  );
   return outages.filter((outage) => isOpen(outage) || kept.has(outage));
 }
 
@@ -220,7 +223,7 @@ function adoptCandidates(
     const outage = oldest ?? { id: check.createId(), cause, subject, beganMs, members: [], isTentative: true };
     const joining = devices.filter(({ record }) => !open.has(owners.get(record.id) ?? ''));
     for (const { record } of joining) owners.set(record.id, outage.id);
-    open.set(outage.id, confirm(join(blame(outage, candidate, joining, check), joining), check));
+    open.set(outage.id, join(blame(outage, candidate, joining, check), joining));
   }
   // A device that was not due yet at the end of one outage has moved on to the next.
   const ended = before
@@ -231,7 +234,7 @@ function adoptCandidates(
         outage.members.filter((each) => !(ownsDevices(outage) && isAway(each) && owners.has(each.device))),
       ),
     );
-  return [...ended, ...open.values()];
+  return [...ended, ...[...open.values()].map((outage) => confirm(outage, check))];
 }
 
 /** Widens the cause to explain further silence, or narrows it while nobody knows of it. */

@@ -204,7 +204,7 @@ test('each person learns once that Telltale was not watching, also across a rest
   const counts = () => ['/phone', '/boss', '/program'].map((path) => bodiesAt(path, /was not watching from \d/).length);
   refuse(true);
   await stores.redis.hset(redisKeys.ingestHeartbeat, 'outages', `${Date.now() - 600_000}-${Date.now()},`);
-  await eventually(() => assert.ok((counts()[1] ?? 0) > 1));
+  await eventually(() => assert.ok((counts()[1] ?? 0) > 1, 'no second attempt'));
   let refused = 0;
   await restartNotifier(() => Promise.resolve((refused = counts()[1] ?? 0)));
   refuse(false);

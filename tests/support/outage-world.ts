@@ -114,7 +114,12 @@ export class OutageWorld {
     };
     const faults = [...this.#syncs].flatMap(([id, syncS]) => {
       const gateway: GatewayHealth = {
-        ...{ id, isRevoked: false, lastSeenMs: syncS * 1000, ingestError: null, queueShare: 0, dropped: undefined },
+        id,
+        isRevoked: false,
+        lastSeenMs: syncS * 1000,
+        ingestError: null,
+        queueShare: 0,
+        dropped: undefined,
         devices: this.#devices.flatMap((device) => (device.gateway === id ? device.id : [])),
         brokenInput: this.brokenInputs.has(id) ? { address: 'broker', error: null } : undefined,
       };

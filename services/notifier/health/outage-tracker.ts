@@ -97,8 +97,7 @@ export class OutageTracker {
     for (const outage of changed) writes.hset(redisKeys.outages, outage.id, JSON.stringify(outage));
     for (const id of dropped) writes.hdel(redisKeys.outages, id).hdel(redisKeys.outageAcknowledgements, id);
     await execOrThrow(writes);
-    // An acknowledgement stores even a tentative outage.
-    this.#mayHaveLost ||= dropped.some((id) => id in this.#acknowledgements);
+    this.#mayHaveLost ||= dropped.length > 0;
     if (this.found === before) this.#publish(found);
   }
 
