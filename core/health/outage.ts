@@ -45,8 +45,8 @@ export interface Outage {
 }
 
 export interface FoundMember extends OutageMember {
-  /** Its last message that was no backlog. Later than `silentSinceMs` if it has come back and fallen silent again. */
-  readonly heardMs: number;
+  /** Its last message, which is after `silentSinceMs` if it has come back and fallen silent again. */
+  readonly heardMs?: number | undefined;
   readonly delay?: ReadingDelay | undefined;
 }
 

@@ -47,14 +47,18 @@ const scopeOf = (outage: Pick<FoundOutage, 'cause' | 'subject'>): string =>
 const hadAlert = ({ device, silentSinceMs }: FoundMember, { devices }: OutageCheck): boolean =>
   (devices.get(device)?.alertedUntilMs ?? 0) > silentSinceMs + LOG_DELAY_MS;
 
-/** Returns the outages after this check: the ended ones first. */
-export function findOutages(before: readonly FoundOutage[], check: OutageCheck): readonly FoundOutage[] {
+/** Yields between its steps, so that a large fleet does not block the event loop, and last the outages after this check. */
+export function* findOutages(before: readonly FoundOutage[], check: OutageCheck): Generator<readonly FoundOutage[]> {
   const { nowMs } = check;
   const heard = [...before, ...findNewGaps(before, check)].map((outage) => followMembers(outage, check));
   const devices = withoutBacklogs(heard, check);
+  yield [];
   const scopes = findScopes([...devices.values()]);
   const advanced = heard.map((outage) => advance(outage, scopes.get(outage.subject?.id ?? '') ?? [], check));
-  const outages = adoptCandidates(advanced, findPresentCauses(advanced, devices, check), check);
+  yield [];
+  const candidates = findPresentCauses(advanced, devices, check);
+  yield [];
+  const outages = adoptCandidates(advanced, candidates, check);
   const ended = outages.filter(({ endedMs, isTentative, members }) => {
     if (endedMs === undefined || isTentative === true) return false;
     return nowMs - members.reduce((last, { releaseMs = 0 }) => Math.max(last, releaseMs), endedMs) < KEPT_MS;
@@ -62,7 +66,7 @@ export function findOutages(before: readonly FoundOutage[], check: OutageCheck):
   const kept = new Set(
     ended.filter(({ endedMs = 0 }, at) => ended.length - at <= MAX_ENDED || nowMs - endedMs < HOUR_MS),
   );
-  return outages.filter((outage) => isOpen(outage) || kept.has(outage));
+  yield outages.filter((outage) => isOpen(outage) || kept.has(outage));
 }
 
 function findNewGaps(
@@ -82,10 +86,10 @@ function findNewGaps(
   });
 }
 
-function toMember({ record, seenMs, newestMs, allowedMs }: WatchedDevice, heardMs = seenMs): FoundMember {
+function toMember({ record, seenMs, newestMs, allowedMs }: WatchedDevice, silentSinceMs = seenMs): FoundMember {
   const { id, name = id, zones } = record;
   const delay = { usualUs: Math.max(0, seenMs - newestMs) * 1000 };
-  return { device: id, name, zones, silentSinceMs: heardMs, heardMs, allowedMs, delay };
+  return { device: id, name, zones, silentSinceMs, allowedMs, delay };
 }
 
 function withMembers(outage: FoundOutage, members: readonly FoundMember[]): FoundOutage {
@@ -104,7 +108,7 @@ function followMembers(outage: FoundOutage, { devices, settleMs, nowMs }: Outage
         ? { ...member, isUnwatched: true, releaseMs: Math.min(releaseMs, nowMs + settleMs) }
         : member;
     const { seenMs, newestMs } = device;
-    if (seenMs <= member.heardMs) return member;
+    if (seenMs <= (member.heardMs ?? member.silentSinceMs)) return member;
     const delay = trackReadingDelay(
       member.delay,
       { newestUs: newestMs * 1000, arrivedUs: seenMs * 1000 },
@@ -124,7 +128,9 @@ function followMembers(outage: FoundOutage, { devices, settleMs, nowMs }: Outage
 /** The watched devices, with the members that have sent only a backlog as they were before it. */
 function withoutBacklogs(outages: readonly FoundOutage[], check: OutageCheck): Map<string, WatchedDevice> {
   const devices = new Map(check.devices);
-  for (const { device: id, heardMs, allowedMs } of outages.flatMap(({ members }) => members.filter(isAway))) {
+  for (const { device: id, silentSinceMs, heardMs = silentSinceMs, allowedMs } of outages.flatMap(({ members }) =>
+    members.filter(isAway),
+  )) {
     const device = devices.get(id);
     if (device && device.seenMs > heardMs) devices.set(id, { ...device, seenMs: heardMs, dueMs: heardMs + allowedMs });
   }
@@ -167,7 +173,7 @@ function hasRecovered(outage: FoundOutage, scope: readonly WatchedDevice[], chec
   const { members, subject } = outage;
   const isAnyBack = !members.every(isAway);
   if (isOfGateway(outage)) return faults === undefined ? isAnyBack : !faults.has(subject?.id ?? '');
-  const lastMs = members.reduce((last, { backMs, heardMs }) => Math.max(last, backMs ?? heardMs), 0);
+  const lastMs = members.reduce((last, { backMs, heardMs = 0 }) => Math.max(last, backMs ?? heardMs), 0);
   if (isAnyBack && nowMs - lastMs >= STALLED_SETTLE_TIMES * settleMs) return true;
   const awaited = new Set(members.filter(isAwaited).map(({ device }) => device));
   const silent = scope.filter(({ record, dueMs }) => dueMs < nowMs && awaited.has(record.id));
@@ -262,7 +268,7 @@ function join(outage: FoundOutage, joining: readonly WatchedDevice[]): FoundOuta
   const members = new Map(outage.members.map((member) => [member.device, member]));
   for (const member of joining.map((device) => toMember(device))) {
     const { silentSinceMs } = members.get(member.device) ?? member;
-    members.set(member.device, { ...member, silentSinceMs });
+    members.set(member.device, { ...member, silentSinceMs, heardMs: member.silentSinceMs });
   }
   return reopen({ ...outage, members: [...members.values()] });
 }

@@ -12,7 +12,7 @@ const memberSchema = z.object({
   zones: z.array(z.string()),
   silentSinceMs: z.number(),
   allowedMs: z.number(),
-  heardMs: z.number(),
+  heardMs: optionalMs,
   delay: z.object({ usualUs: z.number(), backlog: backlogSchema.optional() }).optional(),
   backMs: optionalMs,
   releaseMs: optionalMs,

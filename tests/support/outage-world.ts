@@ -126,7 +126,7 @@ export class OutageWorld {
       const fault = findGatewayFault(gateway, states, nowMs);
       return fault === undefined ? [] : [[id, fault] as const];
     });
-    this.outages = findOutages(this.outages, {
+    const steps = findOutages(this.outages, {
       devices: findWatchedDevices({ model: this.#model, states, intervalsUs: none, downtime, nowMs }),
       faults: this.isDatabaseUp ? new Map(faults) : undefined,
       gaps: this.gaps,
@@ -134,6 +134,7 @@ export class OutageWorld {
       nowMs,
       createId: () => `outage-${(this.#ids += 1)}`,
     });
+    this.outages = [...steps].flat();
   }
 
   #step(device: WorldDevice): void {

@@ -8,7 +8,7 @@ import { seededUuid } from './seeded.ts';
 /** Stores an active outage of one device, as the notifier does, and returns its id. */
 export async function seedOutage({ database, redis }: Stores, device: string, zone: string): Promise<string> {
   const beganMs = Date.now();
-  const member = { device, name: device, zones: [zone], silentSinceMs: beganMs, heardMs: beganMs, allowedMs: 60_000 };
+  const member = { device, name: device, zones: [zone], silentSinceMs: beganMs, allowedMs: 60_000 };
   const outage: FoundOutage = { id: seededUuid(), cause: 'network', subject: null, beganMs, members: [member] };
   await redis.hset(redisKeys.outages, outage.id, JSON.stringify(outage));
   await inTransaction(database, (client) => storeOutage(client, outage));

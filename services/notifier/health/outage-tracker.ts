@@ -81,17 +81,18 @@ export class OutageTracker {
     }
     const isKnown = !platform.some(({ code }) => code === 'database-down');
     await nextTurn();
-    const found = findOutages(before, {
+    const check = {
       devices,
       faults: isKnown ? faults : undefined,
       gaps,
       settleMs,
       nowMs,
       createId: randomUUID,
-    });
+    };
+    let found = before;
+    for (found of findOutages(before, check)) await nextTurn();
     const changed = found.filter((outage) => !before.includes(outage));
     const dropped = before.map(({ id }) => id).filter((id) => !found.some((outage) => outage.id === id));
-    await nextTurn();
     if (changed.length + dropped.length === 0 || this.found !== before) return;
     const writes = redis.multi();
     for (const outage of changed) writes.hset(redisKeys.outages, outage.id, JSON.stringify(outage));
