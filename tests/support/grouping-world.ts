@@ -113,14 +113,16 @@ export class GroupingWorld extends NotificationWorld {
       const record = { id, name: id, zones: [site], site, site_id: site, status: 'Actual' } as const;
       return [id, { record, seenMs, newestMs: seenMs, allowedMs, dueMs: seenMs + allowedMs, alertedUntilMs }];
     });
-    const found = findOutages(this.#found, {
-      devices: new Map(watched),
-      faults: new Map(),
-      gaps: [],
-      settleMs: 300_000,
-      nowMs: this.nowMs,
-      createId: () => `outage-${(this.#ids += 1)}`,
-    });
+    const found = [
+      ...findOutages(this.#found, {
+        devices: new Map(watched),
+        faults: new Map(),
+        gaps: [],
+        settleMs: 300_000,
+        nowMs: this.nowMs,
+        createId: () => `outage-${(this.#ids += 1)}`,
+      }),
+    ].flat();
     const isSame = found.length === this.#found.length && found.every((each, at) => each === this.#found[at]);
     this.#found = found;
     if (!isSame) this.#publish();
