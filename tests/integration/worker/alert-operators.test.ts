@@ -284,7 +284,7 @@ test('a recurrence that has settled takes no acknowledgement', async () => {
   for (let cause = 0; cause < 6; cause += 1)
     transitions.push(await log.append(transitionRequest(cause % 2 === 0 ? 'raised' : 'cleared', cause), FENCE));
   const { alert_id: id, settles_us: settlesUs = Infinity } = transitions.at(-1) ?? assert.fail();
-  await eventually(() => assert.ok(Date.now() * 1000 > settlesUs));
+  await eventually(() => assert.ok(Date.now() * 1000 > settlesUs, 'the recurrence has not settled'));
   const late = await acknowledgeAlert(platform.stores, ADMIN, id, {});
   assert.equal(late.ok || late.error.code, 'alert-over');
 });
