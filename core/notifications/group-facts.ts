@@ -1,5 +1,5 @@
 /** What a message says about a group of alerts, limited to its recipient's zones. Times are Unix milliseconds. */
-import type { Outage } from '../health/outage.ts';
+import { memberStateOf, type Outage } from '../health/outage.ts';
 
 export interface NamedDevices {
   /** The first few. */
@@ -38,10 +38,9 @@ const MAX_NAMED = 10;
 export function describeOutage(outage: Outage, isVisible: (zones: readonly string[]) => boolean): OutageFacts {
   const { id, cause, subject, beganMs, recoveredMs, endedMs } = outage;
   const members = outage.members.filter(({ zones }) => isVisible(zones));
-  const away = members.filter(({ backMs }) => backMs === undefined);
-  const watched = away.filter(({ isUnwatched }) => isUnwatched !== true);
-  const isDue = ({ releaseMs = 0 }: Outage['members'][number]): boolean => releaseMs <= (endedMs ?? Infinity);
-  const notDue = watched.filter((member) => !isDue(member));
+  const inState = (state: ReturnType<typeof memberStateOf>) =>
+    members.filter((member) => memberStateOf(member, outage) === state);
+  const notDue = inState('not-due');
   const name = (some: typeof members): NamedDevices => ({
     names: some.slice(0, MAX_NAMED).map((member) => member.name),
     count: some.length,
@@ -55,9 +54,9 @@ export function describeOutage(outage: Outage, isVisible: (zones: readonly strin
     recoveredMs,
     endedMs,
     total: members.length,
-    back: members.length - away.length,
-    silent: name(watched.filter(isDue)),
+    back: inState('back').length,
+    silent: name(inState('offline')),
     notDue: { ...name(notDue), byMs: notDue.reduce((last, { releaseMs = 0 }) => Math.max(last, releaseMs), 0) },
-    unwatched: name(away.filter(({ isUnwatched }) => isUnwatched === true)),
+    unwatched: name(inState('unwatched')),
   };
 }

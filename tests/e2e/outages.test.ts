@@ -58,13 +58,14 @@ const bodiesAt = (path: string, pattern: RegExp): string[] =>
     .flatMap((post) => (post.path.startsWith(path) ? String(post.body) : []))
     .filter((body) => pattern.test(body));
 
-async function openNotifier(): Promise<void> {
+async function openNotifier(settings = {}): Promise<void> {
   const config = loadNotifierConfig({
     ...platform.settingsOf('notifier'),
     ...NO_DISK_CHECK,
     TELLTALE_NOTIFIER_ADMIN_PORT: String(await findFreePort()),
     TELLTALE_NOTIFIER_ALLOWED_NETWORKS: '127.0.0.1',
     TELLTALE_NOTIFIER_OUTAGE_SETTLE_S: '4',
+    ...settings,
   });
   notifier = new ResourceStack(log);
   await startNotifier({ config, log, resources: notifier, fail: () => undefined, pausesMs: PAUSES_MS });
@@ -211,4 +212,19 @@ test('each person learns once that Telltale was not watching, also across a rest
   const { id } = await untilOutage('telltale', 'ended');
   await eventually(async () => assert.equal(await stores.redis.get(redisKeys.downtimeNotice(id)), ''));
   assert.deepEqual(counts(), [1, refused + 1, 0]);
+});
+
+test('without PostgreSQL, people still hear of every silent device, and of its return', async () => {
+  await notifier.close();
+  await openNotifier({ DATABASE_URL: `postgres://nobody@127.0.0.1:${await findFreePort()}/none` });
+  const untilPosted = (...patterns: RegExp[]) =>
+    eventually(() => {
+      for (const pattern of patterns) assert.notDeepEqual(bodiesAt('/phone', pattern), [], `nothing says ${pattern}`);
+    }, WITHIN_MS);
+  hooks.posts.length = 0;
+  for (const id of SITES.north) silenced.add(id);
+  await untilPosted(/n1/, /n2/);
+  hooks.posts.length = 0;
+  silenced.clear();
+  await untilPosted(/2 of 2 back|n1.*reporting again/, /2 of 2 back|n2.*reporting again/);
 });

@@ -67,7 +67,10 @@ export async function loadOutages(stores: DatabaseStore, { zones }: Viewer, cond
   );
 }
 
-async function toOutageResponse({ database }: DatabaseStore, outage: Outage): Promise<OutageResponse> {
+/** PostgreSQL's JSON omits a subject that is null. */
+type LoadedOutage = Omit<Outage, 'subject'> & Partial<Pick<Outage, 'subject'>>;
+
+async function toOutageResponse({ database }: DatabaseStore, outage: LoadedOutage): Promise<OutageResponse> {
   const { id, cause, subject = null, beganMs, recoveredMs = null, endedMs = null } = outage;
   const devices = outage.members.map((member) => ({
     id: member.device,

@@ -119,6 +119,8 @@ test('what is stored is found under the same names by every release', () => {
     chunksEnabled: 'tt:{registry}:chunks',
     installation: 'tt:{alerts}:installation',
     healthNotices: 'tt:{alerts}:health-notices',
+    outages: 'tt:{alerts}:outages',
+    outageAcknowledgements: 'tt:{alerts}:outage-acknowledgements',
     overdueNotices: 'tt:{alerts}:overdue-notices',
     tallies: 'tt:{alerts}:tallies',
     detectionPeriods: 'tt:{alerts}:detection-periods',
