@@ -19,6 +19,8 @@ export type RequiredNotification = Pick<
   readonly step?: number;
   /** Index of the escalation step in its route; part of the delivery id. */
   readonly stepIndex?: number;
+  /** Why the notification waits. */
+  readonly note?: string;
   /** Earliest send time, in Unix milliseconds. */
   readonly dueMs?: number;
 };
@@ -218,7 +220,7 @@ export class DeliveryPlan {
       intensity,
       placeIntensities,
       state: 'waiting',
-      note: isWaiting ? existing.note : null,
+      note: need.note ?? (isWaiting && existing.attempts > 0 ? existing.note : null),
       dueMs: due,
       firstDueMs: due > this.#nowMs ? undefined : isWaiting ? existing.firstDueMs : causedMs,
       doneMs: undefined,

@@ -2,6 +2,8 @@
  * Alerts with one cause form a group, of which people hear once. Its messages are deliveries that name the cause, and
  * belong to whichever member carried them. Programs know nothing of groups. Times are Unix milliseconds.
  */
+import { mutesAt } from '../detection/rules/active-hours.ts';
+import { maintenanceAt } from '../detection/rules/maintenance.ts';
 import type { Outage, OutageMember } from '../health/outage.ts';
 import { isStateUpdate, type Delivery } from './delivery.ts';
 import type { NotificationLog } from './notification-log.ts';
@@ -57,15 +59,30 @@ export function toOutageGroup(outage: Outage, member: OutageMember): AlertGroup 
 export function toRecurrenceGroup(alert: TrackedAlert, last: TrackedAlert): AlertGroup | undefined {
   if (alert.recurrence === undefined) return undefined;
   const { id, unacknowledged, windowMs, leftMs = Infinity } = alert.recurrence;
+  const { unwatchedUntilMs = 0 } = last.recurrence ?? {};
   const isBrokenOff = alert.end === 'lost' || alert.latest.kind === 'cancelled';
   return {
     kind: 'recurrence',
     id,
     unacknowledged,
     silencesAlert: false,
-    endsMs: last.end === null ? Infinity : last.latest.decidedMs + windowMs,
+    endsMs: last.end === null ? Infinity : Math.max(last.latest.decidedMs, unwatchedUntilMs) + windowMs,
     releaseMs: Math.min(leftMs, alert.raisedMs + windowMs, isBrokenOff ? alert.latest.decidedMs : Infinity),
   };
+}
+
+/** Records a mute or maintenance between crossings, which says nothing about the value. Returns `last` if nothing has changed. */
+export function noteUnwatched(last: TrackedAlert, { mutes, maintenance }: RoutingConfig, nowMs: number): TrackedAlert {
+  const { recurrence, rule, subject, end } = last;
+  if (recurrence === undefined || end === null) return last;
+  const { unwatchedUntilMs: knownMs = 0 } = recurrence;
+  const unwatchedUntilMs = Math.max(
+    // It may have been ended early.
+    Math.min(knownMs, nowMs),
+    (maintenanceAt(maintenance, subject, nowMs * 1000)?.untilUs ?? 0) / 1000,
+    ...mutesAt(mutes.get(rule) ?? [], subject, nowMs).map(({ until }) => Date.parse(until)),
+  );
+  return unwatchedUntilMs === knownMs ? last : { ...last, recurrence: { ...recurrence, unwatchedUntilMs } };
 }
 
 export const isGroupEnd = ({ reason }: Pick<Delivery, 'reason'>): boolean =>

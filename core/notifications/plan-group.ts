@@ -16,6 +16,7 @@ const COVERED_NOTES = {
   outage: 'covered by the messages about the outage',
   recurrence: 'covered by the messages about the repeated crossings',
 };
+const HELD_NOTE = 'waits for the all-clear of its group, which will replace it';
 /** Tells the end from the start if an active alert carries both. */
 const END_STEP = 1;
 
@@ -95,7 +96,8 @@ export class GroupPlanner {
     const need = hop && needOf(hop);
     if (hop === undefined || need === undefined) return;
     if (this.#isReported(chain)) plan.cover(scope, hop, need, { cause: group.id, note: COVERED_NOTES[group.kind] });
-    else if (scope.alert.end !== null) plan.want(scope, [hop], () => ({ ...need, dueMs: heldUntilMs(nowMs) }));
+    else if (scope.alert.end !== null)
+      plan.want(scope, [hop], () => ({ ...need, dueMs: heldUntilMs(nowMs), note: HELD_NOTE }));
   }
 
   /** Undefined unless the alert may carry the group's reminders and escalations. */

@@ -19,6 +19,8 @@ export interface TrackedRecurrence {
   readonly windowMs: number;
   /** Of the whole recurrence. Null if it is acknowledged until it ends. */
   readonly unacknowledged: Unacknowledged | null;
+  /** Until when a mute or maintenance has kept crossings from raising alerts. The window counts from then. */
+  readonly unwatchedUntilMs?: number | undefined;
   /** When the alert became a new alarm. */
   readonly leftMs?: number | undefined;
 }
@@ -32,7 +34,10 @@ export function trackRecurrence(change: CrossingChange, before?: TrackedRecurren
 }
 
 /** Escalation still counts from when the previous crossing was unacknowledged. */
-export function continueRecurrence(next: TrackedRecurrence, previous: TrackedRecurrence | undefined): TrackedRecurrence {
+export function continueRecurrence(
+  next: TrackedRecurrence,
+  previous: TrackedRecurrence | undefined,
+): TrackedRecurrence {
   return previous?.id === next.id ? { ...next, unacknowledged: earlierOf(next.unacknowledged, previous) } : next;
 }
 

@@ -1,5 +1,6 @@
 import type { ZonedAlert } from '../alerts/warned-area.ts';
 import type { MuteWindow } from '../detection/rules/active-hours.ts';
+import type { MaintenanceByDevice } from '../detection/rules/maintenance.ts';
 import type { Position } from '../geo/position.ts';
 import type { ZoneOutline } from '../geo/zone-outline.ts';
 import type { Place } from '../places/place.ts';
@@ -94,6 +95,7 @@ export interface RoutingConfig {
   readonly deviceTags?: ReadonlyMap<string, readonly string[]>;
   /** Mutes by rule id. */
   readonly mutes: ReadonlyMap<string, readonly MuteWindow[]>;
+  readonly maintenance?: MaintenanceByDevice;
   readonly isEarthquakeRule?: (id: string) => boolean;
   /** Named places, which earthquake warnings list. */
   readonly places?: readonly Place[];

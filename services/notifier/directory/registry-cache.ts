@@ -4,6 +4,7 @@ import { parseZoneRecord, type DeviceRecord } from '../../../contracts/redis/reg
 import { residentSettingsSchema, type ResidentSettings } from '../../../contracts/residents/settings.ts';
 import { readGatewayReports } from '../../../control/fleet/gateways/gateway-reports.ts';
 import { muteWindowSchema, type MuteWindow } from '../../../core/detection/rules/active-hours.ts';
+import { NO_MAINTENANCE } from '../../../core/detection/rules/maintenance.ts';
 import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
 import type { ZoneArea } from '../../../core/geo/zone-area.ts';
 import { ZoneOutline } from '../../../core/geo/zone-outline.ts';
@@ -14,6 +15,7 @@ import type { Logger } from '../../../platform/log/logger.ts';
 import { readOfficialListings, type OfficialListings } from '../../../platform/redis/official-listings.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { ProjectedRuleReader } from '../../../platform/redis/projected-rules.ts';
+import { readMaintenance } from '../../../platform/redis/read-maintenance.ts';
 import { readDevices, readNamedPlaces } from '../../../platform/redis/read-projection.ts';
 import { readResidentSettings } from '../../../platform/redis/resident-settings.ts';
 import type { OfflineGateway } from '../messages/notification-details.ts';
@@ -44,6 +46,8 @@ export class NotifierRegistryCache {
   rules: ReadonlyMap<string, CachedRule> = new Map();
   /** Mutes by rule id. The map is replaced only when a mute changes. */
   mutes: ReadonlyMap<string, readonly MuteWindow[]> = new Map();
+  /** The map is replaced only when a period changes. */
+  maintenance = NO_MAINTENANCE;
   /** The list is replaced only when a place changes. */
   places: readonly NamedPlace[] = [];
   /** The installation's language and time zone, and what it tells residents. */
@@ -83,10 +87,12 @@ export class NotifierRegistryCache {
     const [announced, completed] = await this.#redis.mget(redisKeys.registryVersion, redisKeys.registryNamedVersion);
     const version = `${announced}/${completed}`;
     if (announced === null || version === this.#version) return;
-    const [[...projected], places] = await Promise.all([
+    const [[...projected], places, maintenance] = await Promise.all([
       this.#projected.read(),
       this.#orElse(readNamedPlaces(this.#redis), this.places),
+      this.#orElse(readMaintenance(this.#redis), this.maintenance),
     ]);
+    if (JSON.stringify([...maintenance]) !== JSON.stringify([...this.maintenance])) this.maintenance = maintenance;
     if (JSON.stringify(places) !== JSON.stringify(this.places)) this.places = places;
     this.rules = new Map(projected.map(([id, json]) => [id, this.#parse(id, json)]));
     const mutes = [...this.rules].flatMap(([id, { definition }]) => {

@@ -115,7 +115,8 @@ export class GroupLinks implements Groups {
     const newest = this.#newestCrossingOf(carrier);
     if (newest.recurrence === undefined) return undefined;
     const { id, crossing: crossings, beganMs, windowMs } = newest.recurrence;
-    const endedMs = isGroupEnd(delivery) ? this.#lastOf(carrier).latest.atMs : undefined;
+    const { latest, recurrence } = this.#lastOf(carrier);
+    const endedMs = isGroupEnd(delivery) ? Math.max(latest.atMs, recurrence?.unwatchedUntilMs ?? 0) : undefined;
     const alert = isVisible(newest.latest.zones) ? newest : carrier;
     return { alert, group: { kind: 'recurrence', id, crossings, beganMs, windowMs, endedMs } };
   }

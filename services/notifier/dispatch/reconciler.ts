@@ -1,5 +1,5 @@
 import { policyOf } from '../../../core/notifications/choose-policy.ts';
-import { sharedMessageKeyOf } from '../../../core/notifications/group.ts';
+import { noteUnwatched, sharedMessageKeyOf } from '../../../core/notifications/group.ts';
 import { rewindAlert, rewindDelivery, rewindProgress } from '../../../core/notifications/rewind-times.ts';
 import type { DueDelivery } from '../../../core/notifications/select-due-deliveries.ts';
 import { reconcileNotifications } from '../../../core/notifications/reconcile.ts';
@@ -201,6 +201,9 @@ export class NotificationReconciler {
     const { logs, routing, metrics } = this.#context;
     this.#rewind(partition, nowMs);
     const { series, name, deliveries, progress } = partition;
+    const last = series.alerts.at(-1);
+    const noted = last && noteUnwatched(last, routing.of(name), nowMs);
+    if (noted && noted !== last) logs.putAlert(noted, nowMs);
     const { log, sends, wakeMs, storms } = reconcileNotifications({
       alerts: series.alerts,
       routing: routing.of(name),

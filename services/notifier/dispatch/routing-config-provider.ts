@@ -47,7 +47,7 @@ export class RoutingConfigProvider {
   update(nowMs: number): 'configuration' | 'health' | undefined {
     const { directory, registry } = this.#sources;
     for (const health of this.#health.values()) if (isPausedTooLong(health, nowMs)) this.#endPause(health, nowMs);
-    const inputs = [directory.revision, registry.mutes, registry.places];
+    const inputs = [directory.revision, registry.mutes, registry.maintenance, registry.places];
     const isEdited = inputs.some((input, index) => input !== this.#inputs[index]);
     if (!isEdited && !this.#isHealthChanged) return undefined;
     if (isEdited) this.#followChannels(nowMs);
@@ -149,6 +149,7 @@ export class RoutingConfigProvider {
       stoppedMails: directory.stoppedMails,
       deviceTags: directory.deviceTags,
       mutes: registry.mutes,
+      maintenance: registry.maintenance,
       isEarthquakeRule: (id) => {
         const rule = registry.rules.get(id)?.rule;
         return rule !== undefined && isEarthquakeRule(rule);

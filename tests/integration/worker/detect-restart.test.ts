@@ -89,7 +89,7 @@ async function detect(
   connections: { readonly reader: Redis; readonly redis: Redis },
   entries: readonly Entry[],
   cuts: readonly Cut[],
-): Promise<readonly Omit<Transition, 'decided_us'>[]> {
+): Promise<readonly Omit<Transition, 'decided_us' | 'settles_us'>[]> {
   const { redis } = connections;
   await redis.flushall();
   for (const rule of RULES) await projectRule(redis, rule);
@@ -117,7 +117,10 @@ async function detect(
     await (orderly ? loop.checkpoint() : loop.untilWritten());
   }
   const logged = await readTransitions(redis);
-  const transitions = logged.map(({ transition: { decided_us: _decidedUs, ...transition } }) => transition);
+  // These two are read from the wall clock.
+  const transitions = logged.map(
+    ({ transition: { decided_us: _decidedUs, settles_us: _settlesUs, ...transition } }) => transition,
+  );
   // Shards have no order among each other.
   return DEVICES.flatMap((device) => transitions.filter(({ subject }) => subject === device));
 }

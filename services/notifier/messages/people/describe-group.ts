@@ -44,10 +44,14 @@ export function buildGroupContent(
     ...carried,
     earlierPeak: undefined,
     isTakeover: false,
-    end: isOver ? (carried.end ?? recovery) : undefined,
+    end: isOver ? unlessUnwatched(carried.end ?? recovery) : undefined,
   };
   return { ...layOutStory(tellRecurrence(group, hasAllClear, alert, facts, context), alert, facts, context), group };
 }
+
+/** Without its rule or device, nothing shows that the crossings have stopped. */
+const unlessUnwatched = (end: AlertEndDetails): AlertEndDetails =>
+  end.reason === 'recovered' && end.change !== 'changed' ? { ...end, reason: 'unwatched', isCleared: false } : end;
 
 function listDevices({ names, count }: NamedDevices, { language }: Clock, limit?: number): string {
   const shown = names.slice(0, limit);

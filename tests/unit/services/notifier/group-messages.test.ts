@@ -224,6 +224,8 @@ test('a recurrence promises no all-clear that the route does not send, and gives
   const lines = await phone(paused, { group: SETTLED, reason: 'resolved' });
   assert.equal(lines[0], 'Paused for maintenance: Low voltage: Mains meter');
   assert.equal(lines[2], 'Crossed 17 times since 11:20 UTC.');
+  const disabled = { rule: { ...LIMIT, enabled: false }, group: SETTLED, reason: 'resolved' } as const;
+  assert.equal((await phone(endedCrossing(), disabled))[0], 'No longer monitored: Low voltage: Mains meter');
 });
 
 test('a recurrence is worded for each kind of value', async () => {

@@ -80,6 +80,21 @@ test('an acknowledged recurrence stays quiet, until a crossing lasts or is more 
   }
 });
 
+test('a mute raises no alerts, so the window before the all-clear starts when it ends', () => {
+  const world = open({ escalation: [] });
+  world.cross(4);
+  world.mutes = [{ until: new Date(world.nowMs + 8 * 3_600_000).toISOString(), devices: ['dev-1'] }];
+  world.run(3600, 60);
+  world.takeDelivered();
+  world.mutes = [];
+  const unmutedMs = world.nowMs;
+  world.advance(1790);
+  assert.deepEqual(takeMessages(world), []);
+  world.advance(20);
+  assert.equal(world.attempts[0]?.group?.endedMs, unmutedMs);
+  assert.deepEqual(takeMessages(world), ['phone resolved: 4 crossings']);
+});
+
 test('a route with every_crossing sends each of them', () => {
   const world = open({ every_crossing: true });
   world.cross(4);
