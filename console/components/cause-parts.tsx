@@ -1,8 +1,10 @@
 import type { Alert } from '../../contracts/api/alerts.ts';
 import { outagesApi } from '../../contracts/api/endpoints/outages.ts';
 import { useApi } from '../api/use-api.ts';
+import { formatDateTime } from '../format/times.ts';
 import { texts } from '../i18n/texts.ts';
-import { groupIdOf } from '../live/causes.ts';
+import { groupAcknowledgementOf, groupIdOf } from '../live/causes.ts';
+import { formatAlertTitle } from './alert-text.ts';
 import { AsyncContent } from './async-content.tsx';
 import { describeGroup, formatCauseTitle } from './cause-text.ts';
 import { describeProgress } from './delivery-progress.ts';
@@ -10,18 +12,25 @@ import { ConfirmButton } from './dialog.tsx';
 import { currentWording } from './story/use-incident.ts';
 import { channelNameOf, useAlertDeliveries } from './use-deliveries.ts';
 
-/** Says which outage or recurrence an alert belongs to, and who was notified of that. */
+export const formatHeading = (alert: Alert): string =>
+  groupIdOf(alert) === undefined ? formatAlertTitle(alert, texts.value) : formatCauseTitle(alert, currentWording());
+
+/** Describes the outage or recurrence of an alert, who was notified and who acknowledged. Its last line introduces the alert. */
 export function CauseNote({ alert }: { readonly alert: Alert }) {
   const wording = currentWording();
+  const { t, words, settings, nowMs } = wording;
+  const deliveries = useAlertDeliveries(alert.id, groupIdOf(alert)) ?? [];
+  const answer = groupAcknowledgementOf(alert);
+  const answered =
+    answer &&
+    words.acknowledgedAt(answer.token_name ?? answer.by, formatDateTime(Date.parse(answer.at), settings, nowMs));
   return (
     <div class="cause-note">
-      <p>
-        <b>{wording.t.causes.partOf(formatCauseTitle(alert, wording))}</b> {describeGroup(alert, wording)}
-      </p>
-      <p class="soft">
-        {describeProgress(useAlertDeliveries(alert.id, groupIdOf(alert)) ?? [], wording, channelNameOf)}
-      </p>
+      <p>{describeGroup(alert, wording)}</p>
+      <p class="soft">{describeProgress(deliveries, wording, channelNameOf)}</p>
+      <p>{answered ?? words.notAcknowledged}</p>
       <OutageDevicesButton alert={alert} />
+      <b>{`${alert.outage === undefined ? t.causes.oneCrossing : t.causes.oneDevice}: ${formatAlertTitle(alert, t)}`}</b>
     </div>
   );
 }

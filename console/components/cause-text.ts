@@ -54,7 +54,13 @@ export function describeGroup(alert: Alert, wording: CauseWording): string | und
     return causes.since(groups.times(verb, crossings), formatTime(firstAt, wording));
   }
   const { cause, subject, counts, devices, recovered_at: recoveredAt } = outage;
-  if (outage.ended_at !== null || cause === 'telltale') return groups.outageBegan(formatTime(outage.began_at, wording));
+  if (outage.ended_at !== null || cause === 'telltale') {
+    const offline = devices.filter(({ state }) => state === 'offline').map(({ name }) => name);
+    return joinParts([
+      groups.outageBegan(formatTime(outage.began_at, wording)),
+      offline.length > 0 && causes.notBack(listNames(offline, wording, counts.offline)),
+    ]);
+  }
   const names = devices.map(({ name }) => name);
   return joinParts([
     recoveredAt === null

@@ -3,6 +3,7 @@ import { rulesApi } from '../../contracts/api/endpoints/rules.ts';
 import { callApi } from '../api/api.ts';
 import { now } from '../api/clock.ts';
 import { mayCall } from '../api/permissions.ts';
+import { useApi } from '../api/use-api.ts';
 import { reloadAllResources } from '../api/use-resource.ts';
 import { withErrorToast } from '../app/toast.tsx';
 import { getFormText } from '../format/form-data.ts';
@@ -25,6 +26,10 @@ export const offersMute = (alert: Alert): boolean =>
 export function MuteDialog({ alert, onClose }: { readonly alert: Alert; readonly onClose: () => void }) {
   const t = texts.value;
   const { device, rule, headline, excursion } = alert;
+  const stored = useApi(rulesApi.get, { params: { id: rule.id } }).current();
+  const metric = stored?.kind === 'threshold' && 'limit_for' in stored.definition ? excursion?.metric : undefined;
+  const covered = metric ? t.causes.mutesLimit(t.excursion.metricTitle(metric)) : t.causes.mutesRule;
+  const hint = `${t.causes.muteHint} ${covered}`;
   if (device === null) return null;
   const mute = async (form: FormData): Promise<void> => {
     const body = { for_s: Number(getFormText(form, 'hours')) * HOUR_S, devices: [device.id] };
@@ -34,7 +39,7 @@ export function MuteDialog({ alert, onClose }: { readonly alert: Alert; readonly
   const title = t.causes.muteTitle(t.alert.headline(headline, excursion?.metric ?? ''), device.name);
   const options = LENGTHS_H.map((count) => [count, t.span({ count, unit: 'h' })] as const);
   return (
-    <Dialog title={title} hint={t.causes.muteHint} submitLabel={t.causes.mute} onSubmit={mute} onClose={onClose}>
+    <Dialog title={title} hint={hint} submitLabel={t.causes.mute} onSubmit={mute} onClose={onClose}>
       <SelectField label={t.causes.muteFor} name="hours" options={options} />
     </Dialog>
   );

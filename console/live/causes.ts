@@ -8,6 +8,25 @@ export const groupIdOf = ({ outage, recurrence }: Alert): string | undefined => 
 
 export const openOutageOf = ({ outage }: Alert): Alert['outage'] => (outage?.ended_at === null ? outage : undefined);
 
+/** When the alert's outage or recurrence began and ended. Undefined for other alerts. */
+export function groupPeriodOf(alert: Alert): Pick<Alert, 'began_at' | 'ended_at'> | undefined {
+  const { outage, first_crossing_at: firstAt, last_crossing: last, settles_at: settlesAt } = alert;
+  if (outage !== undefined) return outage;
+  if (firstAt === undefined || last === undefined) return undefined;
+  return { began_at: firstAt, ended_at: settlesAt === undefined ? last.ended_at : null };
+}
+
+/** Gives an alert the start of its outage or recurrence, and keeps it active for as long as that is. */
+export function withGroupState(alert: Alert): Alert {
+  const period = groupPeriodOf(alert);
+  if (period === undefined) return alert;
+  return { ...alert, raised_at: period.began_at, state: period.ended_at === null ? 'active' : alert.state };
+}
+
+/** Unlike `withCauseAcknowledgement`, also of an outage that has ended. */
+export const groupAcknowledgementOf = (alert: Alert) =>
+  alert.outage === undefined ? (alert.incident_acknowledged ?? alert.acknowledged) : alert.outage.acknowledged;
+
 /** An outage or a recurrence is acknowledged as a whole. */
 export function withCauseAcknowledgement<T extends Alert>(alert: T): T {
   const outage = openOutageOf(alert);

@@ -43,6 +43,8 @@ export const linkedAlertSchema = alertSchema.pick({
   site: true,
   near: true,
   began_at: true,
+  first_crossing_at: true,
+  settles_at: true,
   ended_at: true,
   end_reason: true,
   past: true,

@@ -10,7 +10,7 @@ export const concernField = {
   concern: concernSchema.optional().describe('What it is about, which ranks equal severities. Not in webhooks.'),
 };
 
-/** With `group=cause`, and on a single alert. Never in webhooks. */
+/** With `group`, and on a single alert. Never in webhooks. */
 export const causeFields = {
   outage: outageSchema
     .optional()
@@ -21,6 +21,10 @@ export const causeFields = {
     .describe('The id of the first alert of a value that crossed its limit three times or more'),
   crossings: z.int().optional().describe('With `recurrence`: the number of crossings so far'),
   first_crossing_at: timestampSchema.optional(),
+  last_crossing: z
+    .object({ id: z.string(), ended_at: timestampSchema.nullable() })
+    .optional()
+    .describe('With `recurrence`: the alert of the newest crossing'),
   settles_at: timestampSchema
     .optional()
     .describe('Between crossings: when the recurrence ends, unless another follows'),

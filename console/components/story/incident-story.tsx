@@ -1,16 +1,18 @@
+import { useEffect, useState } from 'preact/hooks';
 import type { AlertDetails } from '../../../contracts/api/alerts.ts';
 import { alertsApi } from '../../../contracts/api/endpoints/alerts.ts';
 import { capitaliseClause } from '../../../core/text/capitalise-clause.ts';
 import { mayCall } from '../../api/permissions.ts';
 import { formatDateTime } from '../../format/times.ts';
 import { storyTexts } from '../../i18n/story/texts.ts';
-import { groupIdOf } from '../../live/causes.ts';
+import { groupIdOf, withGroupState } from '../../live/causes.ts';
 import { acknowledgeAlert } from '../acknowledge-alert.ts';
 import { bandClassOf, describeAlertState, needsAcknowledgement } from '../alert-banner.tsx';
-import { formatAlertTitle, summariseAlertEvidence } from '../alert-text.ts';
+import { summariseAlertEvidence } from '../alert-text.ts';
 import { AsyncContent, LoadFailure, Loading } from '../async-content.tsx';
-import { CauseNote } from '../cause-parts.tsx';
+import { CauseNote, formatHeading } from '../cause-parts.tsx';
 import { Icon, severityIcon } from '../icon.tsx';
+import { MuteNote } from '../mute.tsx';
 import { AlertChart, useAlertReadings } from './alert-chart.tsx';
 import { plottedMetricsOf } from './alert-plot.ts';
 import { CommentForm } from './comment-form.tsx';
@@ -18,15 +20,19 @@ import { describeLimit, describePeriod, startedMsOfIncident, toPlottedAlert } fr
 import { StoryFooter } from './story-footer.tsx';
 import { StoryList } from './story-list.tsx';
 import { joinParts, type Incident } from './story-model.ts';
-import { describeOutcome } from './story-summary.ts';
+import { describeGroupOutcome, describeOutcome } from './story-summary.ts';
 import { currentWording, useIncident } from './use-incident.ts';
 
 const LANE_HEIGHT_PX = 150;
 const SMALL_LANE_HEIGHT_PX = 64;
 
-/** A panel that tells the story of the incident that an alert belongs to. */
+/** A panel that tells the story of the incident that an alert belongs to. A recurrence opens at its newest crossing. */
 export function IncidentStory({ alertId }: { readonly alertId: string }) {
-  const { details, incident, isLoaded, refresh } = useIncident(alertId);
+  const [crossingId, setCrossingId] = useState<string>();
+  const { details, incident, isLoaded, refresh } = useIncident(crossingId ?? alertId);
+  const lastId = details.current()?.last_crossing?.id;
+  // Following later crossings would discard a comment that is being written.
+  useEffect(() => setCrossingId((shown) => shown ?? lastId), [lastId]);
   const error = details.error.value;
   return (
     <section class="panel incident-story" aria-label={storyTexts.value.label}>
@@ -54,9 +60,9 @@ function StoryBand({ incident }: { readonly incident: Incident }) {
   const { newest } = incident;
   const { severity, status } = newest;
   return (
-    <div class={bandClassOf(newest)}>
+    <div class={bandClassOf(withGroupState(newest))}>
       <Icon name={severityIcon(severity, status)} /> {t.severity[severity]}
-      <span class="story-outcome">{describeOutcome(incident, wording)}</span>
+      <span class="story-outcome">{describeGroupOutcome(incident, wording) ?? describeOutcome(incident, wording)}</span>
     </div>
   );
 }
@@ -73,10 +79,11 @@ function StoryHeader({ incident, onChange }: { readonly incident: Incident; read
   return (
     <header>
       <h2>
-        <a href={`/alerts/${newest.id}`}>{formatAlertTitle(newest, t)}</a>
+        <a href={`/alerts/${newest.id}`}>{formatHeading(newest)}</a>
       </h2>
-      <p class="soft">{newest.site === undefined ? capitaliseClause(when) : `${newest.site} · ${when}`}</p>
+      <MuteNote rule={newest.rule.id} device={newest.device?.id} until={newest.muted_until} />
       {groupIdOf(newest) !== undefined && <CauseNote alert={newest} />}
+      <p class="soft">{newest.site === undefined ? capitaliseClause(when) : `${newest.site} · ${when}`}</p>
       {newest.device === null && <p class="soft">{summariseAlertEvidence(newest, t, settings.locale)}</p>}
       {newest.state === 'active' && !mayAcknowledge && <p>{describeAlertState(newest, t, settings)}</p>}
       {mayAcknowledge && (

@@ -1,6 +1,8 @@
 import type { Notice } from '../../../contracts/api/alert-notices.ts';
 import { formatDateTime, formatShortDate, formatTimeOfDay, formatTimeZone } from '../../format/times.ts';
+import { groupPeriodOf } from '../../live/causes.ts';
 import { describeEnd, formatAlertTitleWithSite, summariseAlertEvidence } from '../alert-text.ts';
+import { qualifyDuration } from '../excursion-text.ts';
 import {
   describeCause,
   describeDuration,
@@ -37,6 +39,15 @@ export function describeOutcome(incident: Incident, wording: Wording): string {
   if (newest.state === 'active') return words.activeFor(duration);
   const end = describeEnd(newest, t);
   return end === t.endReasons.recovered ? words.resolvedAfter(duration) : `${end} (${duration})`;
+}
+
+/** The same for an outage or a recurrence, which can end without a recovery. Undefined for other alerts. */
+export function describeGroupOutcome({ newest }: Incident, { t, words, nowMs }: Wording): string | undefined {
+  const period = groupPeriodOf(newest);
+  if (period === undefined) return undefined;
+  const endedMs = period.ended_at === null ? nowMs : Date.parse(period.ended_at);
+  const duration = qualifyDuration((endedMs - Date.parse(period.began_at)) / 1000, {}, t);
+  return period.ended_at === null ? words.activeFor(duration) : t.causes.endedAfter(duration);
 }
 
 /** The text is read later and elsewhere, so it always has the date and the time zone. */

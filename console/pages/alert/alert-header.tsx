@@ -15,14 +15,12 @@ import {
   unacknowledgeAlert,
 } from '../../components/acknowledge-alert.ts';
 import { needsAcknowledgement } from '../../components/alert-banner.tsx';
-import { describeQuorum, describePeakReading, formatAlertTitle } from '../../components/alert-text.ts';
-import { CauseNote } from '../../components/cause-parts.tsx';
-import { formatCauseTitle } from '../../components/cause-text.ts';
+import { describeQuorum, describePeakReading } from '../../components/alert-text.ts';
+import { CauseNote, formatHeading } from '../../components/cause-parts.tsx';
 import { Dialog } from '../../components/dialog.tsx';
 import { describeMagnitude, summariseEarthquake } from '../../components/earthquake.ts';
 import { TextField } from '../../components/form.tsx';
 import { mayMute, MuteDialog, MuteNote, offersMute } from '../../components/mute.tsx';
-import { currentWording } from '../../components/story/use-incident.ts';
 import { getFormText } from '../../format/form-data.ts';
 import { formatExactDuration } from '../../format/times.ts';
 import { userLocale, texts, type Texts } from '../../i18n/texts.ts';
@@ -90,7 +88,9 @@ export function AlertHeader({ alert, incident, hasAllStations, onAlertChange }: 
   return (
     <header class="lead">
       <div>
-        <h1>{formatAlertTitle(alert, t)}</h1>
+        <h1>{formatHeading(alert)}</h1>
+        <MuteNote rule={alert.rule.id} device={alert.device?.id} until={alert.muted_until} />
+        {groupIdOf(alert) !== undefined && <CauseNote alert={alert} />}
         {alert.site !== undefined && <p class="soft">{t.alertPage.currentSite(alert.site)}</p>}
         <p class="why">
           <b>{first}</b> {rest.join(' ')}
@@ -103,8 +103,6 @@ export function AlertHeader({ alert, incident, hasAllStations, onAlertChange }: 
             </a>
           </p>
         )}
-        {groupIdOf(alert) !== undefined && <CauseNote alert={alert} />}
-        <MuteNote rule={alert.rule.id} device={alert.device?.id} until={alert.muted_until} />
         {currentUrl.value.hash === '#mute' && mayMute(alert) && <MuteDialog alert={alert} onClose={dropHash} />}
         <IncidentLinks alert={alert} incident={incident} />
         {alert.past === true && (
@@ -188,9 +186,7 @@ function AcknowledgeDialog({ alert, onAlertChange }: Props) {
   };
   return (
     <Dialog
-      title={t.alert.acknowledgeTitle(
-        groupIdOf(alert) ? formatCauseTitle(alert, currentWording()) : formatAlertTitle(alert, t),
-      )}
+      title={t.alert.acknowledgeTitle(formatHeading(alert))}
       hint={t.alert.acknowledgeHint}
       submitLabel={t.alert.acknowledge}
       onSubmit={acknowledge}

@@ -27,6 +27,7 @@ import { IntensityBadge } from '../../components/warned-places.tsx';
 import { formatKm, formatPosition } from '../../format/measures.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
 import { publicDrillTexts } from '../../i18n/public-drill.ts';
+import { withGroupState } from '../../live/causes.ts';
 import { showsSeismic } from '../../live/overview.ts';
 import { toScenePlaces, toStationMarkers } from '../../map/alert-scene.ts';
 import { boundingBox, earthquakeBounds } from '../../map/bounds.ts';
@@ -130,7 +131,7 @@ export function AlertPage({ id }: { readonly id: string }) {
   const known = places.data.value ?? [];
   return (
     <main id="main" class={`alert${alert.status === 'Actual' ? '' : ' is-exercise'}`} tabIndex={-1}>
-      <AlertBanner alert={alert} alwaysShowState />
+      <AlertBanner alert={withGroupState(alert)} alwaysShowState />
       <div class="page">
         <AlertHeader
           alert={alert}

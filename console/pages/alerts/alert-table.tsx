@@ -13,7 +13,7 @@ import {
   withIncidentPeriod,
 } from '../../components/alert-text.ts';
 import { userLocale, texts, type Texts } from '../../i18n/texts.ts';
-import { withoutTakenOver } from '../../live/causes.ts';
+import { groupAcknowledgementOf, groupIdOf, withGroupState, withoutTakenOver } from '../../live/causes.ts';
 
 /** Actual alerts before exercises, then by severity. Equal ones keep their order. */
 function worstFirst(alerts: readonly Alert[]): Alert[] {
@@ -22,13 +22,17 @@ function worstFirst(alerts: readonly Alert[]): Alert[] {
   return alerts.toSorted((a, b) => rank(a) - rank(b));
 }
 
+/** Between crossings, the newest one stands for a recurrence that goes on. */
+const isActive = ({ id, state, settles_at: settlesAt, last_crossing: last }: Alert): boolean =>
+  state === 'active' || (settlesAt !== undefined && last?.id === id);
+
 /** Lists incidents, each by its newest alert, in two groups: active, then ended. */
 export function AlertTable({ alerts }: { readonly alerts: readonly Alert[] }) {
   const t = texts.value.alerts;
   const newest = withoutTakenOver(alerts).toSorted((a, b) => startedMsOf(b) - startedMsOf(a));
   const groups = [
-    { name: t.active, alerts: worstFirst(newest.filter(({ state }) => state === 'active')) },
-    { name: t.ended, alerts: newest.filter(({ state }) => state !== 'active') },
+    { name: t.active, alerts: worstFirst(newest.filter(isActive)) },
+    { name: t.ended, alerts: newest.filter((alert) => !isActive(alert)) },
   ].filter((group) => group.alerts.length > 0);
   const { words } = useZones();
   const hasZones = alerts.some(({ zones }) => zones.length > 0);
@@ -107,12 +111,14 @@ function summariseIncident(alert: Alert, t: Texts, locale: string): string {
 }
 
 function acknowledgedBy(alert: Alert, t: Texts) {
-  const { acknowledged, state, warned_only: isWarnedOnly, incident_alerts: count = 1 } = alert;
+  const { warned_only: isWarnedOnly, incident_alerts: count = 1 } = alert;
+  const acknowledged = alert.acknowledged ?? groupAcknowledgementOf(alert);
   if (isWarnedOnly) return <span class="quiet">{t.alert.outsideZones}</span>;
   if (acknowledged === null)
-    return state === 'active' ? <b>{t.alert.unacknowledgedShort}</b> : <span class="quiet">–</span>;
+    return isActive(alert) ? <b>{t.alert.unacknowledgedShort}</b> : <span class="quiet">–</span>;
   // An incident may have been acknowledged before its newest alert was raised.
-  const fromMs = count > 1 ? startedMsOf(alert) : Date.parse(alert.raised_at);
+  const fromMs =
+    count > 1 && groupIdOf(alert) === undefined ? startedMsOf(alert) : Date.parse(withGroupState(alert).raised_at);
   const afterS = (Date.parse(acknowledged.at) - fromMs) / 1000;
   return t.alerts.acknowledgedAfter(acknowledged.token_name ?? acknowledged.by, t.span(roundDuration(afterS)));
 }

@@ -24,11 +24,11 @@ export function LinkedAlertCard({ alert, justAcknowledgedBy }: LinkedAlertProps)
       <dl>
         <dt>{words.began}</dt>
         <dd>
-          <DateTime at={alertStartedAt(alert)} />
+          <DateTime at={alert.first_crossing_at ?? alertStartedAt(alert)} />
         </dd>
         <dt>{words.state}</dt>
         <dd>
-          {endedAt === null ? (
+          {endedAt === null || alert.settles_at !== undefined ? (
             words.active
           ) : (
             <>

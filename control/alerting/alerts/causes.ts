@@ -73,6 +73,8 @@ interface CauseRow {
   readonly is_escalated: boolean;
   readonly recurrence: string | null;
   readonly crossings: number;
+  readonly last_id: string;
+  readonly last_ended_ms: number | null;
   readonly first_ms: number | null;
   readonly settles_ms: number | null;
   readonly acknowledged: { readonly by: string; readonly at_us?: number; readonly until_us?: number } | null;
@@ -87,6 +89,7 @@ const SELECT_CAUSES = `
   FROM alerts a CROSS JOIN LATERAL (SELECT ${OUTAGE_ID_SQL} AS outage OFFSET 0) member
   LEFT JOIN LATERAL (
     SELECT a.recurrence_id AS recurrence, a.crossing AS crossings, ${tokenNameSql(`a.incident_acknowledged->>'by'`)} AS token,
+      a.id AS last_id, CASE WHEN a.state <> 'active' THEN ${unixMsSql('a.ended_at')} END AS last_ended_ms,
       (SELECT ${unixMsSql('min(raised_at)')} FROM alerts WHERE a.recurrence_id IN (id, recurrence_id)) AS first_ms,
       CASE WHEN ${IS_UNSETTLED_SQL} THEN ${unixMsSql('a.settles_at')} END AS settles_ms,
       CASE WHEN ${HAS_INHERITED_ACKNOWLEDGEMENT_SQL} THEN a.incident_acknowledged END AS acknowledged
@@ -124,6 +127,7 @@ function toRecurrenceFields(row: CauseRow, beganMs: number): Partial<Alert> {
     recurrence,
     crossings,
     first_crossing_at: toIsoTimestamp(row.first_ms ?? beganMs),
+    last_crossing: { id: row.last_id, ended_at: toIsoTimestampOrNull(row.last_ended_ms) },
     ...(settlesMs !== null && { settles_at: toIsoTimestamp(settlesMs) }),
     ...(acknowledged && {
       incident_acknowledged: {

@@ -150,7 +150,7 @@ export async function listAlerts(
   });
   const toApi = filter.group === undefined ? toApiAlerts : toApiIncidents;
   const alerts = [...(await toApi(database, actor, page.items))];
-  const items = filter.group === 'cause' ? await withCauses(stores, actor, alerts) : alerts;
+  const items = filter.group === undefined ? alerts : await withCauses(stores, actor, alerts);
   return successResult({ items, next: page.next });
 }
 

@@ -30,6 +30,7 @@ const OUTCOME_SQL = `CASE WHEN d.state = 'delivered' OR tried.arrived_at IS NOT 
  * $1 zones, $2 actor's name, $3 incident, $4 whether the actor is an operator, $5 alert. A channel is often named after its
  * address or topic, and a failure can quote one, so only operators get either. Deliveries to other zones are counted, or the
  * answer would say that nobody was notified. For an earthquake that only warns the actor's zones, they are left out.
+ * So are the messages about an outage or a recurrence, which the alert only carried.
  */
 const SELECT_MESSAGES = `
   SELECT d.alert_id AS alert, ${OCCASION_SQL} AS occasion, d.purpose = 'summary' AS in_summary, judged.outcome, d.wanted_at,
@@ -48,7 +49,8 @@ const SELECT_MESSAGES = `
     FROM delivery_attempts t WHERE t.delivery_id = d.id AND (d.state = 'skipped' OR d.repeated_at IS NOT NULL)) tried
   CROSS JOIN LATERAL (SELECT ${OUTCOME_SQL} AS outcome, ${IS_DELIVERY_VISIBLE_SQL} AS is_visible) judged
   CROSS JOIN LATERAL (SELECT coalesce(nullif(d.recipient, 'channel'), 'channel:' || c.id) AS recipient) who
-  WHERE ${inIncidentSql('$3::uuid')} AND (${alertVisibleSql('$1')} OR (a.id = $5 AND judged.is_visible))`;
+  WHERE ${inIncidentSql('$3::uuid')} AND d.about->>'cause' IS NULL
+    AND (${alertVisibleSql('$1')} OR (a.id = $5 AND judged.is_visible))`;
 
 const SAME_KIND_SQL = 'alert, occasion, in_summary, outcome, via';
 const SAME_DUE_SQL = `${SAME_KIND_SQL}, is_subscriber, wanted_at_round`;

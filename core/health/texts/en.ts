@@ -385,7 +385,7 @@ export const englishFindingTexts: FindingTranslations = {
     'widen the schedule if that is not intended',
   ],
   'devices-muted': (facts, context) => [
-    fires(context),
+    `${fires(context)} because of a mute or a schedule`,
     `readings of ${names(facts)} are ignored while the rule that reads them is muted or outside its schedule`,
     'unmute that rule, or widen its schedule, if that is not intended',
   ],

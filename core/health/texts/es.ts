@@ -389,7 +389,7 @@ export const spanishFindingTexts: FindingTranslations = {
     'amplíe el horario si no es intencionado',
   ],
   'devices-muted': (facts, context) => [
-    fires(context),
+    `${fires(context)} por un silencio o un horario`,
     `las lecturas de ${names(facts)} se ignoran mientras la regla que las lee esté silenciada o fuera de su horario`,
     'quite el silencio de esa regla, o amplíe su horario, si no es intencionado',
   ],

@@ -596,7 +596,18 @@ test('Home has one card for an outage and one for a value that keeps crossing, w
   await choose(page, 'Mute for', '8');
   await press(page, 'Mute');
   await says(page, 'Muted until');
-  await says(page, 'Part of “north-1 keeps crossing');
+  await shows(page, 'north-1 keeps crossing', 'h1');
+  await shows(page, 'Acknowledged by you', 'main .band');
+  const [newest] = await query(`SELECT id FROM alerts WHERE rule_id = 'damp' AND crossing = 4`);
+  await browser.go(page, `/alerts?incident=${String(crossing)}`);
+  await page.waitForSelector(`.incident-story h2 a[href$="${String(newest)}"]`);
+  await shows(
+    page,
+    /Active for.+keeps crossing.+Muted until.+Acknowledged by ana.+One of these times/s,
+    '.incident-story',
+  );
+  await browser.go(page, '/alerts?view=list&rule=damp');
+  await shows(page, /Active\s+1.+ana.+Resolved or cancelled\s+3.+ana/is, 'table');
   await browser.go(page, '/');
   await shows(page, 'Muted until', '.alert-card');
   await shows(page, 'Muted until', '[data-device=north-1] [data-metric=humidity]');

@@ -4,7 +4,7 @@ import { describeGroup, describeValueNow, formatCauseTitle } from '../../../cons
 import { describeProgress, progressOf } from '../../../console/components/delivery-progress.ts';
 import { buildStory } from '../../../console/components/story/story-lines.ts';
 import { toIncident, type Incident, type Wording } from '../../../console/components/story/story-model.ts';
-import { summariseIncident } from '../../../console/components/story/story-summary.ts';
+import { describeGroupOutcome, summariseIncident } from '../../../console/components/story/story-summary.ts';
 import { formatTimeOfDay } from '../../../console/format/times.ts';
 import { en } from '../../../console/i18n/en.ts';
 import { es } from '../../../console/i18n/es.ts';
@@ -367,6 +367,16 @@ test('an outage and a recurrence are worded as their messages are', () => {
     'Server room keeps crossing 28 °C',
     'Crossed 17 times since 02:25.',
   ]);
+});
+
+test('the story of an outage or a recurrence has the state and duration of the whole', () => {
+  const outcome = (more: Partial<AlertDetails>) => plain(describeGroupOutcome(incidentOf(more, []), ENGLISH));
+  const crossed = { first_crossing_at: at('07:00'), last_crossing: { id: 'last', ended_at: at('07:40') } };
+  assert.equal(outcome({ ...crossed, settles_at: at('08:40') }), 'Active for 42 min');
+  assert.equal(outcome(crossed), 'Ended after 40 min');
+  const outage = { ...OUTAGE, began_at: at('02:10'), ended_at: at('02:30') };
+  assert.equal(outcome({ outage }), 'Ended after 20 min');
+  assert.match(describeGroup({ ...ALERT, outage }, ENGLISH) ?? '', /Did not come back: Freezer 1/);
 });
 
 test("the story of an outage's alert calls its covered messages neither failed nor late", () => {

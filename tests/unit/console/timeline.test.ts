@@ -75,6 +75,15 @@ test('Home names ended incidents of different devices, and an escalated one befo
   assert.deepEqual(named(tank), ['16', '10']);
 });
 
+test('Home names an incident that a change of limits ended after all others', () => {
+  const mistake = { ...incident(10, 15), concern: 'temperature', end_reason: 'limits_changed' } as const;
+  const lanes = [{ incidents: [mistake] }, { incidents: [incident(11, 13), incident(16, 17)] }];
+  assert.deepEqual(
+    worstEnded(lanes, SCALE.toMs).map((each) => each.incident.id),
+    ['11', '16', '10'],
+  );
+});
+
 test('Home names a leak and the heat before a longer, escalated outage', () => {
   const outage = { ...incident(10, 19), concern: 'silence', escalated: true } as const;
   const heat = { ...incident(11, 13), concern: 'temperature' } as const;

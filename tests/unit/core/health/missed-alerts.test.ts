@@ -120,7 +120,7 @@ const CASES: readonly (readonly [name: string, Changes, summary: string, RegExp]
     'stations that are muted singly have no vote',
     { trigger: { mutes: [{ ...MUTE, devices: ['dev-0', 'dev-1'] }] } },
     'warning no yes',
-    /cannot fire; readings of dev-0, dev-1 are ignored/,
+    /cannot fire because of a mute or a schedule; readings of dev-0, dev-1 are ignored/,
   ],
   [
     'users of one zone do not learn which stations are muted',
@@ -199,7 +199,7 @@ const CASES: readonly (readonly [name: string, Changes, summary: string, RegExp]
     'a rule that is muted for its only device cannot fire, which is only a note',
     { rule: { mutes: [{ ...MUTE, devices: ['dev-0'] }] } },
     'ok no yes',
-    /cannot fire; readings of dev-0 are ignored/,
+    /cannot fire because of a mute or a schedule; readings of dev-0 are ignored/,
   ],
   [
     'a device with a revoked key is a problem at once',
