@@ -19,6 +19,7 @@ const KEPT_MS = 25 * HOUR_MS;
 const MAX_ENDED = 200;
 /** If some members are back and no more return for this many settle times, the rest have faults of their own. */
 const STALLED_SETTLE_TIMES = 6;
+const RELAPSE_SETTLE_TIMES = 6;
 /** Messages about silence are held for this long, so nobody has learned the cause yet. */
 const UNANNOUNCED_MS = 45_000;
 /** The last message before a silence may itself have ended an earlier alert. */
@@ -54,7 +55,7 @@ export function* findOutages(before: readonly FoundOutage[], check: OutageCheck)
   const devices = withoutBacklogs(heard, check);
   yield [];
   const scopes = findScopes([...devices.values()]);
-  const advanced = heard.map((outage) => advance(outage, scopes.get(outage.subject?.id ?? '') ?? [], check));
+  const advanced = heard.map((outage) => advance(outage, scopes.get(outage.subject?.id ?? '') ?? [], heard, check));
   yield [];
   const candidates = findPresentCauses(advanced, devices, check);
   yield [];
@@ -150,13 +151,13 @@ function confirm(outage: FoundOutage, check: OutageCheck): FoundOutage {
 }
 
 /** @param scope the devices of its site or of the network */
-function advance(before: FoundOutage, scope: readonly WatchedDevice[], check: OutageCheck): FoundOutage {
+function advance(before: FoundOutage, scope: readonly WatchedDevice[], all: readonly FoundOutage[], check: OutageCheck): FoundOutage {
   const { faults, settleMs, nowMs } = check;
   if (!isOpen(before)) return before;
   let outage = confirm(before, check);
   const { recoveredMs = nowMs, members } = outage;
   if (nowMs >= recoveredMs + settleMs) return { ...outage, endedMs: recoveredMs + settleMs };
-  if (!members.some(isAwaited)) return { ...outage, recoveredMs, endedMs: nowMs };
+  if (!members.some(isAwaited) && !isRelapse(outage, all, settleMs)) return { ...outage, recoveredMs, endedMs: nowMs };
   const fault = isOfGateway(outage) ? faults?.get(outage.subject?.id ?? '') : undefined;
   if (fault !== undefined) outage = reopen(fault.cause === outage.cause ? outage : { ...outage, cause: fault.cause });
   if (outage.recoveredMs !== undefined) return outage;
@@ -166,6 +167,13 @@ function advance(before: FoundOutage, scope: readonly WatchedDevice[], check: Ou
   );
   const lasting = withMembers(outage, affected);
   return hasRecovered(lasting, scope, check) ? recover(outage, nowMs, settleMs) : lasting;
+}
+
+/** A cause that has come back once may do so again, so its all-clear waits even if all are back. */
+function isRelapse(outage: FoundOutage, all: readonly FoundOutage[], settleMs: number): boolean {
+  const isRecent = ({ endedMs = -Infinity }: FoundOutage): boolean => outage.beganMs - endedMs < RELAPSE_SETTLE_TIMES * settleMs;
+  const earlier = all.filter((each) => ownsDevices(each) && isRecent(each));
+  return ownsDevices(outage) && earlier.some((each) => scopeOf(each) === scopeOf(outage));
 }
 
 function hasRecovered(outage: FoundOutage, scope: readonly WatchedDevice[], check: OutageCheck): boolean {

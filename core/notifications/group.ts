@@ -5,6 +5,7 @@
 import { mutesAt } from '../detection/rules/active-hours.ts';
 import { maintenanceAt } from '../detection/rules/maintenance.ts';
 import type { Outage, OutageMember } from '../health/outage.ts';
+import { heldUntilMs } from './delivery-plan.ts';
 import { isStateUpdate, type Delivery } from './delivery.ts';
 import type { NotificationLog } from './notification-log.ts';
 import type { Unacknowledged } from './recurrence.ts';
@@ -27,6 +28,8 @@ export interface AlertGroup {
   readonly endsMs: number;
   /** If the alert lasts until then, it leaves the group and is sent by itself. */
   readonly releaseMs: number;
+  /** The routes on which another rule's alert has taken the group's place, and will report the end. */
+  readonly handedOverOn?: readonly string[];
 }
 
 export interface Groups {
@@ -71,14 +74,15 @@ export function toRecurrenceGroup(alert: TrackedAlert, last: TrackedAlert): Aler
   };
 }
 
-/** Records a mute or maintenance between crossings, which says nothing about the value. Returns `last` if nothing has changed. */
-export function noteUnwatched(last: TrackedAlert, { mutes, maintenance }: RoutingConfig, nowMs: number): TrackedAlert {
+/** Records a mute, maintenance or silence between crossings, which say nothing about the value. Returns `last` if nothing has changed. */
+export function noteUnwatched(last: TrackedAlert, { mutes, maintenance }: RoutingConfig, isSilent: boolean, nowMs: number): TrackedAlert {
   const { recurrence, rule, subject, end } = last;
   if (recurrence === undefined || end === null) return last;
   const { unwatchedUntilMs: knownMs = 0 } = recurrence;
   const unwatchedUntilMs = Math.max(
     // It may have been ended early.
     Math.min(knownMs, nowMs),
+    isSilent ? heldUntilMs(nowMs) : 0,
     (maintenanceAt(maintenance, subject, nowMs * 1000)?.untilUs ?? 0) / 1000,
     ...mutesAt(mutes.get(rule) ?? [], subject, nowMs).map(({ until }) => Date.parse(until)),
   );

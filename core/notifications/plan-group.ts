@@ -163,6 +163,7 @@ export class GroupPlanner {
     const { group, scope } = this.#member;
     const people = peopleOf(chain);
     if (scope.alert.end === null) return people.some((hop) => this.#nextStart(hop) === undefined);
+    if (group.handedOverOn?.includes(scope.route ?? '') === true) return true;
     if (this.#hasEnded) return people.some((hop) => this.#nextEnd(hop) === undefined);
     // Crossings have no bound, so only those that have told the recipient wait for the end.
     const hasTold = this.#sentTo(chain).some(

@@ -233,7 +233,7 @@ class RoutePlanner {
 
   #inheritedEscalationsOf(hop: ChannelRecipient): readonly Delivery[] {
     return inheritedHistoryOf(this.#predecessors, hop).filter(
-      (each) => each.route === this.#route.id && isSentEscalation(each),
+      (each) => each.route === this.#route.id && (isSentEscalation(each) || each.coveredBy !== undefined),
     );
   }
 
@@ -337,7 +337,7 @@ class RoutePlanner {
   #wasEscalatedBeforeHandover(chain: FallbackChain, step: number): boolean {
     const sinceMs = this.#alert.unacknowledged?.sinceMs ?? Infinity;
     return chain.some((hop) =>
-      this.#inheritedEscalationsOf(hop).some((each) => each.step === step && each.dueMs >= sinceMs),
+      this.#inheritedEscalationsOf(hop).some((each) => isSentEscalation(each) && each.step === step && each.dueMs >= sinceMs),
     );
   }
 

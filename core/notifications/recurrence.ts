@@ -19,7 +19,7 @@ export interface TrackedRecurrence {
   readonly windowMs: number;
   /** Of the whole recurrence. Null if it is acknowledged until it ends. */
   readonly unacknowledged: Unacknowledged | null;
-  /** Until when a mute or maintenance has kept crossings from raising alerts. The window counts from then. */
+  /** Until when a mute, maintenance or silence has kept crossings from raising alerts. The window counts from then. */
   readonly unwatchedUntilMs?: number | undefined;
   /** When the alert became a new alarm. */
   readonly leftMs?: number | undefined;

@@ -1,3 +1,4 @@
+import { concernOf } from '../alerts/concern.ts';
 import { isAheadMs } from '../time/clock-step.ts';
 import { nextLocalTimeOccurrenceMs } from '../time/next-time-of-day.ts';
 import { policyOf } from './choose-policy.ts';
@@ -29,8 +30,8 @@ export function applyAlertStormLimit(
   if (route.summary_at !== undefined) return nextLocalTimeOccurrenceMs(nowMs, route.summary_at, route.time_zone);
   if (isFoundLate(alert)) return nextPastSummaryMs(windows, routing, nowMs);
   if (policyOf(alert).isUrgent || (end === null ? latest : peak).severity === 'Extreme') return null;
-  // Ends use a separate window, so that all-clears never delay a new alert.
-  const key = `${id}|${end === null ? latest.severity : 'ended'}`;
+  // Ends and hazards have separate windows, so that all-clears never delay a new alert, nor warm fridges a leak.
+  const key = end === null ? `${id}|${latest.severity}|${isHazard(alert)}` : `${id}|ended`;
   const lengthMs = route.storm.within_s * 1000;
   const known = windows.get(key);
   const { fromMs, count } =
@@ -39,6 +40,11 @@ export function applyAlertStormLimit(
       : { fromMs: nowMs, count: 0 };
   windows.set(key, { fromMs, count: count + 1 });
   return count >= route.storm.after ? fromMs + lengthMs : null;
+}
+
+function isHazard({ ruleKind, latest: { evidence } }: TrackedAlert): boolean {
+  const values = evidence.readings.map(({ metric }) => ({ metric, unit: evidence.unit }));
+  return concernOf(ruleKind, evidence.formula?.inputs ?? values) === 'hazard';
 }
 
 /** When the next summary of a route's past alerts is due: soon after the first, then once per storm window at most. */

@@ -21,7 +21,7 @@ const en = {
   notWatched: (names: string) => `Not watched: ${names}.`,
   stillOffline: (names: string) => `Still offline: ${names}.`,
   notDue: (names: string, time: string) => `Not due yet: ${names} (by ${time}).`,
-  unwatched: (names: string) => `No longer monitored: ${names}.`,
+  unwatched: (names: string) => `In maintenance or no longer monitored: ${names}.`,
   outageBegan: (time: string) => `The outage began at ${time}.`,
   keeps: {
     crossing: (limit: string) => `keeps crossing ${limit}`,
@@ -61,7 +61,7 @@ const es: typeof en = {
   notWatched: (names) => `Sin supervisión: ${names}.`,
   stillOffline: (names) => `Aún sin conexión: ${names}.`,
   notDue: (names, time) => `Aún dentro de plazo: ${names} (hasta las ${time}).`,
-  unwatched: (names) => `Fuera de la supervisión: ${names}.`,
+  unwatched: (names) => `En mantenimiento o fuera de la supervisión: ${names}.`,
   outageBegan: (time) => `El corte empezó a las ${time}.`,
   keeps: {
     crossing: (limit) => `cruza ${limit} una y otra vez`,

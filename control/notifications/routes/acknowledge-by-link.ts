@@ -7,7 +7,7 @@ import {
 } from '../../../contracts/api/acknowledge-link.ts';
 import type { OutageResponse } from '../../../contracts/api/outages.ts';
 import { FIRST_GROUPED_CROSSING } from '../../../core/alerts/recurrence.ts';
-import { isInAudience } from '../../../core/notifications/routing.ts';
+import { isInAudience, recipientLocationZones } from '../../../core/notifications/routing.ts';
 import { successResult } from '../../../core/result.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { Actor } from '../../actor.ts';
@@ -51,6 +51,8 @@ interface LinkHolder {
   readonly actor: Actor;
   /** The zones of the route's admin. */
   readonly reach: ZoneScope;
+  /** The zones that the route selects. */
+  readonly routeZones: ZoneScope;
   /** False for an account that has no password and has never signed in. */
   readonly canSignIn: boolean;
   /** When the account got its address, if the link names none. */
@@ -58,7 +60,7 @@ interface LinkHolder {
 }
 
 /** What a link can still acknowledge, or has acknowledged: nothing that has ended. */
-interface ResolvedLink extends Pick<LinkHolder, 'actor' | 'reach' | 'canSignIn'> {
+interface ResolvedLink extends Pick<LinkHolder, 'actor' | 'reach' | 'routeZones' | 'canSignIn'> {
   readonly target: LinkTarget;
   readonly alerts: readonly Transition[];
   readonly outages: readonly OutageResponse[];
@@ -118,8 +120,8 @@ async function resolvePersonalLink(stores: Stores, id: string, from: string | nu
   if (![stored.route, ...stored.route.escalation].some(({ to }) => isInAudience(to, account))) return INVALID_LINK;
   const actor = actorOf(account.handle, account.zones, from);
   const addressChangedAt = binding === undefined ? account.email_changed_at : null;
-  const holder = { target, routeId, actor, reach: stored.reach, canSignIn: account.can_sign_in, addressChangedAt };
-  return await resolveTarget(stores, holder);
+  const holder = { target, routeId, actor, canSignIn: account.can_sign_in, addressChangedAt };
+  return await resolveTarget(stores, { ...holder, reach: stored.reach, routeZones: stored.route.zones ?? null });
 }
 
 async function resolveTarget(stores: Stores, holder: LinkHolder): Promise<Outcome<ResolvedLink>> {
@@ -139,9 +141,10 @@ async function resolveTarget(stores: Stores, holder: LinkHolder): Promise<Outcom
   return (await hasNewAddress(stores, holder, idsOf('alert'), link)) ? INVALID_LINK : successResult(link);
 }
 
-const withinReach = ({ actor, reach }: Pick<LinkHolder, 'actor' | 'reach'>): Actor => ({
+/** An outage's link covers only the devices that its message was about: other sites may have phones of their own. */
+const withinReach = ({ actor, reach, routeZones }: Pick<LinkHolder, 'actor' | 'reach' | 'routeZones'>): Actor => ({
   ...actor,
-  zones: intersectZones(actor.zones, reach),
+  zones: recipientLocationZones(intersectZones(actor.zones, reach), routeZones),
 });
 
 /** Links of 0.3.0 name no address. They are known to have gone to the current one only if it is older than the alert. */

@@ -39,6 +39,7 @@ interface ChannelLink {
   /** Under which the acknowledgement is recorded. */
   readonly name: string;
   readonly zones: ZoneScope;
+  readonly routeZones: ZoneScope;
 }
 
 /**
@@ -59,5 +60,6 @@ export async function resolveChannelLink(
   if (stored?.route.acknowledge_by_link !== true || stored.disabled) return undefined;
   if (![stored.route, ...stored.route.escalation].some(({ channels }) => channels?.includes(channelId) === true))
     return undefined;
-  return { target, routeId, name: authorNameOf(channel.name, url), zones: intersectZones(stored.reach, channel.zones) };
+  const zones = intersectZones(stored.reach, channel.zones);
+  return { target, routeId, name: authorNameOf(channel.name, url), zones, routeZones: stored.route.zones ?? null };
 }

@@ -10,12 +10,15 @@ import {
   type Groups,
 } from '../../../core/notifications/group.ts';
 import type { Handovers } from '../../../core/notifications/handover.ts';
+import type { NotificationLog } from '../../../core/notifications/notification-log.ts';
+import { FIXED_RECIPIENT_KEY } from '../../../core/notifications/routing.ts';
 import type { TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
 
 interface TrackedLogs {
   readonly handovers: Handovers;
   findAlert(id: string): TrackedAlert | undefined;
   alertsOf(rule: string, subject: string): readonly TrackedAlert[];
+  partitionOf(of: Pick<Delivery, 'alert' | 'recipient'>): Pick<NotificationLog, 'progress'> | undefined;
 }
 
 /** Finds the group of each tracked alert, and what it has sent. It stores nothing: the log's deliveries name their cause. */
@@ -23,6 +26,8 @@ export class GroupLinks implements Groups {
   readonly #logs: TrackedLogs;
   /** Deliveries by cause and id. */
   readonly #messages = new Map<string, Map<string, Delivery>>();
+  /** The id of each device's latest alert about its silence, while that is active. */
+  readonly #silences = new Map<string, string>();
   #outages: readonly Outage[] = [];
   #memberships = new Map<string, { readonly outage: Outage; readonly member: OutageMember }[]>();
   /** The devices whose alerts must be planned again. */
@@ -58,7 +63,22 @@ export class GroupLinks implements Groups {
   groupOf(alert: TrackedAlert): AlertGroup | undefined {
     const found = this.#memberships.get(alert.subject)?.findLast(({ member }) => isCausedByOutage(alert, member));
     if (found !== undefined) return toOutageGroup(found.outage, found.member);
-    return alert.recurrence && toRecurrenceGroup(alert, this.#lastOf(alert));
+    const group = alert.recurrence && toRecurrenceGroup(alert, this.#lastOf(alert));
+    const newest = group && this.#newestCrossingOf(alert);
+    if (group === undefined || newest?.replacedBy === undefined) return group;
+    const { routes = {} } = this.#logs.partitionOf({ alert: newest.id, recipient: FIXED_RECIPIENT_KEY })?.progress[newest.id] ?? {};
+    return { ...group, handedOverOn: Object.keys(routes) };
+  }
+
+  isSilent(device: string): boolean {
+    return this.#silences.has(device);
+  }
+
+  /** A recurrence waits while its device is silent. */
+  noteAlert({ id, ruleKind, subject, end }: TrackedAlert): void {
+    if (ruleKind !== 'absence') return;
+    if (end === null) this.#silences.set(subject, id);
+    else if (this.#silences.get(subject) === id && this.#silences.delete(subject)) this.#changed.add(subject);
   }
 
   messagesOf(cause: string): readonly Delivery[] {

@@ -117,7 +117,9 @@ export class NotificationLogCache {
       .sort((a, b) => a.order - b.order)
       .map((each, index, all) => (each.end === null && index < all.length - 1 ? endLostAlert(each, nowMs) : each));
     for (const each of series.alerts) {
-      if (!before.has(each)) this.#changes.fields.set(notificationLogFields.alert(each.id), each);
+      if (before.has(each)) continue;
+      this.#changes.fields.set(notificationLogFields.alert(each.id), each);
+      this.groups.noteAlert(each);
     }
     return series;
   }

@@ -18,6 +18,7 @@ import { inTransaction } from '../../../platform/postgres/transaction.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';
 import { seededUuid } from '../../support/seeded.ts';
+import { insertSite } from '../../support/insert-site.ts';
 
 const ROUTE = 'night'.padEnd(63, 't');
 const NORTH = { zones: ['north'] };
@@ -153,6 +154,16 @@ test("an outage's link acknowledges it for the recipient's zones, until it ends"
   assert.equal(late.ok || late.error.code, 'alert-over');
   const hidden = await press(linksTo({ kind: 'outage', id: (await openOutage(['south-2'])).id }).ana);
   assert.equal(hidden.ok || hidden.error.code, 'not-found');
+});
+
+test("the link of one site's route leaves an outage unacknowledged in the other sites", async () => {
+  await insertSite(stores.database, 'east');
+  await platform.addRoute({ id: 'east', acknowledge_by_link: true, channels: ['phone'], zones: ['east'] });
+  const outage = await openOutage(['east-1', 'west-1', 'west-2']);
+  const [phone = assert.fail()] = await loadChannels(stores.database, stores.keyRing, ['phone']);
+  const token = createChannelToken(stores.keyRing, formatLinkTarget({ kind: 'outage', id: outage.id }), 'east', phone);
+  assert.equal(valueOf(await press(token ?? '')).group?.devices, 1);
+  assert.equal(valueOf(await findOutage(stores, { ...ADMIN, zones: ['west'] }, outage.id)).acknowledged, null);
 });
 
 test("a summary's link acknowledges an outage, and not the alert that stands for it", async () => {

@@ -114,7 +114,7 @@ test('an outage reads the same whatever state its alert is in, and shows nothing
     ]);
     assert.deepEqual(await phone(carrier, { rule: SILENCE, group: OVER, reason: 'resolved' }), [
       '✅ North: 26 of 30 back after 48 min',
-      'Still offline: Freezer 2. Not due yet: Tank, Soil (by 12:55 UTC). No longer monitored: Shed. The outage began at 11:07 UTC.',
+      'Still offline: Freezer 2. Not due yet: Tank, Soil (by 12:55 UTC). In maintenance or no longer monitored: Shed. The outage began at 11:07 UTC.',
     ]);
     for (const group of [OUTAGE, OVER]) {
       const { mail } = await composeFor(carrier, { rule: SILENCE, group });

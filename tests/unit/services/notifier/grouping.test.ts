@@ -95,6 +95,56 @@ test('a mute raises no alerts, so the window before the all-clear starts when it
   assert.deepEqual(takeMessages(world), ['phone resolved: 4 crossings']);
 });
 
+test('a recurrence has no all-clear while its device is offline, or after another rule has taken it over', () => {
+  const world = open({ escalation: [] });
+  world.cross(4, 'south-31');
+  world.cross(3);
+  world.report('Severe');
+  world.run(10);
+  world.takeDelivered();
+  world.devices[30]!.isBroken = true;
+  world.handOver('hot', 'Severe');
+  world.run(10);
+  world.act('clear');
+  world.run(3600, 60);
+  assert.deepEqual(takeMessages(world), ['phone raised: dev-1', 'phone resolved: dev-1', 'phone raised: south-31']);
+  world.devices[30]!.isBroken = false;
+  world.run(1700, 60);
+  assert.deepEqual(takeMessages(world), ['phone resolved: south-31']);
+  world.run(200);
+  assert.deepEqual(takeMessages(world), ['phone resolved: 4 crossings']);
+});
+
+test('power that keeps failing is one outage from the second time on, which escalates', () => {
+  const world = open();
+  world.offlineS = 30;
+  world.devices.splice(26, 4);
+  for (let cut = 0; cut < 5; cut += 1) {
+    world.switchPower('north', false);
+    world.run(70);
+    world.switchPower('north', true);
+    world.run(30);
+  }
+  world.run(400);
+  assert.deepEqual(takeMessages(world).map((each) => each.split(':')[0]).sort(), [
+    'ben escalation',
+    'ben resolved',
+    'phone raised',
+    'phone raised',
+    'phone resolved',
+    'phone resolved',
+  ]);
+});
+
+test('a leak does not wait for the summary of warm fridges', () => {
+  const world = open();
+  for (let index = 0; index < 12; index += 1) world.report('Severe', `fridge-${index}`);
+  const readings = [{ device: 'boiler', metric: 'water_leak', time_us: world.nowMs * 1000, value: 1 }];
+  world.report('Severe', 'boiler', { evidence: { rule_version: 1, readings } });
+  world.advance(1);
+  assert.equal(takeMessages(world).at(-1), 'phone raised: boiler');
+});
+
 test('a route with every_crossing sends each of them', () => {
   const world = open({ every_crossing: true });
   world.cross(4);
