@@ -151,7 +151,12 @@ function confirm(outage: FoundOutage, check: OutageCheck): FoundOutage {
 }
 
 /** @param scope the devices of its site or of the network */
-function advance(before: FoundOutage, scope: readonly WatchedDevice[], all: readonly FoundOutage[], check: OutageCheck): FoundOutage {
+function advance(
+  before: FoundOutage,
+  scope: readonly WatchedDevice[],
+  all: readonly FoundOutage[],
+  check: OutageCheck,
+): FoundOutage {
   const { faults, settleMs, nowMs } = check;
   if (!isOpen(before)) return before;
   let outage = confirm(before, check);
@@ -171,7 +176,8 @@ function advance(before: FoundOutage, scope: readonly WatchedDevice[], all: read
 
 /** A cause that has come back once may do so again, so its all-clear waits even if all are back. */
 function isRelapse(outage: FoundOutage, all: readonly FoundOutage[], settleMs: number): boolean {
-  const isRecent = ({ endedMs = -Infinity }: FoundOutage): boolean => outage.beganMs - endedMs < RELAPSE_SETTLE_TIMES * settleMs;
+  const isRecent = ({ endedMs = -Infinity }: FoundOutage): boolean =>
+    outage.beganMs - endedMs < RELAPSE_SETTLE_TIMES * settleMs;
   const earlier = all.filter((each) => ownsDevices(each) && isRecent(each));
   return ownsDevices(outage) && earlier.some((each) => scopeOf(each) === scopeOf(outage));
 }

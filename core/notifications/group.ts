@@ -75,7 +75,12 @@ export function toRecurrenceGroup(alert: TrackedAlert, last: TrackedAlert): Aler
 }
 
 /** Records a mute, maintenance or silence between crossings, which say nothing about the value. Returns `last` if nothing has changed. */
-export function noteUnwatched(last: TrackedAlert, { mutes, maintenance }: RoutingConfig, isSilent: boolean, nowMs: number): TrackedAlert {
+export function noteUnwatched(
+  last: TrackedAlert,
+  { mutes, maintenance }: RoutingConfig,
+  isSilent: boolean,
+  nowMs: number,
+): TrackedAlert {
   const { recurrence, rule, subject, end } = last;
   if (recurrence === undefined || end === null) return last;
   const { unwatchedUntilMs: knownMs = 0 } = recurrence;

@@ -337,7 +337,9 @@ class RoutePlanner {
   #wasEscalatedBeforeHandover(chain: FallbackChain, step: number): boolean {
     const sinceMs = this.#alert.unacknowledged?.sinceMs ?? Infinity;
     return chain.some((hop) =>
-      this.#inheritedEscalationsOf(hop).some((each) => isSentEscalation(each) && each.step === step && each.dueMs >= sinceMs),
+      this.#inheritedEscalationsOf(hop).some(
+        (each) => isSentEscalation(each) && each.step === step && each.dueMs >= sinceMs,
+      ),
     );
   }
 

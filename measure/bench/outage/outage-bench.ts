@@ -21,6 +21,7 @@ const INTERVAL_S = 30;
 const OFFLINE_S = 3 * INTERVAL_S;
 /** For the health check that finds the last device back. */
 const AFTERMATH_MS = 25_000;
+const REPORTS_AT_ONCE = 10;
 const PROBE_PAUSE_MS = 100;
 const LIMIT = 8;
 const OFFLINE_SWITCH = { kind: 'absence', id: 'offline', version: 1, scope: { metrics: ['*'] }, severity: 'Severe' };
@@ -44,8 +45,9 @@ export async function runOutageBench(context: BenchContext): Promise<Report> {
   const devices = createBenchFleet(DEVICES + 1);
   const [probe = '', ...ids] = devices.map(({ id }) => id);
   await registerFleet(database, devices, [], stop);
-  await database.query('UPDATE devices SET report_interval_s = $1', [INTERVAL_S]);
-  const offline = ruleSchema.parse({ ...OFFLINE_SWITCH, headline: 'Offline', absent_s: OFFLINE_S });
+  // The fleet begins at the South Pole, where finding the nearest town for a message takes longer than all else.
+  await database.query('UPDATE devices SET report_interval_s = $1, position = NULL', [INTERVAL_S]);
+  const offline = ruleSchema.parse({ ...OFFLINE_SWITCH, headline: 'Offline', per_metric: true, absent_s: OFFLINE_S });
   const version = await registerFleet(database, [], [offline, createBenchRule(LIMIT, ['temperature'])]);
   await startPipeline(stack, version, stop);
   await stack.start('broadcaster');
@@ -58,9 +60,11 @@ export async function runOutageBench(context: BenchContext): Promise<Report> {
 
   const fleet = new LargeFleet(redis, Number(await redis.get(redisKeys.shardCount)));
   const reportAll = async (): Promise<void> => {
-    for (let second = 0; second < INTERVAL_S; second += 1) {
-      const due = ids.filter((_, index) => index % INTERVAL_S === second);
-      await Promise.all([delay(1000, undefined, { signal: stop }), ...due.map((id) => fleet.report(id, 4))]);
+    const startedMs = performance.now();
+    for (let first = 0; first < DEVICES; first += REPORTS_AT_ONCE) {
+      const dueMs = startedMs + (first / DEVICES) * INTERVAL_S * 1000;
+      await delay(Math.max(0, dueMs - performance.now()), undefined, { signal: stop });
+      await Promise.all(ids.slice(first, first + REPORTS_AT_ONCE).map((id) => fleet.report(id, 4)));
     }
   };
   const timeAlert = async (): Promise<number> => {

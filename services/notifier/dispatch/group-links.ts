@@ -66,7 +66,8 @@ export class GroupLinks implements Groups {
     const group = alert.recurrence && toRecurrenceGroup(alert, this.#lastOf(alert));
     const newest = group && this.#newestCrossingOf(alert);
     if (group === undefined || newest?.replacedBy === undefined) return group;
-    const { routes = {} } = this.#logs.partitionOf({ alert: newest.id, recipient: FIXED_RECIPIENT_KEY })?.progress[newest.id] ?? {};
+    const { routes = {} } =
+      this.#logs.partitionOf({ alert: newest.id, recipient: FIXED_RECIPIENT_KEY })?.progress[newest.id] ?? {};
     return { ...group, handedOverOn: Object.keys(routes) };
   }
 

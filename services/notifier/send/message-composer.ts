@@ -187,7 +187,12 @@ export class MessageComposer {
       reason: item.reason,
       publicUrl: this.#context.publicUrl,
       nowMs: this.#nowMs,
-      lateByMs: latenessMs(message, item.group || item.wasCovered ? message.dueMs : snapshot.decidedMs, this.#nowMs, limitMs),
+      lateByMs: latenessMs(
+        message,
+        item.group || item.wasCovered ? message.dueMs : snapshot.decidedMs,
+        this.#nowMs,
+        limitMs,
+      ),
       detectionDelayMs: item.group ? undefined : alert.detectionDelayMs,
       isMachine: channelTraitsOf(channel.configuration).isMachine,
       ...locale,

@@ -157,7 +157,7 @@ test("an outage's link acknowledges it for the recipient's zones, until it ends"
 });
 
 test("the link of one site's route leaves an outage unacknowledged in the other sites", async () => {
-  await insertSite(stores.database, 'east');
+  await insertSite(stores.database, 'east', 'East');
   await platform.addRoute({ id: 'east', acknowledge_by_link: true, channels: ['phone'], zones: ['east'] });
   const outage = await openOutage(['east-1', 'west-1', 'west-2']);
   const [phone = assert.fail()] = await loadChannels(stores.database, stores.keyRing, ['phone']);

@@ -126,14 +126,12 @@ test('power that keeps failing is one outage from the second time on, which esca
     world.run(30);
   }
   world.run(400);
-  assert.deepEqual(takeMessages(world).map((each) => each.split(':')[0]).sort(), [
-    'ben escalation',
-    'ben resolved',
-    'phone raised',
-    'phone raised',
-    'phone resolved',
-    'phone resolved',
-  ]);
+  assert.deepEqual(
+    takeMessages(world)
+      .map((each) => each.split(':')[0])
+      .sort(),
+    ['ben escalation', 'ben resolved', 'phone raised', 'phone raised', 'phone resolved', 'phone resolved'],
+  );
 });
 
 test('a leak does not wait for the summary of warm fridges', () => {
