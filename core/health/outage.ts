@@ -31,7 +31,7 @@ export interface OutageAcknowledgement {
 export interface Outage {
   readonly id: string;
   readonly cause: OutageCause;
-  /** The gateway, also for its broker, or the site. */
+  /** The gateway for the causes `gateway` and `broker`, and the site for `site`. Otherwise null. */
   readonly subject: { readonly id: string; readonly name: string } | null;
   readonly beganMs: number;
   /** Since when the cause has been gone. It is removed if the cause returns before the end. */

@@ -17,7 +17,7 @@ import { OUTAGE_CAUSES, type FoundMember, type FoundOutage } from './outage.ts';
 const KEPT_MS = 25 * HOUR_MS;
 /** Any number stay for their first hour, in which their all-clears are sent. */
 const MAX_ENDED = 200;
-/** If some members are back and no more return for this many settle times, the rest have faults of their own. */
+/** In multiples of `settleMs`. If some members are back and no more return for this long, the cause counts as gone. */
 const STALLED_SETTLE_TIMES = 6;
 const RELAPSE_SETTLE_TIMES = 6;
 /** Messages about silence are held for this long, so nobody has learned the cause yet. */

@@ -12,7 +12,7 @@ export interface FollowUpSubject {
   readonly scope: DeliveryScope;
   readonly version: number;
   readonly isExpiry: boolean;
-  /** Since when it waits for this recipient's answer; undefined if the recipient gets no such message about it. */
+  /** The time from which this recipient's escalation or reminder delay counts; undefined if none is to be sent. */
   sinceMsOf(chain: FallbackChain, purpose: FollowUpRequest['purpose']): number | undefined;
   /** The number under which the recipient's nth escalation is logged; undefined if it is not needed. */
   stepOf(chain: FallbackChain, nth: number): number | undefined;

@@ -188,8 +188,9 @@ export class GroupPlanner {
     const settled = this.historyOf(hop).filter(isDeliverySettled);
     const isKnown = settled.length > 0;
     if (settled.some(isGroupEnd) || (isKnown && !route.all_clear && !hop.channel.needsEnd)) return undefined;
-    const need = alertStateNotification(latest, end === null ? 'updated' : 'cleared', isKnown ? 'resolved' : 'missed');
-    return { ...need, step: END_STEP };
+    const kind = end === null ? 'updated' : 'cleared';
+    const reason = isKnown ? 'resolved' : 'missed';
+    return { ...alertStateNotification(latest, kind, reason), step: END_STEP };
   }
 }
 

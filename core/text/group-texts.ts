@@ -12,8 +12,10 @@ const en = {
     site: () => 'Several devices at this site fell silent together. Check its power and network.',
     network: () => 'Most devices fell silent together. Check their network, and the server’s connection.',
   },
-  silent: (count: number, total: number, time: string) =>
-    `${count === total ? '' : `${count} of `}${total} ${total === 1 ? 'device' : 'devices'} silent since ${time}`,
+  silent: (count: number, total: number, time: string) => {
+    const share = count === total ? total : `${count} of ${total}`;
+    return `${share} ${total === 1 ? 'device' : 'devices'} silent since ${time}`;
+  },
   reconnected: (time: string) => `The connection has been back since ${time}.`,
   back: (count: number, total: number) => (total === 1 && count === 1 ? 'device back' : `${count} of ${total} back`),
   after: (statement: string, duration: string) => `${statement} after ${duration}`,
@@ -52,8 +54,10 @@ const es: typeof en = {
     site: () => 'Varios dispositivos de este sitio dejaron de enviar a la vez. Revise su alimentación y su red.',
     network: () => 'La mayoría de los dispositivos dejaron de enviar a la vez. Revise su red y la del servidor.',
   },
-  silent: (count, total, time) =>
-    `${count === total ? '' : `${count} de `}${total} dispositivo${total === 1 ? '' : 's'} sin señal desde las ${time}`,
+  silent: (count, total, time) => {
+    const share = count === total ? total : `${count} de ${total}`;
+    return `${share} ${total === 1 ? 'dispositivo' : 'dispositivos'} sin señal desde las ${time}`;
+  },
   reconnected: (time) => `La conexión volvió a las ${time}.`,
   back: (count, total) => (total === 1 && count === 1 ? 'dispositivo de vuelta' : `${count} de ${total} de vuelta`),
   after: (statement, duration) => `${statement} tras ${duration}`,

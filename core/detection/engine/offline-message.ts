@@ -55,7 +55,7 @@ function evaluateOfflineSwitch(
   const { device } = target;
   const heardUs = Math.max(nowUs, before.heardUs ?? nowUs);
   const staleAfterUs = deviceStaleAfterUs(sensor, rules.reportIntervalUsOf(device));
-  // Half of three intervals. The earlier value, because the gaps in a backlog may have lengthened the interval.
+  // 1.5 intervals, as learned before this message: the gaps in a backlog may have lengthened the interval.
   const overdueUs = (before.staleAfterUs ?? staleAfterUs) / 2;
   const delay = trackReadingDelay(before.delay, { newestUs, arrivedUs: nowUs }, overdueUs);
   if (delay.backlog !== undefined) {

@@ -10,7 +10,7 @@ export interface ReadingDelay {
   readonly backlog?: { readonly delayUs: number; readonly arrivedUs: number } | undefined;
 }
 
-/** Shorter delays are transit, and messages that are closer together may be parts of one upload. */
+/** A shorter delay is normal latency. Messages that arrive closer together than this may belong to one upload. */
 const MIN_BACKLOG_US = 30e6;
 /** A backlog catches up. A delay that changes by less than this share of the elapsed time is the device's own. */
 const MAX_DRIFT = 0.25;

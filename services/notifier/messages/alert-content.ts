@@ -65,7 +65,7 @@ export interface AlertMessageContent extends ContentSlots {
 
 export type AlertLink = Readonly<Record<'token' | 'pageUrl' | 'postUrl', string>>;
 
-/** What later messages replace or cancel this one by. */
+/** The id by which a later message replaces or cancels this one. */
 export const tagOf = ({ group, alert }: AlertMessageContent): string => group?.id ?? alert.id;
 
 export const muteUrlOf = ({ group, url }: AlertMessageContent): string | undefined =>
