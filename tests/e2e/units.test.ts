@@ -171,7 +171,13 @@ test('a limit alerts exactly when the number shown passes the number typed, and 
       };
       return [`homeassistant/sensor/${id}/${metric}/config`, entity] as const;
     });
-  await publish(broker.url, announcements);
+  // The broker keeps no state for a gateway that has yet to subscribe. The last topic to be announced shows when it has.
+  const last = { state_topic: 'state/last', device: { identifiers: ['last'] } };
+  await publish(broker.url, [...announcements, ['homeassistant/sensor/last/level/config', last]]);
+  await eventually(async () => {
+    await publish(broker.url, [[last.state_topic, '1']]);
+    assert.ok((await site.metric('gateway_messages_total')) > announcements.length + 1, 'no state was heard');
+  });
   for (const sensor of sensors) await report(sensor, sensor.quantity.usual);
   await site.adopt(
     heard.map(({ id, metric, format, stated }) => ({
