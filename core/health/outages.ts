@@ -236,9 +236,9 @@ function adoptCandidates(
   for (const candidate of candidates) {
     const { cause, subject, beganMs, devices } = candidate;
     const ids = new Set([scopes.get(scopeOf(candidate)), ...devices.map(({ record }) => owners.get(record.id))]);
-    const [oldest, ...others] = [...ids]
-      .flatMap((id) => open.get(id ?? '') ?? [])
-      .sort((a, b) => Number(a.isTentative ?? false) - Number(b.isTentative ?? false) || a.beganMs - b.beganMs);
+    const related = [...ids].flatMap((id) => open.get(id ?? '') ?? []);
+    related.sort((a, b) => Number(a.isTentative ?? false) - Number(b.isTentative ?? false) || a.beganMs - b.beganMs);
+    const [oldest, ...others] = related;
     for (const { id, isTentative } of others) if (isTentative === true) open.delete(id);
     const outage = oldest ?? { id: check.createId(), cause, subject, beganMs, members: [], isTentative: true };
     const joining = devices.filter(({ record }) => !open.has(owners.get(record.id) ?? ''));

@@ -6,7 +6,7 @@ import { byAlertGravity, type RankedAlert } from '../../live/causes.ts';
 
 type Ranked = RankedAlert & Pick<Alert, 'wave' | 'shaking'>;
 
-/** Sorts earthquakes first, because they leave only seconds to act, and the newest of equal ones; then the gravest. */
+/** Earthquakes leave only seconds to act, so they come first, by severity and then newest first. Other alerts follow by gravity. */
 export function byUrgency(a: Ranked, b: Ranked): number {
   if (!isEarthquakeAlert(a) && !isEarthquakeAlert(b)) return byAlertGravity(a, b);
   return (

@@ -46,7 +46,7 @@ export class NotifierRegistryCache {
   rules: ReadonlyMap<string, CachedRule> = new Map();
   /** Mutes by rule id. The map is replaced only when a mute changes. */
   mutes: ReadonlyMap<string, readonly MuteWindow[]> = new Map();
-  /** The map is replaced only when a period changes. */
+  /** Replaced only when a maintenance period changes, so readers can detect a change by identity. */
   maintenance = NO_MAINTENANCE;
   /** The list is replaced only when a place changes. */
   places: readonly NamedPlace[] = [];
