@@ -13,6 +13,8 @@ export const pushoverChannel = declareChannelType({
     /** An emergency message rings again at this interval until it is acknowledged or expires. */
     retry_s: readable(z.int('must be a number of seconds').min(30).max(10_800).default(60)),
     expire_s: readable(z.int('must be a number of seconds').min(30).max(10_800).default(1800)),
+    /** Acknowledging an emergency message in Pushover acknowledges its alert. */
+    replies: readable(z.boolean().optional()),
     api_url: readable(apiUrlSchema),
   },
   destination: ['api_url'],

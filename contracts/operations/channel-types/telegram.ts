@@ -11,6 +11,8 @@ export const telegramChannel = declareChannelType({
         z.string().regex(/^(?:-?\d{1,20}|@\w{4,32})$/, 'must be a chat id, such as -1001234567890 or @mychannel'),
       ),
     ),
+    /** Messages get an Acknowledge button. Telltale then takes the bot's updates, so no other program can have them. */
+    replies: readable(z.boolean().optional()),
     api_url: readable(apiUrlSchema),
   },
   destination: ['api_url'],

@@ -20,6 +20,8 @@ export const twilioChannel = declareChannelType({
         z.string().regex(/^\+[1-9]\d{6,14}$/, 'must be a phone number in E.164 format, such as +525512345678'),
       ),
     ),
+    /** Calls the numbers instead of sending an SMS. Only an escalation step can use such a channel. */
+    call: readable(z.boolean().optional()),
     api_url: readable(apiUrlSchema),
   },
   destination: ['api_url'],

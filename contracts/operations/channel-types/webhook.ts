@@ -35,6 +35,10 @@ export const webhookChannel = declareChannelType({
     ca: readable(caCertificateSchema),
     /** For a program: also send the acknowledgement and the all-clear of an alert that maintenance cancelled. */
     follows_maintenance: readable(z.boolean().optional()),
+    /** For ntfy: the Acknowledge button posts to the topic `<topic>-reply`, which Telltale reads. */
+    replies: readable(z.boolean().optional()),
+    /** For ntfy: Telltale keeps postponing a message that says that it has stopped. */
+    dead_man_switch: readable(z.boolean().optional()),
     /** For a relay at an `https://` URL: the fingerprint of the only certificate to accept. */
     certificate_sha256: readable(
       z

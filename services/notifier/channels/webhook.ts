@@ -1,8 +1,6 @@
 import { createHmac } from 'node:crypto';
-import { unescape } from 'node:querystring';
 import type { WebhookPresetName, WebhookSecret } from '../../../contracts/operations/channel-types/webhook.ts';
 import { isRelayPreset, type RelayPresetName } from '../../../contracts/operations/siren-channels.ts';
-import { basicAuthHeaderFromUrl } from '../../../platform/sending/basic-auth.ts';
 import type { Sent } from '../../../platform/sending/sent.ts';
 import { classifyHttpReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
 import type { AlertMessageContent } from '../messages/alert-content.ts';
@@ -17,8 +15,9 @@ import type { WebhookPreset } from './presets/preset.ts';
 import { slackPreset } from './presets/slack.ts';
 import { standardWebhookPreset } from './presets/standard.ts';
 import { teamsPreset } from './presets/teams.ts';
-import { channelGone, JSON_HEADERS } from './requests.ts';
+import { channelGone } from './requests.ts';
 import { MACHINE_CHANNEL_TRAITS, type ChannelTypeDefinition } from './type-definition.ts';
+import { webhookRequestOf } from './webhook-request.ts';
 
 const PRESETS: Readonly<Record<Exclude<WebhookPresetName, RelayPresetName>, WebhookPreset>> = {
   standard: standardWebhookPreset,
@@ -39,29 +38,21 @@ export const webhookChannelType: ChannelTypeDefinition<'webhook'> = {
     return {
       async send({ id, version, configuration }, message: HealthMessage) {
         if (isRelayPreset(configuration.preset)) return await sirens.send({ id, version }, message);
-        const { token, ca, secrets } = configuration;
         const preset = PRESETS[configuration.preset];
-        const url = new URL(configuration.url);
-        const authorization = token === null ? basicAuthHeaderFromUrl(url) : `Bearer ${token}`;
-        const hidden = [token, authorization?.split(' ')[1], ...secretsIn(url)];
-        [url.username, url.password] = ['', ''];
+        const { url, ...request } = webhookRequestOf(configuration);
         const isPlain = preset.traits.isMachine && configuration.follows_maintenance !== true;
         const body =
           preset.traits.isMachine && message.health !== undefined
             ? healthWebhookBody(message, message.health, configuration.preset)
             : preset.write(isPlain ? { ...message, contents: message.contents.map(asNewAlert) } : message, url);
-        const headers = {
-          ...JSON_HEADERS,
-          ...sign(secrets, message.id, body),
-          ...(authorization && { authorization }),
-        };
+        const headers = { ...request.headers, ...sign(configuration.secrets, message.id, body) };
         const post = () =>
           poster.post(
-            { url: url.href, headers, body, ca, secrets: hidden },
+            { ...request, url: url.href, headers, body },
             (reply) => preset.classifyReply?.(reply) ?? classifyResponse(reply),
           );
         // Paid ntfy plans have larger quotas, and need a login.
-        return await (preset === ntfyPreset && authorization === undefined
+        return await (preset === ntfyPreset && headers.authorization === undefined
           ? quota.send(id, url, message, post)
           : post());
       },
@@ -82,13 +73,6 @@ function asNewAlert(content: AlertMessageContent): AlertMessageContent {
 
 const classifyResponse = (reply: HttpReply): Sent =>
   reply.status === 410 ? channelGone(reply) : classifyHttpReply(reply);
-
-/** URL parts to redact from errors: the password, the query, and the last or any long path segment. */
-function secretsIn({ password, pathname, searchParams }: URL): readonly string[] {
-  const segments = pathname.split('/').filter(Boolean);
-  const likely = segments.filter((segment, index) => index === segments.length - 1 || segment.length >= 12);
-  return [...[password, ...likely].flatMap((part) => [part, unescape(part)]), ...searchParams.values()];
-}
 
 /** Signs with node:crypto: the standardwebhooks package hashes in JavaScript, which is too slow. */
 function sign(secrets: readonly WebhookSecret[], id: string, body: string): Readonly<Record<string, string>> {

@@ -28,6 +28,8 @@ export interface OutgoingMessage {
   readonly contents: readonly AlertMessageContent[];
   /** Acknowledges everything in `contents`. */
   readonly acknowledgeLink?: AlertLink | undefined;
+  /** Set if the `notice` confirms an acknowledgement. */
+  readonly isConfirmation?: boolean;
   /** Content that is not about an alert: a test, a drill or an account email. */
   readonly notice?: SystemNotice | undefined;
   /** A finished email, such as a report, in place of `contents` and `notice`. */

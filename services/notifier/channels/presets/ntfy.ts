@@ -1,8 +1,8 @@
-import { unescape } from 'node:querystring';
 import { muteUrlOf, type AlertMessageContent } from '../../messages/alert-content.ts';
 import type { OutgoingMessage } from '../../messages/message.ts';
 import { NOTIFICATION_TEXTS } from '../../messages/texts.ts';
 import { escapeAndTruncate, toShortMessageText } from '../message-text.ts';
+import { splitTopicUrl } from '../ntfy/ntfy-topic.ts';
 import { HUMAN_CHANNEL_TRAITS } from '../type-definition.ts';
 import type { WebhookPreset } from './preset.ts';
 
@@ -45,8 +45,8 @@ export const ntfyPreset: WebhookPreset = {
   // By default, every ntfy server allows a burst of 60 requests, and then one every 5 s.
   traits: { ...HUMAN_CHANNEL_TRAITS, rate: { count: 60, seconds: 300, isBucket: true } },
   write(message, url) {
-    const topic = unescape(url.pathname.replace(/\/+$/, '').split('/').at(-1) ?? '');
-    url.pathname = url.pathname.replace(/[^/]*\/*$/, '');
+    const { root, topic } = splitTopicUrl(url);
+    url.pathname = root.pathname;
     const { title, text, url: click, isAllClear } = toShortMessageText(message);
     const content = {
       topic,
