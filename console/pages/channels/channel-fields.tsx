@@ -64,11 +64,18 @@ function Control({ input, field, settings, errors, choose }: ControlProps) {
   const { name, type, initial } = field;
   const label = translate(input);
   if (name === 'oauth') return <OAuthFields title={label} settings={settings} errors={errors} />;
-  if (type === 'boolean') return <Checkbox label={label} name={name} defaultChecked={initial === true} />;
   const isStoredSecret = hasStoredSecret(field, settings);
   const isCredential = field.access === 'credential';
   const usualHint = isStoredSecret && isCredential ? t.secretAgain : undefined;
   const notes = { label, hint: input.hint === undefined ? usualHint : translate(input.hint), error: errors.get(name) };
+  if (type === 'boolean') {
+    return (
+      <div class="field">
+        <Checkbox label={label} name={name} defaultChecked={initial === true} />
+        {notes.error ? <small class="field-error">{notes.error}</small> : notes.hint && <small>{notes.hint}</small>}
+      </div>
+    );
+  }
   const common = { name, defaultValue: [initial ?? ''].flat().join(' ') };
   if (input.options !== undefined) {
     const options = Object.entries(input.options).map(([choice, text]) => [choice, translate(text)] as const);

@@ -4,8 +4,10 @@ import type { ShapeOf } from '../../../contracts/operations/channel-types/declar
 import type { WebhookPresetName } from '../../../contracts/operations/channel-types/webhook.ts';
 import type { DeclaredChannel } from '../../../contracts/operations/channels.ts';
 import { isProgramPreset, isRelayPreset } from '../../../contracts/operations/siren-channels.ts';
+import { hasGlobalRole } from '../../api/permissions.ts';
 import type { IconName } from '../../components/icon.tsx';
 import { language, type Language, type Texts } from '../../i18n/texts.ts';
+import * as option from './channel-options.ts';
 
 type Translations = Readonly<Record<Language, string>>;
 /** A plain string is a name that no language translates, or is translated already. */
@@ -66,10 +68,6 @@ const PIN: Input = {
     en: 'For a relay that uses https:// with its own certificate. The channel’s error shows the fingerprint.',
     es: 'Para un relé que usa https:// con su propio certificado. El error del canal muestra la huella.',
   },
-};
-const FOLLOWS: Input = {
-  en: 'After maintenance, send the earlier acknowledgement and the all-clear',
-  es: 'Tras un mantenimiento, enviar el reconocimiento anterior y el fin de la alerta',
 };
 
 export const LIMIT_INPUTS: Readonly<Record<'concurrency' | 'rate_per_minute', Input>> = {
@@ -147,6 +145,7 @@ export const CHANNEL_FORMS: { readonly [Type in DeclaredChannel as Type['kind']]
           es: 'Separados por espacios, como -1001234567890 o @micanal.',
         },
       },
+      replies: option.TELEGRAM_REPLIES,
       api_url: API_URL,
     },
   },
@@ -159,6 +158,7 @@ export const CHANNEL_FORMS: { readonly [Type in DeclaredChannel as Type['kind']]
       user_key: { en: 'User or group key', es: 'Clave de usuario o de grupo' },
       retry_s: { en: 'Emergency retry interval (s)', es: 'Repetir emergencias cada (s)', isHalf: true },
       expire_s: { en: 'Emergency retry expiry (s)', es: 'Dejar de repetir tras (s)', isHalf: true },
+      replies: option.PUSHOVER_REPLIES,
       api_url: API_URL,
     },
   },
@@ -186,6 +186,7 @@ export const CHANNEL_FORMS: { readonly [Type in DeclaredChannel as Type['kind']]
           es: 'Separados por espacios, con código de país: +525512345678.',
         },
       },
+      call: option.CALL,
       api_url: API_URL,
     },
   },
@@ -271,11 +272,7 @@ export const CHANNEL_FORMS: { readonly [Type in DeclaredChannel as Type['kind']]
     icon: 'hook',
     isMachine: false,
     inputs: {
-      preset: {
-        en: 'Format',
-        es: 'Formato',
-        options: PRESET_NAMES,
-      },
+      preset: { en: 'Format', es: 'Formato', options: PRESET_NAMES },
       url: ({ preset }, { relayHint }) =>
         isRelayPreset(preset)
           ? { en: 'URL', es: 'URL', placeholder: 'http://', hint: relayHint }
@@ -286,7 +283,11 @@ export const CHANNEL_FORMS: { readonly [Type in DeclaredChannel as Type['kind']]
         !isRelayPreset(preset) || hasToken === true
           ? { en: 'Bearer token (optional)', es: 'Token Bearer (opcional)' }
           : undefined,
-      follows_maintenance: ({ preset = 'standard' }) => (isProgramPreset(preset) ? FOLLOWS : undefined),
+      follows_maintenance: ({ preset = 'standard' }) =>
+        isProgramPreset(preset) ? option.FOLLOWS_MAINTENANCE : undefined,
+      replies: ({ preset }) => (preset === 'ntfy' ? option.NTFY_REPLIES : undefined),
+      dead_man_switch: ({ preset }) =>
+        preset === 'ntfy' && hasGlobalRole('admin') ? option.DEAD_MAN_SWITCH : undefined,
       ca: CA,
     },
   },
