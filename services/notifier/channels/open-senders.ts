@@ -15,6 +15,7 @@ import type { SirenTallies } from '../sirens/siren-log.ts';
 import { Sirens } from '../sirens/sirens.ts';
 import { TasmotaRelay } from '../sirens/tasmota-relay.ts';
 import { channelTypeDefinitionOf, type ChannelContext, type ChannelSender } from './channel-type.ts';
+import { NtfyQuota } from './ntfy/ntfy-quota.ts';
 import type { ChannelTypeSender } from './type-definition.ts';
 
 export interface SenderOptions {
@@ -47,6 +48,7 @@ export function createChannelSenders({
   resolve,
 }: SenderOptions): Required<ChannelSender> & {
   readonly sirens: Sirens;
+  readonly ntfyQuota: NtfyQuota;
   readonly reportSender: ChannelTypeSender<'email'>;
   /** Keeps the channels' addresses known, in case the name server fails together with the power. */
   readonly lookUp: (channels: Iterable<StoredChannel>) => Promise<void>;
@@ -67,6 +69,7 @@ export function createChannelSenders({
   const context = {
     poster,
     sirens,
+    ntfyQuota: new NtfyQuota(poster),
     topicLedger,
     alertAllowance,
     smtpProxy: proxyAt(config.TELLTALE_NOTIFIER_SMTP_PROXY),
@@ -83,6 +86,7 @@ export function createChannelSenders({
   });
   return {
     sirens,
+    ntfyQuota: context.ntfyQuota,
     reportSender,
     lookUp: (channels) => addresses.keepFresh([...channels].flatMap(hostOf)),
     send: async (channel, message) => await senders[channel.configuration.kind].send(channel, message),

@@ -8,6 +8,7 @@ import type { Sent } from '../../../platform/sending/sent.ts';
 import type { SsrfSafeHttpClient } from '../../../platform/sending/web/ssrf-safe-http-client.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
 import type { Sirens } from '../sirens/sirens.ts';
+import type { NtfyQuota } from './ntfy/ntfy-quota.ts';
 
 /** At most `count` requests start in any `seconds`. */
 export interface ChannelRate {
@@ -42,6 +43,7 @@ export type ChannelOf<Kind extends ChannelType> = Pick<StoredChannel, 'id' | 've
 export interface SenderContext {
   readonly poster: SsrfSafeHttpClient;
   readonly sirens: Sirens;
+  readonly ntfyQuota: NtfyQuota;
   readonly smtpProxy: OutboundProxy | undefined;
   readonly publicUrl: string;
   readonly onPushTargetGone: (id: string) => void;

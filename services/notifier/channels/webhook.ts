@@ -9,7 +9,6 @@ import { healthWebhookBody, type HealthMessage } from './health-events.ts';
 import { apprisePreset } from './presets/apprise.ts';
 import { discordPreset } from './presets/discord.ts';
 import { homeAssistantPreset } from './presets/home-assistant.ts';
-import { NtfyQuota } from './presets/ntfy-quota.ts';
 import { ntfyPreset } from './presets/ntfy.ts';
 import type { WebhookPreset } from './presets/preset.ts';
 import { slackPreset } from './presets/slack.ts';
@@ -33,8 +32,7 @@ const PRESETS: Readonly<Record<Exclude<WebhookPresetName, RelayPresetName>, Webh
 export const webhookChannelType: ChannelTypeDefinition<'webhook'> = {
   traits: ({ preset, follows_maintenance: followsMaintenance = false }) =>
     isRelayPreset(preset) ? MACHINE_CHANNEL_TRAITS : { ...PRESETS[preset].traits, followsMaintenance },
-  open({ poster, sirens }) {
-    const quota = new NtfyQuota();
+  open({ poster, sirens, ntfyQuota }) {
     return {
       async send({ id, version, configuration }, message: HealthMessage) {
         if (isRelayPreset(configuration.preset)) return await sirens.send({ id, version }, message);
@@ -46,15 +44,12 @@ export const webhookChannelType: ChannelTypeDefinition<'webhook'> = {
             ? healthWebhookBody(message, message.health, configuration.preset)
             : preset.write(isPlain ? { ...message, contents: message.contents.map(asNewAlert) } : message, url);
         const headers = { ...request.headers, ...sign(configuration.secrets, message.id, body) };
-        const post = () =>
-          poster.post(
-            { ...request, url: url.href, headers, body },
-            (reply) => preset.classifyReply?.(reply) ?? classifyResponse(reply),
-          );
-        // Paid ntfy plans have larger quotas, and need a login.
-        return await (preset === ntfyPreset && headers.authorization === undefined
-          ? quota.send(id, url, message, post)
-          : post());
+        const posted = { ...request, url: url.href, headers, body };
+        const classify = (reply: HttpReply) => preset.classifyReply?.(reply) ?? classifyResponse(reply);
+        if (preset !== ntfyPreset) return await poster.post(posted, classify);
+        return await ntfyQuota.send({ id, version, configuration }, message, () =>
+          poster.post(posted, (reply) => ntfyQuota.count(configuration, reply, classify)),
+        );
       },
       async check(channel) {
         const { preset, url, ca } = channel.configuration;
