@@ -7,6 +7,8 @@ const rateSchema = z.object({ bytesPerDay: z.number(), measuredS: z.number(), is
 const diskSchema = z.object({ ...checked, freeBytes: z.number(), rate: rateSchema.optional() });
 const apiSchema = z.object({ ...checked, missingS: z.number() });
 const noticesSchema = z.object({ ...checked, haveRecipient: z.boolean() });
+const switchSchema = z.object({ name: z.string(), isPrivate: z.boolean(), failure: z.string().optional() });
+const heartbeatSchema = z.object({ ...checked, hasUrl: z.boolean(), switches: z.array(switchSchema) });
 /** The last result of pushing to residents; `failure` is null after a delivery. */
 const residentPushSchema = z.object({ ...checked, failure: z.string().nullable() });
 /** The last scheduled backup. `lastMs` is when one last succeeded. */
@@ -33,6 +35,7 @@ export const parseInstallationRecord = ({
   disk = '',
   api = '',
   notices = '',
+  heartbeat = '',
   residentPush = '',
   backup = '',
   backupOff,
@@ -45,6 +48,7 @@ export const parseInstallationRecord = ({
   disk: parseJsonWithSchema(diskSchema, disk),
   api: parseJsonWithSchema(apiSchema, api),
   notices: parseJsonWithSchema(noticesSchema, notices),
+  heartbeat: parseJsonWithSchema(heartbeatSchema, heartbeat),
   residentPush: parseJsonWithSchema(residentPushSchema, residentPush),
   pushServices: Object.entries(others)
     .filter(([field]) => field.startsWith(PUSH_SERVICE_FIELD_PREFIX))

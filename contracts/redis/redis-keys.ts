@@ -149,6 +149,8 @@ export const redisKeys = {
   outageAcknowledgements: 'tt:{alerts}:outage-acknowledgements',
   /** The recipients who have not had the notice of this gap in ingest yet, separated by spaces. Expires. */
   downtimeNotice: (outageId: string) => `tt:{alerts}:downtime-notice:${outageId}`,
+  /** Hash: the encrypted state of each ntfy topic's dead man's switch. */
+  deadManSwitches: 'tt:{alerts}:dead-man-switches',
   /** Set: the overdue calibrations that admins know of. */
   overdueNotices: 'tt:{alerts}:overdue-notices',
   /** Hash: the counts of recent earthquakes and drills. See platform/redis/tallies.ts. */

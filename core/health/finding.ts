@@ -131,6 +131,9 @@ export interface SystemFindingParams {
   };
   'api-down': NoFacts;
   'notices-unreachable': NoFacts;
+  'no-heartbeat': NoFacts;
+  'switch-failing': { readonly name: string; readonly failure: string };
+  'switch-private': { readonly name: string };
   'push-service-failing': { readonly service: string; readonly failure: string };
   'resident-push-failing': { readonly failure: string };
   'machine-loss-survivable': { readonly machines: readonly string[] };

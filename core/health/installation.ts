@@ -9,12 +9,20 @@ const API_GRACE_S = 30;
 /** In backup intervals. Leaves time for a late start and for the backup itself. */
 const BACKUP_STALE_AFTER = 1.5;
 
+/** The dead man's switch of the channel `name`. */
+export interface SwitchStatus {
+  readonly name: string;
+  readonly isPrivate: boolean;
+  readonly failure?: string | undefined;
+}
+
 /** What notifiers have recently observed. A part is absent if none can observe it. */
 export interface InstallationState {
   readonly disk?: { readonly freeBytes: number; readonly rate?: GrowthRate | undefined } | undefined;
   /** Absent until an API has run: the service is optional. */
   readonly api?: { readonly missingS: number } | undefined;
   readonly notices?: { readonly haveRecipient: boolean } | undefined;
+  readonly heartbeat?: { readonly hasUrl: boolean; readonly switches: readonly SwitchStatus[] } | undefined;
   /** Why the latest pushes to residents all failed. */
   readonly pushFailure?: string | undefined;
   readonly failingPushServices?: readonly { readonly service: string; readonly failure: string }[];
@@ -83,4 +91,15 @@ export function checkInstallation(
 export function checkRetention({ trustedMs }: InstallationState, nowMs: number): Finding[] {
   if (trustedMs === undefined || !hasClockJumped(trustedMs, nowMs)) return [];
   return [{ code: 'retention-paused', level: 'warning', facts: { trustedMs, nowMs } }];
+}
+
+/** @param isInUse false without real devices or without a channel, as in the demo */
+export function checkHeartbeat({ heartbeat }: InstallationState, isInUse: boolean): Finding[] {
+  if (heartbeat === undefined) return [];
+  const findings = heartbeat.switches.flatMap(({ name, failure, isPrivate }): Finding[] => {
+    if (failure !== undefined) return [{ code: 'switch-failing', level: 'warning', facts: { name, failure } }];
+    return isPrivate && !heartbeat.hasUrl ? [{ code: 'switch-private', level: 'info', facts: { name } }] : [];
+  });
+  const isOn = heartbeat.hasUrl || heartbeat.switches.some(({ failure }) => failure === undefined);
+  return isOn || !isInUse ? findings : [...findings, { code: 'no-heartbeat', level: 'info', facts: {} }];
 }

@@ -29,6 +29,7 @@ import { RoutingDirectory } from './directory/directory.ts';
 import { NotifierRegistryCache } from './directory/registry-cache.ts';
 import { Coordinator } from './dispatch/coordinator.ts';
 import { AdminHealthNotifier } from './health/admin-health-notifier.ts';
+import { DeadManSwitch } from './health/dead-man-switch.ts';
 import { createDetectionRecorder } from './health/detection-periods.ts';
 import { HealthReporter } from './health/health-watch.ts';
 import { HeartbeatPinger } from './health/heartbeat.ts';
@@ -200,17 +201,14 @@ export async function startNotifier({
   const heartbeatUrl = config.TELLTALE_NOTIFIER_HEARTBEAT_URL;
   const heartbeat = heartbeatUrl === undefined ? undefined : new HeartbeatPinger(heartbeatUrl, config, log);
   resources.defer('heartbeat', () => heartbeat?.close());
-  const notices = config.TELLTALE_NOTIFIER_HEALTH_NOTICES
-    ? new AdminHealthNotifier({
-        ...shared,
-        sender,
-        keyRing,
-        publicUrl,
-        outages,
-        redis: healthRedis,
-        isCoordinator: () => coordinator.isCoordinating,
-      })
-    : undefined;
+  const isCoordinator = (): boolean => coordinator.isCoordinating;
+  const noticeContext = { ...shared, sender, keyRing, publicUrl, outages, redis: healthRedis, isCoordinator };
+  const notices = config.TELLTALE_NOTIFIER_HEALTH_NOTICES ? new AdminHealthNotifier(noticeContext) : undefined;
+  const deadManSwitch = new DeadManSwitch({
+    ...noticeContext,
+    pausesMs,
+    getsDowntimeNotice: (key, afterMs) => notices?.reportsDowntimeTo(key, afterMs, outages.found ?? []) === true,
+  });
   const installation = new InstallationProbe({
     database,
     log,
@@ -218,6 +216,7 @@ export async function startNotifier({
     databaseUrl: config.DATABASE_URL,
     diskDir: config.TELLTALE_NOTIFIER_DISK_DIR,
     haveNoticesRecipient: () => notices?.hasRecipient,
+    describeHeartbeat: () => deadManSwitch.statuses && { hasUrl: !!heartbeat, switches: deadManSwitch.statuses },
   });
   const health = new HealthReporter(new HealthMonitor({ database, redis: healthRedis }), notices, heartbeat, outages);
   const recordDetection = createDetectionRecorder(healthRedis);
@@ -293,6 +292,7 @@ export async function startNotifier({
         pauseMs: HEALTH_CHECK_INTERVAL_MS,
         pass: async () => await notices?.reportDowntime(outages.found ?? []),
       },
+      { name: 'check switches', pauseMs: HEALTH_CHECK_INTERVAL_MS, pass: () => deadManSwitch.pass(health.report) },
       {
         name: 'keep the track record',
         pauseMs: TRACK_RECORD_INTERVAL_MS,

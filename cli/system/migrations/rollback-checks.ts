@@ -61,6 +61,12 @@ const blockingLimitsSql = (name: string, condition: string): string => `${WITH_C
 
 const BLOCKERS_OF_0_7: readonly RollbackBlocker[] = [
   {
+    // Without renewals, ntfy would report that Telltale has stopped.
+    sql: `SELECT 'the dead man''s switch of the channel ' || id AS object FROM channels
+          WHERE NOT disabled AND settings @> '{"dead_man_switch": true}' ORDER BY id`,
+    remedy: 'turn dead_man_switch off, and let this release run for another minute, in which it cancels the message',
+  },
+  {
     // The unit of a formula's result is only a label.
     sql: `${WITH_CURRENT_RULES} SELECT DISTINCT 'rule ' || id || ', in ' || (unit #>> '{}') AS object FROM current_rules,
           jsonb_path_query(stored_definition, CASE WHEN stored_definition ? 'formula' THEN '$.inputs.*.unit' ELSE '$.unit' END::jsonpath) unit

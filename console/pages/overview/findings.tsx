@@ -19,6 +19,8 @@ export const FINDING_ICONS = {
 } as const;
 const ROUTING_CODES = new Set([
   'notices-unreachable',
+  'no-heartbeat',
+  'switch-failing',
   'no-channel',
   'no-route',
   'no-recipient',

@@ -17,6 +17,7 @@ import { diffFields, type AuditedFields } from '../../security/audit/audit-entry
 import { lockAndAuthorizeChannel, authorizeChannelZones } from './channel-scope.ts';
 import { isSealedField, type ChannelConfiguration } from './configuration.ts';
 import { rejectHealthNotices } from './health-notices.ts';
+import { rejectNtfySettings } from './ntfy-settings.ts';
 import {
   loadChannels,
   channelNotFound,
@@ -45,7 +46,7 @@ export async function addChannel(
     const { zones } = actor;
     const allowed = await authorizeChannelZones(client, actor, { kind: channel.kind, zones });
     if (!allowed.ok) return allowed;
-    const unfit = rejectHealthNotices({ configuration, zones });
+    const unfit = rejectHealthNotices({ configuration, zones }) ?? rejectNtfySettings({ configuration, zones });
     if (unfit !== undefined) return unfit;
     const id = channel.id ?? (await deriveId(client, channel));
     const { kind, settings, sealed } = encryptChannelConfiguration(keyRing, id, configuration);
@@ -108,7 +109,8 @@ export async function changeChannel(
     }
     const oldOwner = { zones: before.zones, needs_review: before.needs_review };
     const owner = zones === undefined ? oldOwner : { zones, needs_review: false };
-    const unfit = rejectHealthNotices({ configuration: next, zones: owner.zones });
+    const scoped = { configuration: next, zones: owner.zones };
+    const unfit = rejectHealthNotices(scoped) ?? rejectNtfySettings(scoped);
     // Whatever its settings, a channel can be disabled.
     if (unfit !== undefined && (next !== old || zones !== undefined)) return unfit;
     const [was, is] = [

@@ -107,7 +107,8 @@ export async function readInstallationState(redis: Redis): Promise<InstallationS
   const [nowMs, hash] = await Promise.all([readRedisClockMs(redis), redis.hgetall(redisKeys.installation)]);
   const recent = <Part extends { readonly checkedMs: number }>(part: Part | undefined): Part | undefined =>
     part !== undefined && Math.abs(nowMs - part.checkedMs) <= PROBE_STALE_AFTER_MS ? part : undefined;
-  const { disk, api, notices, residentPush, pushServices, backup, ...asRecorded } = parseInstallationRecord(hash);
+  const { disk, api, notices, heartbeat, residentPush, pushServices, backup, ...asRecorded } =
+    parseInstallationRecord(hash);
   const failureOf = (result: typeof residentPush): string | undefined =>
     nowMs - (result?.checkedMs ?? 0) <= PUSH_FAILURE_LASTS_MS ? (result?.failure ?? undefined) : undefined;
   const pushFailure = failureOf(residentPush);
@@ -120,6 +121,7 @@ export async function readInstallationState(redis: Redis): Promise<InstallationS
     disk: recent(disk),
     api: recent(api),
     notices: recent(notices),
+    heartbeat: recent(heartbeat),
     ...(showsPush && { pushFailure, failingPushServices }),
     // A record from a wrong clock must not pass as recent for years.
     ...(backup && { backup: { ...backup, ageS: Math.abs(nowMs - backup.checkedMs) / 1000 } }),

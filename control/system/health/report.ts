@@ -11,7 +11,7 @@ import {
 import { calibratedProbes } from '../../../core/health/calibrations.ts';
 import { ruleNamesOf, type RuleNames } from '../../../core/health/describe-finding.ts';
 import { withDevicesOnline } from '../../../core/health/gateways.ts';
-import { checkInstallation, checkRetention } from '../../../core/health/installation.ts';
+import { checkHeartbeat, checkInstallation, checkRetention } from '../../../core/health/installation.ts';
 import { checkNightlyBackups } from '../../../core/health/nightly-backups.ts';
 import { checkLeftOutEntries } from '../../../core/health/left-out-entries.ts';
 import { findZonesWithOfflineDevices } from '../../../core/health/offline-zones.ts';
@@ -57,18 +57,16 @@ export async function buildHealthReport(
   const isGlobalAdmin = zones === null && hasRole(viewer, 'admin');
   const unsent = snapshot.unsentReports?.find((each) => hasRole(viewer, 'admin') && coversZones(zones, each.zones));
   const { nightly } = snapshot.installation;
+  const hasRealDevices = model.registry.devices.some(({ status }) => status === 'Actual');
   const withSymptoms = sortFindingsBySeverity([
     ...snapshot.platform,
     ...checkInstallation(snapshot.installation, {
       hasAccounts: (snapshot.routing?.people.size ?? 0) > 0,
       needsNotices: isGlobalAdmin && (snapshot.hasChannels || snapshot.isStreamOnly),
-      needsBackups:
-        isGlobalAdmin &&
-        snapshot.isEmbedded === false &&
-        nightly === undefined &&
-        model.registry.devices.some(({ status }) => status === 'Actual'),
+      needsBackups: isGlobalAdmin && snapshot.isEmbedded === false && nightly === undefined && hasRealDevices,
     }),
     ...(isGlobalAdmin ? checkNightlyBackups(nightly, snapshot.nowMs) : []),
+    ...(isGlobalAdmin ? checkHeartbeat(snapshot.installation, hasRealDevices && snapshot.hasChannels) : []),
     ...(isGlobalAdmin ? checkRetention(snapshot.installation, snapshot.nowMs) : []),
     ...(unsent ? [{ code: 'report-unsent', level: 'warning', facts: { failure: unsent.failure } } as const] : []),
     ...(isGlobalAdmin ? (snapshot.machineLoss ?? []) : []),

@@ -363,6 +363,21 @@ export const englishFindingTexts: FindingTranslations = {
     `the latest pushes all failed: ${failure}`,
     'check that the notifier can reach the push services, then send a test from the public page',
   ],
+  'no-heartbeat': () => [
+    'nobody is told if Telltale itself stops',
+    'TELLTALE_NOTIFIER_HEARTBEAT_URL is not set, and no ntfy channel has a working dead man’s switch',
+    'set a heartbeat URL, or turn on the dead man’s switch of an ntfy channel; both are best (docs/monitoring.md)',
+  ],
+  'switch-failing': ({ name, failure }) => [
+    `the dead man’s switch of ${name} does not work`,
+    failure,
+    'correct the channel or its server, or turn the switch off',
+  ],
+  'switch-private': ({ name }) => [
+    `the dead man’s switch of ${name} may miss a power cut`,
+    'its ntfy server has a private address, so it probably shares Telltale’s power and internet',
+    'use an ntfy server in another place, or also set TELLTALE_NOTIFIER_HEARTBEAT_URL',
+  ],
   'notices-unreachable': () => [
     'health notices reach nobody',
     'if Telltale cannot raise or send alerts, no admin is told: no channel carries the notices to anybody',

@@ -367,6 +367,21 @@ export const spanishFindingTexts: FindingTranslations = {
     `los últimos envíos fallaron todos: ${failure}`,
     'compruebe que el notificador llega a los servicios push y envíe una prueba desde la página pública',
   ],
+  'no-heartbeat': () => [
+    'nadie recibe un aviso si Telltale se detiene',
+    'falta TELLTALE_NOTIFIER_HEARTBEAT_URL, y ningún canal de ntfy tiene un aviso de parada que funcione',
+    'configure una URL de latido, o active el aviso de parada de un canal de ntfy; mejor ambos (docs/monitoring.md)',
+  ],
+  'switch-failing': ({ name, failure }) => [
+    `el aviso de parada de ${name} no funciona`,
+    failure,
+    'corrija el canal o su servidor, o desactive el aviso',
+  ],
+  'switch-private': ({ name }) => [
+    `el aviso de parada de ${name} puede fallar en un apagón`,
+    'su servidor ntfy tiene una dirección privada, así que probablemente comparte alimentación e internet con Telltale',
+    'use un servidor ntfy en otro lugar, o configure también TELLTALE_NOTIFIER_HEARTBEAT_URL',
+  ],
   'notices-unreachable': () => [
     'los avisos de estado no llegan a nadie',
     'si Telltale no puede emitir o enviar alertas, no se avisa a ningún administrador: ningún canal lleva los avisos a nadie',

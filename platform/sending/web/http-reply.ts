@@ -9,6 +9,8 @@ export interface HttpReply {
   readonly retryAfter: string | undefined;
   /** The `WWW-Authenticate` header. */
   readonly challenge?: string | undefined;
+  /** The `Date` header. */
+  readonly date?: string | undefined;
   /** The first bytes of the response body. */
   readonly text: string;
   /** The parsed body; empty unless it is a JSON object. */

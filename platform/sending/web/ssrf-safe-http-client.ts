@@ -14,6 +14,8 @@ export interface HttpPostRequest {
   /** PEM certificates to trust instead of the system's. */
   readonly ca?: string | null | undefined;
   readonly secrets?: HttpReply['secrets'];
+  /** Replaces POST. Not for a multiplexed client. */
+  readonly method?: 'DELETE';
 }
 
 interface HttpGetRequest extends Omit<HttpPostRequest, 'body'> {
@@ -56,7 +58,7 @@ export class SsrfSafeHttpClient {
   }
 
   async #exchange(
-    { url, headers, ca, pin, secrets = [] }: HttpGetRequest,
+    { url, headers, ca, pin, secrets = [], method: givenMethod }: HttpGetRequest,
     body: HttpPostRequest['body'] | null,
   ): Promise<HttpReply | Sent> {
     const target = new URL(url);
@@ -75,7 +77,7 @@ export class SsrfSafeHttpClient {
           signal,
           maxReplyBytes: MAX_REPLY_BYTES,
         }));
-      const method = body === null ? 'GET' : 'POST';
+      const method = givenMethod ?? (body === null ? 'GET' : 'POST');
       const response =
         multiplexed ||
         (await requestHttp1(url, { method, headers, body, signal, dispatcher: this.#agentFor(ca ?? undefined, pin) }));
@@ -85,6 +87,7 @@ export class SsrfSafeHttpClient {
         host,
         status,
         retryAfter: header('retry-after'),
+        date: header('date'),
         challenge: header('www-authenticate'),
         // Microsoft's push service gives its reason only in a header.
         text: text || (header('x-wns-error-description') ?? ''),

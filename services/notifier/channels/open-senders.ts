@@ -16,6 +16,7 @@ import { Sirens } from '../sirens/sirens.ts';
 import { TasmotaRelay } from '../sirens/tasmota-relay.ts';
 import { channelTypeDefinitionOf, type ChannelContext, type ChannelSender } from './channel-type.ts';
 import { NtfyQuota } from './ntfy/ntfy-quota.ts';
+import { createNtfySchedule } from './ntfy/ntfy-schedule.ts';
 import type { ChannelTypeSender } from './type-definition.ts';
 
 export interface SenderOptions {
@@ -49,6 +50,8 @@ export function createChannelSenders({
 }: SenderOptions): Required<ChannelSender> & {
   readonly sirens: Sirens;
   readonly ntfyQuota: NtfyQuota;
+  readonly ntfySchedule: ReturnType<typeof createNtfySchedule>;
+  readonly isPrivate: (url: string) => Promise<boolean>;
   readonly reportSender: ChannelTypeSender<'email'>;
   /** Keeps the channels' addresses known, in case the name server fails together with the power. */
   readonly lookUp: (channels: Iterable<StoredChannel>) => Promise<void>;
@@ -87,6 +90,11 @@ export function createChannelSenders({
   return {
     sirens,
     ntfyQuota: context.ntfyQuota,
+    ntfySchedule: createNtfySchedule(poster, context.ntfyQuota),
+    isPrivate: async (url) => {
+      const found = await addresses.resolve(new URL(url).hostname.replace(/^\[|\]$/g, '')).catch(() => []);
+      return found.some(({ address }) => !new SsrfGuard([]).isAllowed(address));
+    },
     reportSender,
     lookUp: (channels) => addresses.keepFresh([...channels].flatMap(hostOf)),
     send: async (channel, message) => await senders[channel.configuration.kind].send(channel, message),

@@ -6,6 +6,7 @@ import { classifyHttpReply, type HttpReply } from '../../../platform/sending/web
 import type { AlertMessageContent } from '../messages/alert-content.ts';
 import { isFullAlert } from '../messages/recipient-alert.ts';
 import { healthWebhookBody, type HealthMessage } from './health-events.ts';
+import { switchTestPreset } from './ntfy/ntfy-schedule.ts';
 import { apprisePreset } from './presets/apprise.ts';
 import { discordPreset } from './presets/discord.ts';
 import { homeAssistantPreset } from './presets/home-assistant.ts';
@@ -36,7 +37,8 @@ export const webhookChannelType: ChannelTypeDefinition<'webhook'> = {
     return {
       async send({ id, version, configuration }, message: HealthMessage) {
         if (isRelayPreset(configuration.preset)) return await sirens.send({ id, version }, message);
-        const preset = PRESETS[configuration.preset];
+        const isTest = message.purpose === 'test' && message.health === undefined;
+        const preset = isTest && configuration.dead_man_switch ? switchTestPreset : PRESETS[configuration.preset];
         const { url, ...request } = webhookRequestOf(configuration);
         const isPlain = preset.traits.isMachine && configuration.follows_maintenance !== true;
         const body =
@@ -46,7 +48,7 @@ export const webhookChannelType: ChannelTypeDefinition<'webhook'> = {
         const headers = { ...request.headers, ...sign(configuration.secrets, message.id, body) };
         const posted = { ...request, url: url.href, headers, body };
         const classify = (reply: HttpReply) => preset.classifyReply?.(reply) ?? classifyResponse(reply);
-        if (preset !== ntfyPreset) return await poster.post(posted, classify);
+        if (configuration.preset !== 'ntfy') return await poster.post(posted, classify);
         return await ntfyQuota.send({ id, version, configuration }, message, () =>
           poster.post(posted, (reply) => ntfyQuota.count(configuration, reply, classify)),
         );

@@ -170,6 +170,12 @@ export class AdminHealthNotifier {
     }
   }
 
+  /** Whether `reportDowntime` tells the recipient of a gap after that time, now or once its outage has ended. */
+  reportsDowntimeTo(recipientKey: string, afterMs: number, outages: readonly FoundOutage[]): boolean {
+    const hasGap = outages.some(({ cause, endedMs = Infinity }) => cause === 'telltale' && endedMs >= afterMs);
+    return hasGap && findNoticeRecipients(this.#context.directory).some(({ key }) => key === recipientKey);
+  }
+
   async tellOfFailures(database: Pool): Promise<void> {
     const { isCoordinator, publicUrl } = this.#context;
     if (isCoordinator())

@@ -26,6 +26,10 @@ export class HealthReporter implements HealthGauges {
     this.#heartbeat = heartbeat;
   }
 
+  get report(): HealthReport | undefined {
+    return this.#report;
+  }
+
   async pass(): Promise<HealthReport> {
     const report = await this.#monitor.invalidate().report();
     this.#report = report;

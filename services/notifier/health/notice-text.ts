@@ -24,6 +24,10 @@ const TEXTS = {
     open: 'Open the console',
     notWatching: (from: string, to: string) => `Telltale was not watching from ${from} to ${to}`,
     noReadings: 'It received no readings in that time. If you did not stop it, check its power and its log.',
+    stopped: 'Telltale is not working or is unreachable',
+    lastHeard: (at: string) => `Last heard at ${at}. Alerts may not reach you. Check its power, internet and health.`,
+    back: 'Telltale is working again',
+    gap: (from: string, to: string) => `Alerts may not have reached you between ${from} and ${to}. Check the console.`,
   },
   es: {
     degraded: (title: string) => `Telltale requiere atención: ${title}`,
@@ -37,6 +41,11 @@ const TEXTS = {
     open: 'Abrir la consola',
     notWatching: (from: string, to: string) => `Telltale no estuvo vigilando entre ${from} y ${to}`,
     noReadings: 'No recibió lecturas en ese tiempo. Si nadie lo detuvo, revisa su alimentación y su registro.',
+    stopped: 'Telltale no funciona o no tiene conexión',
+    lastHeard: (at: string) =>
+      `Última señal: ${at}. Puede que no recibas alertas. Revisa su alimentación, red y estado.`,
+    back: 'Telltale vuelve a funcionar',
+    gap: (from: string, to: string) => `Puede que no recibieras alertas entre ${from} y ${to}. Revisa la consola.`,
   },
 } satisfies Record<Language, unknown>;
 
@@ -80,4 +89,14 @@ export function buildDowntimeNotice(outage: FoundOutage, clock: Clock, publicUrl
     text: [texts.noReadings, ...describeOutageEnd(facts, clock).sentences].join(' '),
     action: { text: texts.open, url: publicUrl },
   };
+}
+
+export function buildStoppedNotice(heardMs: number, clock: Clock): SystemNotice {
+  const texts = TEXTS[clock.language];
+  return { title: texts.stopped, text: texts.lastHeard(formatMinute(heardMs, clock)) };
+}
+
+export function buildBackNotice(heardMs: number, backMs: number, clock: Clock): SystemNotice {
+  const texts = TEXTS[clock.language];
+  return { title: texts.back, text: texts.gap(formatMinute(heardMs, clock), formatMinute(backMs, clock)) };
 }

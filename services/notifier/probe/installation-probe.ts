@@ -25,6 +25,7 @@ export interface InstallationProbeOptions {
   readonly diskDir: string | undefined;
   /** Undefined while unknown, or if health notices are turned off. */
   readonly haveNoticesRecipient: () => boolean | undefined;
+  readonly describeHeartbeat?: () => InstallationState['heartbeat'];
 }
 
 /** Publishes what other readers of health cannot observe: the disk, how long the API is gone, and who gets notices. */
@@ -49,6 +50,7 @@ export class InstallationProbe {
       disk: await this.#measureDisk(),
       api: await this.#findApi(checkedMs),
       notices: haveRecipient === undefined ? undefined : { haveRecipient },
+      heartbeat: this.#options.describeHeartbeat?.(),
     };
     const fields = Object.entries(state).flatMap(([name, part]) =>
       part ? [name, JSON.stringify({ ...part, checkedMs })] : [],

@@ -121,6 +121,7 @@ test('what is stored is found under the same names by every release', () => {
     healthNotices: 'tt:{alerts}:health-notices',
     outages: 'tt:{alerts}:outages',
     outageAcknowledgements: 'tt:{alerts}:outage-acknowledgements',
+    deadManSwitches: 'tt:{alerts}:dead-man-switches',
     overdueNotices: 'tt:{alerts}:overdue-notices',
     tallies: 'tt:{alerts}:tallies',
     detectionPeriods: 'tt:{alerts}:detection-periods',
