@@ -49,18 +49,18 @@ export async function unacknowledgeAlert(alert: Alert, onAlertChange: AlertListe
 }
 
 /** Saves or withdraws `acknowledged`, for the whole outage if there is one. Returns the alert to display. */
-export async function saveAcknowledgement(alert: Alert): Promise<Alert> {
+export async function saveAcknowledgement(alert: Alert, note?: string): Promise<Alert> {
   const { acknowledged } = alert;
   const outage = openOutageOf(alert);
   const params = { id: outage?.id ?? alert.id };
   if (outage !== undefined) {
     await (acknowledged
-      ? callApi(outagesApi.acknowledge, { params, body: {} })
+      ? callApi(outagesApi.acknowledge, { params, body: { note } })
       : callApi(outagesApi.unacknowledge, { params }));
     return alert;
   }
   const saved = acknowledged
-    ? await callApi(alertsApi.acknowledge, { params, body: { until: acknowledged.until ?? undefined } })
+    ? await callApi(alertsApi.acknowledge, { params, body: { until: acknowledged.until ?? undefined, note } })
     : await callApi(alertsApi.unacknowledge, { params });
   // The reply describes only one crossing.
   return alert.recurrence === undefined ? saved : alert;

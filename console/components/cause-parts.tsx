@@ -29,10 +29,17 @@ export function CauseNote({ alert }: { readonly alert: Alert }) {
       <p>{describeGroup(alert, wording)}</p>
       <p class="soft">{describeProgress(deliveries, wording, channelNameOf)}</p>
       <p>{answered ?? words.notAcknowledged}</p>
+      {alert.outage?.acknowledged && <OutageNote key={alert.outage.acknowledged.at} id={alert.outage.id} />}
       <OutageDevicesButton alert={alert} />
       <b>{`${alert.outage === undefined ? t.causes.oneCrossing : t.causes.oneDevice}: ${formatAlertTitle(alert, t)}`}</b>
     </div>
   );
+}
+
+/** An alert's own note is a line of its story. That of an outage is stored on the outage only. */
+function OutageNote({ id }: { readonly id: string }) {
+  const note = useApi(outagesApi.get, { params: { id } }).data.value?.acknowledged?.note;
+  return note ? <p>{currentWording().words.quote(note)}</p> : null;
 }
 
 export function OutageDevicesButton({ alert }: { readonly alert: Alert }) {

@@ -11,6 +11,8 @@ export interface TestOutcome {
   /** False if it failed, or has not been sent yet. */
   readonly isSent: boolean;
   readonly text: string;
+  /** Why it failed, in the notifier's words. */
+  readonly reason?: string;
 }
 
 /** Sends a test message through a channel, and waits for the outcome. */
@@ -23,7 +25,7 @@ export async function sendChannelTest(channel: Channel, isEarthquake = false): P
   for (let poll = 0; poll < MAX_POLLS; poll += 1) {
     const { state, reason } = await callApi(deliveriesApi.get, { params: { id: delivery } });
     if (state === 'delivered') return { isSent: true, text: describeDelivered(channel, sentTo) };
-    if (reason !== null) return { isSent: false, text: t.testFailed(reason) };
+    if (reason !== null) return { isSent: false, text: t.testFailed(reason), reason };
     await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
   }
   return { isSent: false, text: t.testWaiting };

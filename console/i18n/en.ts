@@ -196,6 +196,8 @@ export const en = {
   },
 
   alertPage: {
+    acknowledgeWithNote: 'Acknowledge with a note',
+    note: 'Note (optional)',
     acknowledgeFor1h: 'for 1 h',
     acknowledgeFor8h: 'for 8 h',
     acknowledgeUntilResolved: 'until resolved',

@@ -206,6 +206,8 @@ export const es: Texts = {
   },
 
   alertPage: {
+    acknowledgeWithNote: 'Reconocer con una nota',
+    note: 'Nota (opcional)',
     acknowledgeFor1h: 'durante 1 h',
     acknowledgeFor8h: 'durante 8 h',
     acknowledgeUntilResolved: 'hasta que se resuelva',

@@ -31,6 +31,7 @@ const en = {
     shows: 'Alert me when it shows',
     lasting: 'for',
   },
+  instruction: { label: 'What to do', hint: 'Sent with each alert, and may be public. Do not write door codes here.' },
   margin: 'Margin',
   defaultMargin: 'auto',
   onceSaved: 'Once saved:',
@@ -174,6 +175,10 @@ const es: typeof en = {
     is: 'Avisarme cuando esté',
     shows: 'Avisarme cuando indique',
     lasting: 'durante',
+  },
+  instruction: {
+    label: 'Qué hacer',
+    hint: 'Se envía con cada alerta y puede ser público. No escriba códigos de puertas.',
   },
   margin: 'Margen',
   defaultMargin: 'auto',

@@ -3,9 +3,10 @@ import { severitySchema } from '../../core/alerts/alert.ts';
 import { limitLevelSchema } from '../../core/detection/rules/limit-fields.ts';
 import { METRIC_NAME_PATTERN, UNIT_ADVICE } from '../../core/detection/rules/rule-parts.ts';
 import { isKnownUnit, suggestUnit } from '../../core/telemetry/unit-conversion.ts';
-import { pageQuerySchema, pageSchemaOf } from './common.ts';
+import { pageQuerySchema, pageSchemaOf, singleLineSchema } from './common.ts';
 
 const MAX_DURATION_S = 30 * 86_400;
+export const MAX_INSTRUCTION_LENGTH = 300;
 
 const target = {
   site: z.string().max(200).optional().describe('The id of a site. Without site and device: all devices.'),
@@ -51,6 +52,9 @@ const limitFieldsSchema = z.strictObject({
     .describe('The delay. Defaults to that of the replaced limit, or else to 0; for offline, to 300.'),
   severity: severitySchema.optional(),
   headline: z.string().trim().min(1).max(160).optional(),
+  instruction: singleLineSchema(MAX_INSTRUCTION_LENGTH)
+    .nullish()
+    .describe('What to do. Messages and CAP documents carry it. Null removes it.'),
   override_rules: z
     .boolean()
     .optional()
@@ -70,7 +74,7 @@ function contradictionsOf(input: LimitInput): readonly (readonly [keyof LimitInp
     ['metric', !has('metric', 'offline'), 'is missing: name the value to watch, such as humidity, or use offline'],
     ...without(['device'], 'site'),
     ...without(['metric', 'above', 'below', 'state', 'unit', 'margin', 'override_rules'], 'offline'),
-    ...without(['above', 'below', 'state', 'unit', 'margin', 'duration_s'], 'exempt'),
+    ...without(['above', 'below', 'state', 'unit', 'margin', 'duration_s', 'instruction'], 'exempt'),
     ...without(['above', 'below', 'unit', 'margin'], 'state'),
     ['above', !has('above', 'below', 'state', 'exempt', 'offline'), 'is missing: give above, below or both, or state'],
     ['below', below >= above, `must be less than above (${above}): they name what alerts, so below is the lower limit`],
@@ -104,6 +108,7 @@ export const limitSchema = z.object({
   duration_s: z.number(),
   severity: severitySchema,
   headline: z.string(),
+  instruction: z.string().optional().describe('What to do.'),
   enabled: z.boolean(),
   muted_until: z.iso
     .datetime()

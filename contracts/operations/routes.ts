@@ -98,6 +98,8 @@ export const notificationRouteSchema = z.strictObject({
     .default({ after: 10, within_s: 60 }),
   /** Reminder interval while the alert is active and unacknowledged. */
   remind_every_s: z.int().min(60).max(604_800).optional(),
+  /** Lowest severity that gets those reminders; omit for all. */
+  remind_min_severity: severitySchema.optional(),
   /** Whom to notify if the alert is still unacknowledged `after_s` seconds after it began. */
   escalation: z
     .array(

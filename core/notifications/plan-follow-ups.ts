@@ -2,6 +2,7 @@
 import type { DeliveryPlan, DeliveryScope, RequiredNotification } from './delivery-plan.ts';
 import { isDeliverySettled, type Delivery } from './delivery.ts';
 import type { FollowUpRequest } from './next-notification.ts';
+import { isSeverityAtLeast } from './route-match.ts';
 import type { ChannelRecipient, FallbackChain, RoutePolicy } from './routing.ts';
 
 /** After a restart, an alert may have ended unnoticed: devices must reconnect, and detection must read its backlog. */
@@ -74,7 +75,10 @@ function remind(context: FollowUpContext, subject: FollowUpSubject, chain: Fallb
   const reminders = over.filter((each) => each.purpose === 'reminder' && each.version === version);
   const step = Math.max(-1, ...reminders.map((each) => each.step)) + 1;
   const lastMs = Math.max(sinceMs, ...over.map(({ doneMs = 0 }) => doneMs));
-  const periodicMs = route.remind_every_s === undefined ? undefined : lastMs + route.remind_every_s * 1000;
+  // In a group, any member that is severe enough carries the reminder.
+  const isSevereEnough = isSeverityAtLeast(scope.alert.latest.severity, route.remind_min_severity ?? 'Unknown');
+  const periodicMs =
+    isSevereEnough && route.remind_every_s !== undefined ? lastMs + route.remind_every_s * 1000 : undefined;
   const dueMs = isExpiry && lastMs === sinceMs ? sinceMs : periodicMs;
   if (dueMs === undefined || done.length === 0) return;
   const heldMs = lastMs < resumedMs ? resumedMs + REMINDER_HOLD_AFTER_RESTART_MS : 0;

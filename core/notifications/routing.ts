@@ -1,3 +1,4 @@
+import type { Severity } from '../alerts/alert.ts';
 import type { ZonedAlert } from '../alerts/warned-area.ts';
 import type { MuteWindow } from '../detection/rules/active-hours.ts';
 import type { MaintenanceByDevice } from '../detection/rules/maintenance.ts';
@@ -25,6 +26,7 @@ export interface RoutePolicy extends RouteFilters {
   readonly summary_at?: string | undefined;
   readonly storm: { readonly after: number; readonly within_s: number };
   readonly remind_every_s?: number | undefined;
+  readonly remind_min_severity?: Severity | undefined;
   readonly escalation: readonly {
     readonly after_s: number;
     readonly to: RouteAudience;

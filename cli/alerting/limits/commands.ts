@@ -41,6 +41,10 @@ export function addLimitCommands(program: Command): void {
       'Minor, Moderate, Severe or Extreme; by default that of the replaced limit, or Severe',
     )
     .option('--headline <text>', 'the title of its alerts')
+    .option(
+      '--instruction <text>',
+      'what to do, for its messages; "" removes it. Leave out secrets, such as door codes',
+    )
     .option('--override-rules', 'with --device: also replace the ordinary rules that contradict the limit')
     .action(async (metric: string | undefined, options: Parameters<typeof setLimit>[1]) =>
       (await import('./limits.ts')).setLimit(metric, options),

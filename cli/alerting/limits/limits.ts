@@ -31,6 +31,7 @@ interface SetOptions
   extends
     TargetOptions,
     Partial<Record<'above' | 'below' | 'state' | 'unit' | 'margin' | 'for' | 'severity' | 'headline', string>> {
+  readonly instruction?: string;
   readonly exempt?: true;
   readonly overrideRules?: true;
 }
@@ -55,6 +56,7 @@ export async function setLimit(metric: string | undefined, options: SetOptions):
     unit,
     severity,
     headline,
+    instruction: options.instruction === '' ? null : options.instruction,
     above: parseNumber('--above', options.above),
     below: parseNumber('--below', options.below),
     margin: options.margin === 'default' ? null : parseNumber('--margin', options.margin),

@@ -77,6 +77,11 @@ const BLOCKERS_OF_0_7: readonly RollbackBlocker[] = [
 
 const LOSSES_OF_0_7: readonly RollbackLoss[] = [
   {
+    sql: `SELECT 'remind_min_severity of the route ' || id || ', so alerts of every severity get its reminders' AS object
+          FROM routes WHERE definition ? 'remind_min_severity' AND definition ? 'remind_every_s' ORDER BY id`,
+    deletion: `UPDATE routes SET definition = definition - 'remind_min_severity' WHERE definition ? 'remind_min_severity'`,
+  },
+  {
     migration: '0095_value_units',
     sql: `SELECT 'the units that were chosen for showing values' AS object WHERE EXISTS (SELECT FROM metrics WHERE display_unit IS NOT NULL)`,
   },

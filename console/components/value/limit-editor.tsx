@@ -14,6 +14,7 @@ import { Select } from '../form.tsx';
 import { useAction } from '../use-action.ts';
 import { BacktestNote, useWeekBacktest } from './backtest-note.tsx';
 import { ConditionFields } from './condition-fields.tsx';
+import { InstructionField } from './instruction-field.tsx';
 import { conditionOf, draftUnitOf, initialDraft, inUnit, type LimitDraft } from './limit-draft.ts';
 import { describeEffect, describeFailure, LimitNotes } from './limit-notes.tsx';
 import { LimitRepairs } from './limit-repairs.tsx';
@@ -55,6 +56,8 @@ export function LimitEditor({ shown, alerting, corrections, close }: LimitEditor
   const unit = draftUnitOf(probe);
   useLayoutEffect(() => setDraft((before) => withDecimalMarks(inUnit(before, unit))), [unit]);
   const [level, setLevel] = useState<LimitLevel>('device');
+  // Undefined keeps that of the limit that is replaced.
+  const [instruction, setInstruction] = useState<string>();
   const [saved, setSaved] = useState<{ readonly body: string; readonly warnings: readonly string[] }>();
   const change = (fields: Partial<LimitDraft>): void => setDraft((before) => ({ ...before, ...fields }));
 
@@ -64,8 +67,11 @@ export function LimitEditor({ shown, alerting, corrections, close }: LimitEditor
     site: { site: device.site_id ?? '' },
     all: {},
   };
-  const body: LimitInput | undefined = condition && { metric: probe.metric, ...targets[level], ...condition };
-  const check = useLimitCheck(body, device.id);
+  const limit: LimitInput | undefined = condition && { metric: probe.metric, ...targets[level], ...condition };
+  // The instruction does not affect the preview, so typing it starts no backtest.
+  const check = useLimitCheck(limit, device.id);
+  const isInstructed = instruction !== undefined && !draft.isExempt;
+  const body = limit && { ...limit, ...(isInstructed && { instruction: instruction.trim() || null }) };
   const preview = draft.isExempt ? undefined : body && check.latest?.preview;
   const backtest = useWeekBacktest(preview);
   const savedWarnings = saved !== undefined && saved.body === JSON.stringify(body) ? saved.warnings : undefined;
@@ -124,6 +130,12 @@ export function LimitEditor({ shown, alerting, corrections, close }: LimitEditor
             onExemptChange={(isExempt) => change({ isExempt })}
             onRemoved={finish}
           />
+          {!draft.isExempt && (
+            <InstructionField
+              value={instruction ?? (check.latest?.limit ?? alerting.limit)?.instruction ?? ''}
+              onValueChange={setInstruction}
+            />
+          )}
           <LimitNotes {...{ level, savedWarnings }} check={body && check.latest} error={check.error} />
           <OtherRules rules={alerting.other_rules} probe={probe} />
           {preview && (

@@ -25,6 +25,7 @@ export function LimitSummary({ shown, alerting, corrections }: LimitSummaryProps
     <div class="value-body">
       <ValueHistory {...{ shown, limit }} />
       <p>{isComparable ? describeLimitInForce(limit, probe, device) : t.textHasNoLimit}</p>
+      {limit?.exempt === false && limit.instruction && <p>{`${t.instruction.label}: ${limit.instruction}`}</p>}
       <OtherRules rules={alerting.other_rules} probe={probe} />
       {isComparable && limit && notified && (
         <NotifiedList notified={notified} status={device.status}>

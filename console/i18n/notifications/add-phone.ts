@@ -13,22 +13,31 @@ const en = {
   },
   about: {
     telegram:
-      'Create a bot with @BotFather in Telegram, and send it a message. Alerts pass through Telegram’s servers.',
+      'Create a bot just for Telltale with @BotFather, and send it a message. Alerts pass through Telegram’s servers.',
     email: 'Put your own address under Recipients.',
     slack: 'Create an incoming webhook in Slack, and paste its URL. Alerts pass through Slack’s servers.',
   },
   ntfy: {
     about: 'ntfy is a free app for Android and iPhone, and needs no account.',
-    subscribe: 'Install ntfy. On Android, scan the code. On an iPhone, add the topic below in the app.',
+    subscribe:
+      'Install ntfy. On Android, scan the code and turn on instant delivery. On an iPhone, add the topic below in the app.',
     qrCode: 'QR code that subscribes the Android app to the topic',
     server: 'ntfy server',
     passesThrough: (host: string) =>
       `Messages pass through ${host}. Keep the topic private: whoever knows it can read and acknowledge your alerts.`,
     badServer: 'Enter the server’s address, such as https://ntfy.sh.',
-    localOnly: 'The Acknowledge button works only if the phone can reach Telltale.',
-    localOnlyLink: 'How to allow that',
+    terms:
+      'The terms of ntfy.sh forbid using it as the only channel for emergencies. Add a second channel, or use your own server.',
+    ownServer: 'For iPhones, the server needs the settings base-url and upstream-base-url.',
+    warnsIfStopped: 'If Telltale stops or loses its internet, ntfy warns this phone within 30 minutes.',
+    noWarning: 'This phone will not be warned if Telltale stops.',
+    localOnly:
+      'The Acknowledge button works only if the phone can reach Telltale. An iPhone shows no error if it fails.',
+    testLocked: 'Test again with the phone locked.',
     shownOnce: 'The topic is not shown again after you leave this form.',
   },
+  noButton: 'Messages will have no Acknowledge button.',
+  reason: (text: string) => `Reason: ${text}`,
   save: 'Save and test',
   myPhone: 'My phone',
   useForAll: 'Use for all alerts and health notices',
@@ -50,22 +59,32 @@ const es: typeof en = {
   },
   about: {
     telegram:
-      'Cree un bot con @BotFather en Telegram y envíele un mensaje. Las alertas pasan por los servidores de Telegram.',
+      'Cree un bot solo para Telltale con @BotFather y envíele un mensaje. Las alertas pasan por los servidores de Telegram.',
     email: 'Escriba su propia dirección en Destinatarios.',
     slack: 'Cree un webhook entrante en Slack y pegue su URL. Las alertas pasan por los servidores de Slack.',
   },
   ntfy: {
     about: 'ntfy es una app gratuita para Android y iPhone, y no requiere cuenta.',
-    subscribe: 'Instale ntfy. En Android, escanee el código. En un iPhone, añada en la app el tema de abajo.',
+    subscribe:
+      'Instale ntfy. En Android, escanee el código y active la entrega instantánea. En un iPhone, añada en la app el tema de abajo.',
     qrCode: 'Código QR que suscribe la app de Android al tema',
     server: 'Servidor de ntfy',
     passesThrough: (host) =>
       `Los mensajes pasan por ${host}. No comparta el tema: quien lo conozca puede leer y reconocer sus alertas.`,
     badServer: 'Escriba la dirección del servidor, como https://ntfy.sh.',
-    localOnly: 'El botón Reconocer solo funciona si el teléfono puede conectarse a Telltale.',
-    localOnlyLink: 'Cómo permitirlo',
+    terms:
+      'Las condiciones de ntfy.sh prohíben usarlo como único canal para emergencias. Añada otro canal o use un servidor propio.',
+    ownServer: 'Para los iPhone, el servidor necesita los ajustes base-url y upstream-base-url.',
+    warnsIfStopped:
+      'Si Telltale se detiene o se queda sin internet, ntfy avisa a este teléfono en un máximo de 30 minutos.',
+    noWarning: 'Este teléfono no recibirá ningún aviso si Telltale se detiene.',
+    localOnly:
+      'El botón Reconocer solo funciona si el teléfono puede conectarse a Telltale. Un iPhone no avisa si falla.',
+    testLocked: 'Repita la prueba con el teléfono bloqueado.',
     shownOnce: 'El tema no se vuelve a mostrar al salir de este formulario.',
   },
+  noButton: 'Los mensajes no tendrán el botón Reconocer.',
+  reason: (text) => `Motivo: ${text}`,
   save: 'Guarde y pruebe',
   myPhone: 'Mi teléfono',
   useForAll: 'Usar para todas las alertas y los avisos de estado',

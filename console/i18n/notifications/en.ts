@@ -150,6 +150,7 @@ export const notifications = {
     disabledChannel: (name: string) => `${name} (disabled)`,
     fallback: (earlier: string, name: string) => `If ${earlier} fails, ${name} is used.`,
     reminders: (time: string) => `Reminders every ${time} until acknowledged.`,
+    remindersOnlyFor: (alerts: string) => `They apply only to ${alerts}.`,
     rationedReminders: (minutes: number) => `Without a login, ntfy.sh gets only one reminder in ${minutes} min.`,
     noReminders: (time: string) =>
       `Reminders (every ${time}) are not sent to integrations such as PagerDuty or webhooks.`,

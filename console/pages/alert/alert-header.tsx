@@ -133,6 +133,11 @@ export function AlertHeader({ alert, incident, hasAllStations, onAlertChange }: 
               )}
             </span>
           )}
+          {needsAcknowledgement(alert) && (
+            <a class="btn" href="#take">
+              {t.alertPage.acknowledgeWithNote}
+            </a>
+          )}
           {isAcknowledgedByMe(alert) && (
             <button class="btn" onClick={() => void unacknowledgeAlert(alert, onAlertChange)}>
               {t.alert.unacknowledge}
@@ -176,11 +181,12 @@ interface Props {
   readonly onAlertChange: (alert: Alert) => void;
 }
 
-/** Opened by a notification's acknowledge link. It asks for confirmation, because email scanners open links too. */
+/** A notification's acknowledge link opens it too. It asks for confirmation, because email scanners open links too. */
 function AcknowledgeDialog({ alert, onAlertChange }: Props) {
   const t = texts.value;
-  const acknowledge = async (): Promise<void> => {
-    const acknowledged = await saveAcknowledgement(acknowledgedByMe(alert, null));
+  const acknowledge = async (form: FormData): Promise<void> => {
+    const note = getFormText(form, 'note').trim() || undefined;
+    const acknowledged = await saveAcknowledgement(acknowledgedByMe(alert, null), note);
     dropHash();
     onAlertChange(acknowledged);
   };
@@ -191,6 +197,8 @@ function AcknowledgeDialog({ alert, onAlertChange }: Props) {
       submitLabel={t.alert.acknowledge}
       onSubmit={acknowledge}
       onClose={dropHash}
-    />
+    >
+      <TextField label={t.alertPage.note} name="note" maxLength={200} autocomplete="off" />
+    </Dialog>
   );
 }

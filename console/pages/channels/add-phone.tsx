@@ -61,7 +61,7 @@ interface StepsProps {
 
 function AppSteps({ app, context, close }: StepsProps) {
   const t = addPhoneTexts.value;
-  const { submit, isBusy, isSaved, outcome, error, fieldErrors } = usePhoneSetup(app, context);
+  const { submit, isBusy, isSaved, outcome, error, fieldErrors, extras, unavailable } = usePhoneSetup(app, context);
   const [defaultName] = useState(() => {
     const name = app.id === 'ntfy' ? t.myPhone : channelLookOf(app).name;
     const count = context.channels.filter((channel) => channel.name.startsWith(name)).length;
@@ -95,15 +95,22 @@ function AppSteps({ app, context, close }: StepsProps) {
           defaultChecked
           disabled={isSaved}
         />
+        {extras.includes('dead_man_switch') && !unavailable.dead_man_switch && (
+          <p class="small soft">{t.ntfy.warnsIfStopped}</p>
+        )}
         <button class={outcome?.isSent ? 'btn' : 'btn main'} disabled={isBusy}>
           {isSaved ? t.testAgain : t.addAndTest}
         </button>
         <p role="status" class={error === undefined && outcome?.isSent !== false ? undefined : 'field-error'}>
           {isBusy ? texts.value.channels.sendingTest : (error ?? outcome?.text)}
         </p>
+        {unavailable.replies && (
+          <Unavailable what={app.id === 'ntfy' ? t.ntfy.localOnly : t.noButton} why={unavailable.replies} />
+        )}
+        {unavailable.dead_man_switch && <Unavailable what={t.ntfy.noWarning} why={unavailable.dead_man_switch} />}
         {isSaved && (
           <>
-            {app.id === 'ntfy' && <p class="small soft">{t.ntfy.shownOnce}</p>}
+            {app.id === 'ntfy' && <p class="small soft">{`${t.ntfy.testLocked} ${t.ntfy.shownOnce}`}</p>}
             <button type="button" class={outcome?.isSent ? 'btn main' : 'btn'} onClick={close}>
               {texts.value.channels.done}
             </button>
@@ -113,6 +120,12 @@ function AppSteps({ app, context, close }: StepsProps) {
     </Form>
   );
 }
+
+const Unavailable = ({ what, why }: Readonly<Record<'what' | 'why', string>>) => (
+  <p role="status">
+    {what} <span class="small soft">{addPhoneTexts.value.reason(why)}</span>
+  </p>
+);
 
 function Step({
   number,

@@ -6,6 +6,7 @@ import type { DeclaredChannel } from '../../../contracts/operations/channels.ts'
 import { isProgramPreset, isRelayPreset } from '../../../contracts/operations/siren-channels.ts';
 import { hasGlobalRole } from '../../api/permissions.ts';
 import type { IconName } from '../../components/icon.tsx';
+import { addPhoneTexts } from '../../i18n/notifications/add-phone.ts';
 import { language, type Language, type Texts } from '../../i18n/texts.ts';
 import * as option from './channel-options.ts';
 
@@ -51,6 +52,7 @@ interface ChannelForm<Fields extends DeclaredChannel['fields']> {
 
 const USER: Input = { en: 'Username', es: 'Usuario', isHalf: true };
 const PASSWORD: Input = { en: 'Password', es: 'Contraseña', isHalf: true };
+const URL_INPUT: Input = { en: 'URL', es: 'URL', placeholder: 'https://' };
 const RECIPIENTS = { en: 'Recipients', es: 'Destinatarios' };
 const CA: Input = {
   en: 'Trusted CA certificate (PEM)',
@@ -273,10 +275,10 @@ export const CHANNEL_FORMS: { readonly [Type in DeclaredChannel as Type['kind']]
     isMachine: false,
     inputs: {
       preset: { en: 'Format', es: 'Formato', options: PRESET_NAMES },
-      url: ({ preset }, { relayHint }) =>
-        isRelayPreset(preset)
-          ? { en: 'URL', es: 'URL', placeholder: 'http://', hint: relayHint }
-          : { en: 'URL', es: 'URL', placeholder: 'https://' },
+      url: ({ preset }, { relayHint }) => {
+        if (isRelayPreset(preset)) return { ...URL_INPUT, placeholder: 'http://', hint: relayHint };
+        return preset === 'ntfy' ? { ...URL_INPUT, hint: addPhoneTexts.value.ntfy.terms } : URL_INPUT;
+      },
       certificate_sha256: ({ preset, certificate_sha256: pin }) =>
         isRelayPreset(preset) || pin !== undefined ? PIN : undefined,
       token: ({ preset, has_token: hasToken }) =>

@@ -16,8 +16,12 @@ export const isPersonalEmail = (channel: Channel): boolean => channel.kind === '
 
 export const isNtfyChannel = ({ settings }: Channel): boolean => settings.preset === 'ntfy';
 
+export const hasAcknowledgeButton = (channel: Channel): boolean =>
+  isNtfyChannel(channel) || channel.settings.replies === true;
+
 /** Whether its messages can have a link or button that acknowledges without signing in. */
-export const carriesAcknowledgeLink = (channel: Channel): boolean => isPersonalEmail(channel) || isNtfyChannel(channel);
+export const carriesAcknowledgeLink = (channel: Channel): boolean =>
+  isPersonalEmail(channel) || hasAcknowledgeButton(channel);
 
 /** Also true after a failed test or a rejected address, which the API's `state` does not count. */
 export const isFailingChannel = ({ failing_since: since, disabled, last }: Channel): boolean =>

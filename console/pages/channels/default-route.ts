@@ -4,7 +4,7 @@ import { slugifyName } from '../../../core/text/slugify-name.ts';
 import { currentUser } from '../../api/session.ts';
 import { routeFormTexts } from '../../i18n/route-form.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
-import { isNtfyChannel, isPersonalEmail } from './channel-traits.ts';
+import { hasAcknowledgeButton, isPersonalEmail } from './channel-traits.ts';
 import { defaultAudience } from './default-audience.ts';
 import { RouteFormatter } from './describe-route.ts';
 import type { RouteEditorChoices } from './route-editor-choices.ts';
@@ -32,7 +32,7 @@ export function defaultRoute(choices: RouteEditorChoices): NotificationRoute {
     channels: ids,
     all_clear: true,
     ...(channel?.zones && { zones: channel.zones }),
-    ...(channel && isNtfyChannel(channel) && { acknowledge_by_link: true }),
+    ...(channel && hasAcknowledgeButton(channel) && { acknowledge_by_link: true }),
   });
 }
 

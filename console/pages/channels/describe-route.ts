@@ -15,6 +15,8 @@ const nameOf = (id: string, all: readonly { readonly id: string; readonly name: 
 
 const isEmpty = ({ people, roles }: RouteRecipients): boolean => people.length + roles.length === 0;
 
+export const MINIMUMS = ['Minor', 'Moderate', 'Severe', 'Extreme'] as const satisfies readonly Severity[];
+
 export const describeMinimum = (minimum: Severity, { routes, severity }: Texts): string =>
   minimum === 'Extreme' ? routes.only(severity[minimum]) : routes.above(severity[minimum]);
 
@@ -105,6 +107,8 @@ export class RouteFormatter {
       if (reachesPeople && machines.length > 0) notes.push(t.notSummarised(names(machines)));
     } else if (remindS !== undefined) {
       notes.push(reachesPeople ? t.reminders(this.duration(remindS)) : t.noReminders(this.duration(remindS)));
+      const minimum = MINIMUMS.find((each) => each === this.#route.remind_min_severity);
+      if (reachesPeople && minimum !== undefined) notes.push(t.remindersOnlyFor(describeMinimum(minimum, this.#t)));
       const isRationed = channels.some(({ where, settings }) => where === PUBLIC_NTFY_HOST && !settings.has_token);
       if (isRationed && remindS < PUBLIC_NTFY_REMINDER_GAP_MIN * 60)
         notes.push(t.rationedReminders(PUBLIC_NTFY_REMINDER_GAP_MIN));

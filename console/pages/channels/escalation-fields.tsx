@@ -1,11 +1,12 @@
 import { useState } from 'preact/hooks';
 import type { NotificationRoute } from '../../../contracts/operations/routes.ts';
-import { TextField } from '../../components/form.tsx';
+import { SelectField, TextField } from '../../components/form.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { routeFormTexts } from '../../i18n/route-form.ts';
 import { texts } from '../../i18n/texts.ts';
+import { capitalise } from '../../live/health.ts';
 import { hasFixedRecipients, isIntegrationChannel } from './channel-traits.ts';
-import { RouteFormatter } from './describe-route.ts';
+import { describeMinimum, MINIMUMS, RouteFormatter } from './describe-route.ts';
 import { AudiencePicker, ChannelPicker } from './recipient-fields.tsx';
 import type { RouteFieldProps } from './route-editor-choices.ts';
 
@@ -83,7 +84,20 @@ export function EscalationFields({ route, choices, change }: RouteFieldProps) {
         minS={60}
         change={(seconds) => change({ ...route, remind_every_s: seconds })}
       />
+      {route.remind_every_s !== undefined && <ReminderSeverityField route={route} change={change} />}
     </fieldset>
+  );
+}
+
+function ReminderSeverityField({ route, change }: Omit<RouteFieldProps, 'choices'>) {
+  const minimums = MINIMUMS.map((minimum) => [minimum, capitalise(describeMinimum(minimum, texts.value))] as const);
+  return (
+    <SelectField
+      label={routeFormTexts.value.escalation.remindOf}
+      value={MINIMUMS.find((each) => each === route.remind_min_severity) ?? ''}
+      options={[['', capitalise(texts.value.routes.every)], ...minimums]}
+      onValueChange={(value) => change({ ...route, remind_min_severity: MINIMUMS.find((each) => each === value) })}
+    />
   );
 }
 

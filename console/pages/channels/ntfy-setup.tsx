@@ -1,8 +1,8 @@
 import { useState } from 'preact/hooks';
+import { PUBLIC_NTFY_HOST } from '../../../core/notifications/public-ntfy.ts';
 import { CopyableCode } from '../../components/copyable-code.tsx';
 import { TextField } from '../../components/form.tsx';
 import { QrCode } from '../../components/qr-code.tsx';
-import { isLoopback } from '../../format/public-address.ts';
 import { addPhoneTexts } from '../../i18n/notifications/add-phone.ts';
 import { createTopic, DEFAULT_NTFY_SERVER, topicAddressOf } from './ntfy-topic.ts';
 
@@ -36,14 +36,7 @@ export function NtfySetup({ error }: { readonly error: string | undefined }) {
         onValueChange={setServer}
       />
       <input type="hidden" name="url" value={address?.url ?? ''} />
-      {isLoopback(location.hostname) && (
-        <p class="small soft">
-          {t.localOnly}{' '}
-          <a href="/manual/notifications.html#phone" target="_blank" rel="noreferrer">
-            {t.localOnlyLink}
-          </a>
-        </p>
-      )}
+      {address && <p class="small soft">{address.host === PUBLIC_NTFY_HOST ? t.terms : t.ownServer}</p>}
     </>
   );
 }

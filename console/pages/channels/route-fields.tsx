@@ -1,5 +1,4 @@
 import type { NotificationRoute, RouteRecipients } from '../../../contracts/operations/routes.ts';
-import type { Severity } from '../../../core/alerts/alert.ts';
 import { CaseWarnings } from '../../components/case-warnings.tsx';
 import { TagPicker } from '../../components/fleet-pickers.tsx';
 import { Checkbox, SelectField, type SelectOption } from '../../components/form.tsx';
@@ -10,7 +9,7 @@ import { texts } from '../../i18n/texts.ts';
 import { capitalise } from '../../live/health.ts';
 import { showsSeismic } from '../../live/overview.ts';
 import { isEmailAddress } from './address-list.ts';
-import { describeMinimum, RouteFormatter } from './describe-route.ts';
+import { describeMinimum, MINIMUMS, RouteFormatter } from './describe-route.ts';
 import { EscalationFields } from './escalation-fields.tsx';
 import { AudiencePicker, ChannelPicker } from './recipient-fields.tsx';
 import type { RouteFieldProps } from './route-editor-choices.ts';
@@ -100,7 +99,6 @@ function AlertFields(props: RouteFieldProps) {
   );
 }
 
-const MINIMUMS = ['Minor', 'Moderate', 'Severe', 'Extreme'] as const satisfies readonly Severity[];
 const EARTHQUAKES = 'quakes';
 /** Kinds of rules that only the API can choose. */
 const OTHER_KINDS = 'other';

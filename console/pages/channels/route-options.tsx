@@ -12,6 +12,8 @@ import type { RouteFieldProps } from './route-editor-choices.ts';
 export function RouteOptions({ route, choices, change }: RouteFieldProps) {
   const t = routeFormTexts.value;
   const used = [route, ...route.escalation].flatMap(({ channels = [] }) => channels);
+  const linking = choices.channels.filter((channel) => used.includes(channel.id) && carriesAcknowledgeLink(channel));
+  const replying = linking.find(({ settings }) => settings.replies === true);
   const timeZones = new Set([route.time_zone, 'Etc/UTC', ...Intl.supportedValuesOf('timeZone')]);
   timeZones.delete('UTC');
   return (
@@ -24,14 +26,16 @@ export function RouteOptions({ route, choices, change }: RouteFieldProps) {
         checked={route.all_clear === true}
         onToggle={(isChecked) => change({ ...route, all_clear: isChecked })}
       />
-      {choices.channels.some((channel) => used.includes(channel.id) && carriesAcknowledgeLink(channel)) && (
-        <Checkbox
-          class="whole-row"
-          label={t.byLink}
-          name="acknowledge_by_link"
-          checked={route.acknowledge_by_link === true}
-          onToggle={(isChecked) => change({ ...route, acknowledge_by_link: isChecked || undefined })}
-        />
+      {linking.length > 0 && (
+        <div class="field whole-row">
+          <Checkbox
+            label={t.byLink}
+            name="acknowledge_by_link"
+            checked={route.acknowledge_by_link === true}
+            onToggle={(isChecked) => change({ ...route, acknowledge_by_link: isChecked || undefined })}
+          />
+          {replying && route.acknowledge_by_link !== true && <small>{t.repliesNeedLink(replying.name)}</small>}
+        </div>
       )}
       <Checkbox
         class="whole-row"

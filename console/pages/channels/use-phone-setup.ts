@@ -9,7 +9,7 @@ import { sendChannelTest, type TestOutcome } from '../../components/send-channel
 import { useAction } from '../../components/use-action.ts';
 import { language, userLocale } from '../../i18n/texts.ts';
 import { parseChannelForm } from './channel-form-values.ts';
-import { isNtfyChannel } from './channel-traits.ts';
+import { hasAcknowledgeButton } from './channel-traits.ts';
 import { unusedId } from './default-route.ts';
 import { useFieldErrors } from './use-field-errors.ts';
 
@@ -32,16 +32,32 @@ export interface PhoneSetupContext {
   readonly reload: () => void;
 }
 
+const REMIND_EVERY_S = 1800;
+
+/** Settings that a server or a bot may not support. A test that fails because of one names it. */
+type Extra = 'replies' | 'dead_man_switch';
+
+/** One dead man's switch is enough, and each uses up ntfy's daily quota. */
+function extrasOf({ id }: PhoneApp, channels: readonly Channel[]): readonly Extra[] {
+  if (id !== 'ntfy') return id === 'telegram' ? ['replies'] : [];
+  const hasSwitch = channels.some(({ settings, disabled }) => settings.dead_man_switch === true && !disabled);
+  return hasGlobalRole('admin') && !hasSwitch ? ['replies', 'dead_man_switch'] : ['replies'];
+}
+
 /** Saves the channel, adds its route and sends a test. After a failure, `submit` corrects the channel and does what is left. */
 export function usePhoneSetup(app: PhoneApp, { channels, routes, reload }: PhoneSetupContext) {
   const { fieldErrors, describe, clear } = useFieldErrors(['name', ...app.fields]);
   const { run, isBusy, error } = useAction(describe);
   const [outcome, setOutcome] = useState<TestOutcome>();
+  const [extras] = useState(() => extrasOf(app, channels));
+  const [unavailable, setUnavailable] = useState<Partial<Record<Extra, string>>>({});
   const saved = useRef<Channel>();
   const needsRoute = useRef(false);
 
   const saveChannel = async (form: FormData): Promise<Channel> => {
-    const fields = parseChannelForm(form, app.kind, saved.current?.settings);
+    // A corrected server or bot may support what the last one did not.
+    const turnedOn = Object.fromEntries(extras.map((extra) => [extra, true]));
+    const fields = { ...parseChannelForm(form, app.kind, saved.current?.settings), ...turnedOn };
     if (saved.current) return await callApi(channelsApi.update, { params: { id: saved.current.id }, body: fields });
     needsRoute.current = form.has('use_for_all');
     const body = {
@@ -54,22 +70,33 @@ export function usePhoneSetup(app: PhoneApp, { channels, routes, reload }: Phone
     return (await callApi(channelsApi.add, { body: body as BodyOf<typeof channelsApi.add> })).channel;
   };
 
+  /** Turns off each extra that fails the test, so that alerts arrive without it. */
+  const test = async (channel: Channel): Promise<TestOutcome> => {
+    const result = await sendChannelTest(channel);
+    const failed = extras.find((extra) => channel.settings[extra] === true && result.reason?.includes(extra));
+    if (failed === undefined) return result;
+    saved.current = await callApi(channelsApi.update, { params: { id: channel.id }, body: { [failed]: false } });
+    setUnavailable((before) => ({ ...before, [failed]: result.reason }));
+    return await test(saved.current);
+  };
+
   const setUp = async (form: FormData): Promise<void> => {
     clear();
     setOutcome(undefined);
+    setUnavailable({});
     const channel = await saveChannel(form);
     saved.current = channel;
     if (needsRoute.current) await addRouteFor(channel, routes);
     needsRoute.current = false;
     reload();
-    setOutcome(await sendChannelTest(channel));
+    setOutcome(await test(channel));
   };
 
   const submit = async (form: FormData): Promise<void> => {
     await run(() => setUp(form));
     reload();
   };
-  return { submit, isBusy, isSaved: saved.current !== undefined, outcome, error, fieldErrors };
+  return { submit, isBusy, isSaved: saved.current !== undefined, outcome, error, fieldErrors, extras, unavailable };
 }
 
 async function addRouteFor(channel: Channel, routes: PhoneSetupContext['routes']): Promise<void> {
@@ -80,7 +107,10 @@ async function addRouteFor(channel: Channel, routes: PhoneSetupContext['routes']
     language: language.value,
     time_zone: userLocale.value.timeZone,
     ...(channel.zones && { zones: channel.zones }),
-    ...(isNtfyChannel(channel) && { acknowledge_by_link: true }),
+    ...(hasAcknowledgeButton(channel) && { acknowledge_by_link: true }),
+    remind_every_s: REMIND_EVERY_S,
+    // The default severity of a limit, and of the offline switch.
+    remind_min_severity: 'Severe' as const,
   };
   await callApi(routesApi.add, { body });
 }

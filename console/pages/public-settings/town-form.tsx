@@ -4,6 +4,7 @@ import { Field, Form, SelectField, TextField } from '../../components/form.tsx';
 import { Panel } from '../../components/layout.tsx';
 import { listTimeZones } from '../../format/days.ts';
 import { getFormText } from '../../format/form-data.ts';
+import { addPhoneTexts } from '../../i18n/notifications/add-phone.ts';
 import { publicSettingsTexts } from '../../i18n/public-settings.ts';
 import { languageOptions, userLocale } from '../../i18n/texts.ts';
 
@@ -57,6 +58,7 @@ export function TownForm({ saved, onSave }: TownFormProps) {
         <TextField
           {...link}
           label={t.ntfy}
+          hint={addPhoneTexts.value.ntfy.terms}
           name="ntfy_url"
           placeholder="https://ntfy.sh/…"
           defaultValue={saved.ntfy_url ?? ''}

@@ -92,6 +92,7 @@ export function toLimit(rule: LimitLike, listed?: { readonly metric: string; rea
     duration_s: rule.kind === 'absence' ? rule.absent_s : rule.duration_s,
     severity: rule.severity,
     headline: rule.headline,
+    ...(rule.cap?.instruction !== undefined && { instruction: rule.cap.instruction }),
     enabled: rule.enabled,
     ...mutedUntilField(rule.mutes, listed?.device ?? rule.scope.devices?.[0]),
     shared: rule.limit_for === undefined,

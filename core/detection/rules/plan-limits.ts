@@ -22,6 +22,8 @@ export interface LimitRequest {
   readonly duration_s?: number | undefined;
   readonly severity?: Severity | undefined;
   readonly headline?: string | undefined;
+  /** Null removes that of the replaced limit. */
+  readonly instruction?: string | null | undefined;
 }
 
 /** Rules evaluate true and false as 1 and 0. */
@@ -90,11 +92,17 @@ export function planLimit(request: LimitRequest, { id, own, replaced, overrides,
     headline: request.headline ?? limitHeadlineOf(request, replaced?.headline, language),
     severity: request.severity ?? replaced?.severity ?? 'Severe',
     repeat_every_s: replaced === undefined ? DEFAULT_REPEAT_S : replaced.repeat_every_s,
-    cap: replaced?.cap,
+    cap: withInstruction(replaced?.cap, request.instruction),
     mutes: own?.mutes,
     schedule: own?.schedule,
     ...(metric === ANY_METRIC ? absenceFieldsOf(request, own, replaced) : thresholdFieldsOf(request, own, replaced)),
   };
+}
+
+function withInstruction(cap: LimitLike['cap'], instruction: LimitRequest['instruction']) {
+  if (instruction !== null) return instruction === undefined ? cap : { ...cap, instruction };
+  const { instruction: _removed, ...rest } = cap ?? {};
+  return cap && rest;
 }
 
 /** The fields that an earlier limit passes on. It has only those of its kind. */

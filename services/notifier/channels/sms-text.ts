@@ -1,3 +1,4 @@
+import { MAX_INSTRUCTION_LENGTH } from '../../../contracts/api/limits.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
 import type { ShortWarning } from '../messages/content-slots.ts';
 import { fitsOneSegment, toGsm, toGsmCharacter as escape } from './gsm.ts';
@@ -46,7 +47,10 @@ function shortenings(name: string): readonly (string | undefined)[] {
 /** A text with a disclaimer keeps it, and is truncated by whole lines, as half a countdown would mislead. */
 function fitText(text: string, { contents }: OutgoingMessage): string {
   const disclaimer = contents.length === 1 ? contents[0]?.disclaimer : undefined;
-  if (disclaimer === undefined) return escapeAndTruncate(text, MAX_TEXT_LENGTH, { escape });
+  // Half an instruction could mislead, so it gets room of its own.
+  const instruction = contents.length === 1 ? contents[0]?.instruction : undefined;
+  const room = Math.min(toGsm(instruction ?? '').length, MAX_INSTRUCTION_LENGTH);
+  if (disclaimer === undefined) return escapeAndTruncate(text, MAX_TEXT_LENGTH + room, { escape });
   const included: string[] = [];
   // A rule's long instruction must leave room for the warning itself.
   for (const line of text

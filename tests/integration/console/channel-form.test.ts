@@ -3,11 +3,14 @@ import { after, before, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
 import { createSignInLink } from '../../../control/identity/accounts/create-sign-in-link.ts';
 import { loadChannels } from '../../../control/notifications/channels/stored-channel.ts';
+import { removeRoute } from '../../../control/notifications/routes/change-routes.ts';
+import { loadRoutes } from '../../../control/notifications/routes/stored-route.ts';
 import { says, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
 import { PROVIDERS, startProvider } from '../../support/channels/providers.ts';
 import {
   assertForEverybody,
   click,
+  clickOn,
   fill,
   holdLoads,
   openConsoleBrowser,
@@ -16,6 +19,7 @@ import {
   textOf,
 } from '../../support/console-browser.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
+import { eventually } from '../../support/eventually.ts';
 import { HookReceiver } from '../../support/hook-receiver.ts';
 import { MailServer } from '../../../testbed/stack/mail-server.ts';
 import { headerOf } from '../../support/mail-parts.ts';
@@ -94,6 +98,54 @@ for (const name of ['telegram', 'pushover', 'pagerduty', 'twilio', 'fcm', 'home-
     await remove(name, name === 'pagerduty' || name === 'fcm' || name === 'home-assistant');
   });
 }
+
+for (const [name, setting] of [
+  ['telegram', 'replies'],
+  ['pushover', 'replies'],
+  ['twilio', 'call'],
+  ['ntfy', 'replies'],
+  ['ntfy', 'dead_man_switch'],
+] as const) {
+  test(`${setting} of a ${name} channel is kept by an edit, and turned off in the form`, async () => {
+    await using server = await startProvider(PROVIDERS[name]);
+    await platform.addChannel({ ...PROVIDERS[name].channel(server.url), id: 'desk', name: 'Desk', [setting]: true });
+    await page.reload();
+    await press(page, 'Desk');
+    await save({ concurrency: 1 });
+    assert.equal((await stored())[setting], true);
+    await press(page, 'Desk');
+    await clickOn(page, `dialog [name=${setting}]`);
+    await save({});
+    assert.equal((await stored())[setting], false);
+    await remove('Desk');
+  });
+}
+
+test('a phone on an old ntfy server gets its test and reminders, and is told what is not available', async () => {
+  await using server = await startProvider(PROVIDERS.ntfy);
+  await press(page, 'ntfy');
+  await says(page, 'The terms of ntfy.sh forbid using it as the only channel for emergencies.');
+  await says(page, 'If Telltale stops or loses its internet, ntfy warns this phone');
+  await fill(page, 'ntfy server', new URL(server.url).origin);
+  await says(page, 'the server needs the settings base-url and upstream-base-url');
+  for (const button of ['Add and send a test', 'Save and test again']) {
+    const before = server.posts.length;
+    await press(page, button);
+    await eventually(() => assert.ok(server.posts.length > before, 'no test has come'));
+    await shows(page, /Test delivered via My phone.+not be warned if Telltale stops.+too old/s, '.add-phone');
+    assert.equal((await stored())['dead_man_switch'], false);
+  }
+  assert.doesNotMatch(await textOf(page, '.add-phone'), /ntfy warns this phone/);
+  const [{ id, route } = assert.fail('no route')] = await loadRoutes(platform.stores.database);
+  assert.deepEqual(
+    [route.remind_every_s, route.remind_min_severity, route.acknowledge_by_link],
+    [1800, 'Severe', true],
+  );
+  await press(page, 'Done');
+  valueOf(await removeRoute(platform.stores, ADMIN, id));
+  await page.reload();
+  await remove('My phone');
+});
 
 test('an MQTT channel is created and edited in the console, and keeps its password until it is removed', async () => {
   await using broker = await startMosquitto();

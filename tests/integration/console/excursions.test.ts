@@ -22,7 +22,9 @@ import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
 import {
   assertForEverybody,
   choose,
+  click,
   clickOn,
+  fill,
   openConsoleBrowser,
   press,
   shows,
@@ -590,6 +592,15 @@ test('Home has one card for an outage and one for a value that keeps crossing, w
   await press(page, 'Unacknowledge');
   await eventually(async () => assert.deepEqual(await query('SELECT acknowledgements FROM outages'), [[]]));
   await shows(page, /Acknowledged by you.+keeps crossing/s, '.alert-card');
+
+  const [silent] = await query(`SELECT id FROM alerts WHERE subject = 'south-1' AND state = 'active'`);
+  await browser.load(page, `/alerts/${String(silent)}`);
+  await click(page, 'Acknowledge with a note');
+  await fill(page, 'Note (optional)', 'Power cut');
+  await clickOn(page, 'dialog button.main');
+  await shows(page, /Acknowledged by ana.+“Power cut”/s, '.cause-note');
+  await press(page, 'Unacknowledge');
+  await eventually(async () => assert.deepEqual(await query('SELECT acknowledgements FROM outages'), [[]]));
 
   const [crossing] = await query(`SELECT id FROM alerts WHERE rule_id = 'damp' AND crossing = 2`);
   await browser.load(page, `/alerts/${String(crossing)}#mute`);

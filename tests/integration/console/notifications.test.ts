@@ -4,7 +4,7 @@ import type { Page } from 'puppeteer-core';
 import { createSignInLink } from '../../../control/identity/accounts/create-sign-in-link.ts';
 import { PasswordHasher } from '../../../platform/crypto/password-hashes.ts';
 import { says, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
-import { choose, clickOn, openConsoleBrowser, press } from '../../support/console-browser.ts';
+import { choose, clickOn, fill, openConsoleBrowser, press } from '../../support/console-browser.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { eventually } from '../../support/eventually.ts';
 import { MailServer } from '../../../testbed/stack/mail-server.ts';
@@ -92,11 +92,13 @@ test('the acknowledge link asks first; messages that are not due are not missing
   await says(page, 'Delivered by email.');
   await says(page, 'Escalation to ben scheduled');
   assert.deepEqual(await query('SELECT acknowledged_by FROM alerts'), [{ acknowledged_by: null }]);
+  await fill(page, 'Note (optional)', 'On my way');
   await clickOn(page, 'dialog button.main');
   await eventually(async () => {
     assert.deepEqual(await query('SELECT acknowledged_by FROM alerts'), [{ acknowledged_by: 'ana' }]);
   });
   await page.waitForSelector('dialog', { hidden: true });
+  await says(page, '“On my way”');
 
   await platform.tell('cleared', reading(-20));
   await eventually(async () => assert.deepEqual(await query('SELECT state FROM alerts'), [{ state: 'cleared' }]));

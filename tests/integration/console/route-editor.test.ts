@@ -16,6 +16,7 @@ import {
   stallRequests,
 } from '../../support/console-browser.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
+import { planRollbackTo } from '../../support/compat/rollback-plan.ts';
 import { eventually } from '../../support/eventually.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';
 
@@ -142,6 +143,24 @@ const CASES: readonly (readonly [route: object, sentence: string])[] = [
     `Notify the channel’s recipients by Mail ${ANY} If Mail fails, Siren is used. Skips Mail, because the route names no recipients.`,
   ],
 ];
+
+test('the form says that replies need the route’s permission, and limits reminders to a severity', async () => {
+  await query('DELETE FROM routes');
+  const bot = { kind: 'telegram', token: `123456:${'a'.repeat(35)}`, to: ['42'], api_url: 'http://127.0.0.1:2526' };
+  await platform.addChannel({ ...bot, id: 'chat', name: 'Chat', replies: true });
+  await platform.addRoute({ id: 'chat', channels: ['chat'], remind_every_s: 600 });
+  await page.reload();
+  await press(page, 'Edit');
+  await says(page, 'Without this, nobody can acknowledge from Chat.');
+  await click(page, 'Let recipients acknowledge from the message without signing in');
+  await choose(page, 'Remind of', 'Severe');
+  await press(page, 'Save');
+  await shows(page, 'They apply only to Severe or higher alerts.', '.route:not(.changed)');
+  assert.deepEqual(await query('SELECT acknowledge_by_link FROM routes'), [{ acknowledge_by_link: true }]);
+  const { blockers, warnings } = await planRollbackTo('0.7.0', platform.stores.database);
+  assert.deepEqual(blockers, []);
+  assert.match(warnings.join(), /drops remind_min_severity of the route chat/);
+});
 
 test('stored routes are described accurately, with their name and a marker if disabled', async () => {
   await query('DELETE FROM routes');

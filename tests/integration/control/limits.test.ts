@@ -260,6 +260,11 @@ test('the commands set, list and remove limits, warn of a route that misses one,
   assert.match(saved, /; an alert ends between -4.9 and 88.2 %RH$/m);
   assert.match(await telltale('limits set humidity --above 70 --margin 5'), /an alert ends at 65 %RH or less/);
   assert.match(await telltale('limits set humidity --above 70 --margin default'), /ends at 68.6 %RH or less/);
+  assert.match(
+    await telltale('limits set humidity --above 70 --instruction Ventilate --json'),
+    /"instruction": ?"Ventilate"/,
+  );
+  assert.doesNotMatch(await telltale('limits set humidity --above 70 --instruction= --json'), /Ventilate/);
   assert.match(saved, /route “Damp” .* add the rule limit-humidity-barn/);
   assert.match(await telltale('limits list --device north-1'), /humidity +site barn +below -5 or above 90 %RH for 20s/);
   await set({ offline: true });
@@ -414,6 +419,22 @@ test('a margin that somebody has set survives edits, inheritance and an export, 
   const stuck = await set({ metric: 'temperature', device: 'north-1', above: 5, unit: 'Cel' });
   assert.match(stuck.warnings.join(), /may never end.* only at 3 °C, and the usual value is 4 °C \(north-1\)/);
   assert.deepEqual(await marginOf({ above: 9, margin: null }), [undefined, 8.5]);
+});
+
+test('an instruction survives edits, inheritance and an export, until it is removed', async () => {
+  await using stores = await openWorkerStores();
+  const { set, send } = await openGrid(stores);
+  await send('north-1', 'temperature', 'Cel', 4);
+  const save = (given: object) => set({ metric: 'temperature', above: 8, ...given });
+  const instructionOf = async (given: object) => (await save(given)).limit.instruction;
+  assert.equal(await instructionOf({ instruction: 'Call Ana.' }), 'Call Ana.');
+  const exported = JSON.parse(JSON.stringify(await loadActiveRules(stores.database))) as object[];
+  resultOf(await applyRules(stores, ADMIN, [valueOf(parseRuleInput({ ...exported[0] }))]));
+  assert.equal(await instructionOf({ above: 9 }), 'Call Ana.');
+  assert.equal(await instructionOf({ site: 'barn' }), 'Call Ana.');
+  assert.equal(await instructionOf({ site: 'barn', instruction: null }), undefined);
+  assert.equal(await instructionOf({ site: 'barn' }), undefined);
+  assert.equal((await save({ site: 'barn', instruction: null })).change, 'none');
 });
 
 test('the history of a value is calibrated, omits deleted readings, and falls back on the latest reading', async () => {

@@ -60,6 +60,22 @@ test('hundreds of crossings are reminded of at the route’s interval, and keep 
   assert.ok(world.storedFields < 50, `${world.storedFields} fields`);
 });
 
+test('a recurrence or an outage is reminded of only from the reminders’ lowest severity', () => {
+  for (const [minimum, expected] of [
+    ['Severe', ['crossings', 'outage']],
+    ['Extreme', []],
+  ] as const) {
+    const world = open({ remind_every_s: 600, remind_min_severity: minimum, escalation: [] });
+    world.cross(50);
+    world.switchPower('north', false);
+    world.run(1000);
+    const subjects = takeMessages(world)
+      .filter((each) => each.includes('reminder'))
+      .map((each) => /crossings|outage/.exec(each)?.[0]);
+    assert.deepEqual([...new Set(subjects)], expected);
+  }
+});
+
 test('an acknowledged recurrence stays quiet, until a crossing lasts or is more severe', () => {
   for (const worsen of [(world: GroupingWorld) => world.run(1800), (world: GroupingWorld) => world.report('Extreme')]) {
     const world = open();

@@ -8,6 +8,7 @@ import { ntfyPreset } from '../../../../services/notifier/channels/presets/ntfy.
 import { slackPreset } from '../../../../services/notifier/channels/presets/slack.ts';
 import { teamsPreset } from '../../../../services/notifier/channels/presets/teams.ts';
 import { buildWebPushPayload } from '../../../../services/notifier/channels/push-body.ts';
+import { renderSms } from '../../../../services/notifier/channels/sms-text.ts';
 import { QUORUM_RULES, quorumOf } from '../../../../testbed/alerts/quorums.ts';
 import { compose, track, type Setting } from '../../../support/composed-alert.ts';
 import { FIXED_NOW_MS, useFixedDate } from '../../../support/fixed-date.ts';
@@ -33,6 +34,18 @@ async function phone(alert: TrackedAlert, setting: Setting = {}): Promise<readon
   const { title, text } = toShortMessageText((await compose(alert, { rule, ...setting })).message);
   return `${title}\n${text}`.replaceAll(TIME, 'T').split('\n');
 }
+
+test('the longest instruction of a limit arrives whole, also in a reminder, an escalation and an SMS', async () => {
+  const instruction = 'Move the vaccines to fridge 2.'.repeat(10);
+  for (const reason of ['raised', 'reminder', 'escalation'] as const) {
+    const { message } = await compose(track(LOW), { rule: { ...rule, cap: { instruction } }, reason });
+    const bodies = [ntfyPreset, slackPreset, discordPreset, teamsPreset, apprisePreset].map((preset) =>
+      preset.write(message, new URL('http://127.0.0.1/topic')),
+    );
+    for (const body of [...bodies, renderSms(message), JSON.stringify(buildWebPushPayload(message))])
+      assert.ok(body.replaceAll('\\', '').includes(instruction), body);
+  }
+});
 
 test('a message gives the place, the value, the limit and the start, and its all-clear the course', async () => {
   const instructed = { ...rule, cap: { instruction: 'Start the generator.' } };

@@ -132,6 +132,21 @@ test('after a release, each escalation and reminder comes once, counted from the
   assert.deepEqual(within(600), ['ben escalation', 'ana reminder']);
 });
 
+test('only alerts of the reminders’ lowest severity are reminded of, but any expired acknowledgement is', () => {
+  const { world, within } = open({ ...DUTY, remind_min_severity: 'Severe' });
+  world.report('Moderate');
+  assert.deepEqual(within(2000), ['ana raised', 'ben escalation']);
+  world.report('Severe');
+  assert.deepEqual(within(700).toSorted(), ['ana reminder', 'ana worsened', 'ben reminder', 'ben worsened']);
+  world.report('Moderate');
+  assert.deepEqual(within(2000), []);
+  world.act('acknowledge', 'dev-1', 3600);
+  assert.deepEqual(
+    within(6000).filter((each) => each.startsWith('ana')),
+    ['ana reminder'],
+  );
+});
+
 test('when an acknowledgement runs out, people are asked again', () => {
   const { world, within } = open({ escalation: DUTY.escalation });
   world.report('Minor');
