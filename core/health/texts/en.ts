@@ -366,7 +366,7 @@ export const englishFindingTexts: FindingTranslations = {
   'no-heartbeat': () => [
     'nobody is told if Telltale itself stops',
     'TELLTALE_NOTIFIER_HEARTBEAT_URL is not set, and no ntfy channel has a working dead man’s switch',
-    'set a heartbeat URL, or turn on the dead man’s switch of an ntfy channel; both are best (docs/monitoring.md)',
+    'set a heartbeat URL, or turn on "Warn if Telltale stops" for an ntfy channel; both are best (docs/monitoring.md)',
   ],
   'switch-failing': ({ name, failure }) => [
     `the dead man’s switch of ${name} does not work`,

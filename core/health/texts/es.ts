@@ -370,7 +370,7 @@ export const spanishFindingTexts: FindingTranslations = {
   'no-heartbeat': () => [
     'nadie recibe un aviso si Telltale se detiene',
     'falta TELLTALE_NOTIFIER_HEARTBEAT_URL, y ningún canal de ntfy tiene un aviso de parada que funcione',
-    'configure una URL de latido, o active el aviso de parada de un canal de ntfy; mejor ambos (docs/monitoring.md)',
+    'configure una URL de latido, o active «Avisar si Telltale se detiene» en un canal de ntfy; mejor ambos (docs/monitoring.md)',
   ],
   'switch-failing': ({ name, failure }) => [
     `el aviso de parada de ${name} no funciona`,

@@ -8,11 +8,11 @@ import type { HeartbeatPinger } from './heartbeat.ts';
 import type { OutageTracker } from './outage-tracker.ts';
 
 export class HealthReporter implements HealthGauges {
+  report: HealthReport | undefined;
   readonly #monitor: HealthMonitor;
   readonly #notices: AdminHealthNotifier | undefined;
   readonly #heartbeat: HeartbeatPinger | undefined;
   readonly #outages: OutageTracker;
-  #report: HealthReport | undefined;
 
   constructor(
     monitor: HealthMonitor,
@@ -26,13 +26,9 @@ export class HealthReporter implements HealthGauges {
     this.#heartbeat = heartbeat;
   }
 
-  get report(): HealthReport | undefined {
-    return this.#report;
-  }
-
   async pass(): Promise<HealthReport> {
     const report = await this.#monitor.invalidate().report();
-    this.#report = report;
+    this.report = report;
     await Promise.all([
       this.#heartbeat?.beat(report),
       this.#notices?.follow(report),
@@ -42,13 +38,13 @@ export class HealthReporter implements HealthGauges {
   }
 
   readonly status = (): GaugeSamples<'status'> => {
-    const current = this.#report?.status ?? 'unknown';
+    const current = this.report?.status ?? 'unknown';
     return HEALTH_STATUSES.map((status) => [{ status }, Number(status === current)]);
   };
 
   readonly findings = (): GaugeSamples<'code' | 'level'> => {
     const samples = new Map<string, readonly [Record<'code' | 'level', string>, number]>();
-    for (const { code, level } of this.#report?.findings ?? []) {
+    for (const { code, level } of this.report?.findings ?? []) {
       const key = `${code} ${level}`;
       samples.set(key, [{ code, level }, (samples.get(key)?.[1] ?? 0) + 1]);
     }

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
+import { ROLLBACK_CHECKS } from '../../../../cli/system/migrations/rollback-checks.ts';
 import { checkHealth } from '../../../../cli/system/doctor/health-check.ts';
 import { channelUpdateSchema, newChannelSchema } from '../../../../contracts/operations/channels.ts';
 import { newDrillSchema } from '../../../../contracts/operations/drills.ts';
@@ -231,6 +232,33 @@ test('a refusal names the fields to correct', async () => {
     [...['/name', '/token', '/token,/user_key', '/from,/to/1'], ...Array<string>(4).fill('/health_notices')],
   );
   for (const id of ['taken', 'typed']) valueOf(await removeChannel(platform.accounts, ADMIN, id));
+});
+
+test("only ntfy has replies, and only a shared ntfy channel has a dead man's switch", async () => {
+  const phone = { kind: 'webhook', id: 'switched', name: 'Phone', preset: 'ntfy', url: 'http://127.0.0.1:9/topic' };
+  const add = (more: object, actor = ADMIN) =>
+    addChannel(platform.accounts, actor, newChannelSchema.parse({ ...phone, ...more }));
+  const outcomes = [
+    await add({ preset: 'slack', replies: true }),
+    await add({ preset: 'standard', dead_man_switch: true }),
+    await add({ dead_man_switch: true }, { ...ADMIN, zones: ['north'] }),
+  ];
+  valueOf(await add({ dead_man_switch: true }));
+  outcomes.push(await change('switched', { preset: 'discord' }));
+  assert.deepEqual(
+    outcomes.map((outcome) => pointersOf(outcome)?.join()),
+    ['/replies', ...Array<string>(3).fill('/dead_man_switch')],
+  );
+  const findBlockers = async () => {
+    const results = await Promise.all(
+      ROLLBACK_CHECKS['0.7.0'].blockers.map(({ sql }) => platform.stores.database.query<{ object: string }>(sql)),
+    );
+    return results.flatMap(({ rows }) => rows.map(({ object }) => object));
+  };
+  assert.deepEqual(await findBlockers(), ["the dead man's switch of the channel switched"]);
+  valueOf(await change('switched', { dead_man_switch: false }));
+  assert.deepEqual(await findBlockers(), []);
+  valueOf(await removeChannel(platform.accounts, ADMIN, 'switched'));
 });
 
 test('health notices go through the channels that report so, and programs get them as events', async () => {
