@@ -103,9 +103,14 @@ test('the device page leads with the value and sets limits, and the rules state 
   await shows(page, 'already beyond this limit', 'dialog');
   await press(page, 'Freezer');
   await shows(page, /^(?!.*already beyond).*For this device it replaces “Temperature out of range”/, 'dialog');
+  await type(page, 'What to do', 'Call Ana.');
   await assertForEverybody(page);
   await press(page, 'Save limit');
   await shows(page, 'Allowed −25 °C to −15 °C');
+  const { rows } = await api.stores.database.query(
+    `SELECT stored_definition->'cap'->>'instruction' AS instruction FROM current_rules WHERE stored_definition ? 'limit_for'`,
+  );
+  assert.deepEqual(rows, [{ instruction: 'Call Ana.' }]);
   await click(page, 'Alerts');
   await click(page, 'Rules');
   await shows(page, 'Outside', 'tbody');
