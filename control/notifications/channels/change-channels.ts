@@ -36,7 +36,7 @@ export interface SavedChannel {
 const newSecret = (): WebhookSecret => ({ secret: `whsec_${randomBytes(32).toString('base64')}`, until_ms: null });
 
 export async function addChannel(
-  { database, keyRing }: ChannelStores,
+  { database, keyRing, redis }: ChannelStores,
   actor: Actor,
   channel: NewChannel,
 ): Promise<Outcome<SavedChannel>> {
@@ -46,7 +46,8 @@ export async function addChannel(
     const { zones } = actor;
     const allowed = await authorizeChannelZones(client, actor, { kind: channel.kind, zones });
     if (!allowed.ok) return allowed;
-    const unfit = rejectHealthNotices({ configuration, zones }) ?? rejectNtfySettings({ configuration, zones });
+    const scoped = { configuration, zones };
+    const unfit = rejectHealthNotices(scoped) ?? (await rejectNtfySettings(redis, scoped));
     if (unfit !== undefined) return unfit;
     const id = channel.id ?? (await deriveId(client, channel));
     const { kind, settings, sealed } = encryptChannelConfiguration(keyRing, id, configuration);
@@ -83,7 +84,7 @@ async function deriveId(client: PoolClient, { name, kind }: NewChannel): Promise
  * @param expectedVersion for optimistic locking; undefined skips the check
  */
 export async function changeChannel(
-  { database, keyRing }: ChannelStores,
+  { database, keyRing, redis }: ChannelStores,
   actor: Actor,
   id: string,
   { disabled, zones, ...change }: ChannelUpdate,
@@ -110,7 +111,7 @@ export async function changeChannel(
     const oldOwner = { zones: before.zones, needs_review: before.needs_review };
     const owner = zones === undefined ? oldOwner : { zones, needs_review: false };
     const scoped = { configuration: next, zones: owner.zones };
-    const unfit = rejectHealthNotices(scoped) ?? rejectNtfySettings(scoped);
+    const unfit = rejectHealthNotices(scoped) ?? (await rejectNtfySettings(redis, scoped));
     // Whatever its settings, a channel can be disabled.
     if (unfit !== undefined && (next !== old || zones !== undefined)) return unfit;
     const [was, is] = [

@@ -1,17 +1,20 @@
-import { fieldErrorOutcome, type Outcome } from '../../outcome.ts';
-import type { StoredChannel } from './stored-channel.ts';
+import { errorOutcome, fieldErrorOutcome, type Outcome } from '../../outcome.ts';
+import { checkUpgradeFinished } from '../../upgrade-unfinished.ts';
+import type { ChannelStores, StoredChannel } from './stored-channel.ts';
 
-/** Rejects the settings that only ntfy has on any other webhook. */
-export function rejectNtfySettings(
-  channel: Pick<StoredChannel, 'configuration' | 'zones'>,
-): Outcome<never> | undefined {
-  const { configuration, zones } = channel;
+const NOT_FOR_ZONES = 'concerns all zones, so it is not for a zone’s channel: turn it off, or use a shared channel';
+
+/** Rejects a webhook whose settings for ntfy cannot work. */
+export async function rejectNtfySettings(
+  redis: ChannelStores['redis'],
+  { configuration, zones }: Pick<StoredChannel, 'configuration' | 'zones'>,
+): Promise<Outcome<never> | undefined> {
   if (configuration.kind !== 'webhook') return undefined;
   const field = (['dead_man_switch', 'replies'] as const).find((name) => configuration[name] === true);
   if (field !== undefined && configuration.preset !== 'ntfy')
     return fieldErrorOutcome(field, 'works only with the preset ntfy: turn it off, or choose that preset');
-  if (configuration.dead_man_switch !== true || zones === null) return undefined;
-  const detail =
-    'is not for a zone’s channel, because it concerns the whole installation: turn it off, or use a shared channel';
-  return fieldErrorOutcome('dead_man_switch', detail);
+  if (field !== 'dead_man_switch') return undefined;
+  if (zones !== null) return fieldErrorOutcome(field, NOT_FOR_ZONES);
+  const unfinished = await checkUpgradeFinished(redis, '0.8.0', field);
+  return unfinished && errorOutcome(unfinished.code, unfinished.detail);
 }

@@ -1,11 +1,13 @@
 import type { Pool } from 'pg';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
+import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { fromChannelColumns, toChannelColumns, type ChannelConfiguration } from './configuration.ts';
 
 export interface ChannelStores extends DatabaseStore {
   readonly keyRing: KeyRing;
+  readonly redis?: Redis | undefined;
 }
 
 export interface StoredChannel {

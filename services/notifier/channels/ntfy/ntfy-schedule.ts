@@ -12,6 +12,7 @@ import type { NtfyQuota } from './ntfy-quota.ts';
 
 export type NtfyConfiguration = ChannelConfigurationOf<'webhook'>;
 
+const UNKNOWN_PATH_CODE = 40401;
 const eventSchema = z.object({ sequence_id: z.string(), time: z.number() });
 
 function tooOld({ host }: HttpReply): Sent {
@@ -51,7 +52,8 @@ export function createNtfySchedule(poster: SsrfSafeHttpClient, quota: NtfyQuota)
     /** Replaces the message with that id. A server before 2.16 lacks this path, so it schedules nothing. */
     async put(configuration: NtfyConfiguration, id: string, { title, text }: SystemNotice, delayMs: number) {
       const request = requestTo(configuration, id, { title, priority: '4', delay: `${delayMs / 1000}s` });
-      const classify = (reply: HttpReply) => (reply.status === 404 ? tooOld(reply) : classifyHttpReply(reply));
+      const classify = (reply: HttpReply) =>
+        (reply.json['code'] === UNKNOWN_PATH_CODE ? tooOld : classifyHttpReply)(reply);
       return await poster.post({ ...request, body: text }, (reply) => quota.count(configuration, reply, classify));
     },
     async cancel(configuration: NtfyConfiguration, id: string) {

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { ROLLBACK_CHECKS } from '../../../../cli/system/migrations/rollback-checks.ts';
+import { redisKeys } from '../../../../contracts/redis/redis-keys.ts';
 import { checkHealth } from '../../../../cli/system/doctor/health-check.ts';
 import { channelUpdateSchema, newChannelSchema } from '../../../../contracts/operations/channels.ts';
 import { newDrillSchema } from '../../../../contracts/operations/drills.ts';
@@ -249,6 +250,13 @@ test("only ntfy has replies, and only a shared ntfy channel has a dead man's swi
     outcomes.map((outcome) => pointersOf(outcome)?.join()),
     ['/replies', ...Array<string>(3).fill('/dead_man_switch')],
   );
+  const { redis } = platform.stores;
+  const older = JSON.stringify({ service: 'notifier', machine: 'a', version: '0.7.0' });
+  await redis.zadd(redisKeys.processes, Date.now() + 60_000, older);
+  const second = newChannelSchema.parse({ ...phone, id: 'second', dead_man_switch: true });
+  const refused = await addChannel({ ...platform.accounts, redis }, ADMIN, second);
+  await redis.zrem(redisKeys.processes, older);
+  assert.match(JSON.stringify(refused), /upgrade-unfinished/);
   const findBlockers = async () => {
     const results = await Promise.all(
       ROLLBACK_CHECKS['0.7.0'].blockers.map(({ sql }) => platform.stores.database.query<{ object: string }>(sql)),
