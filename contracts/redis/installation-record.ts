@@ -9,6 +9,7 @@ const apiSchema = z.object({ ...checked, missingS: z.number() });
 const noticesSchema = z.object({ ...checked, haveRecipient: z.boolean() });
 const switchSchema = z.object({ name: z.string(), isPrivate: z.boolean(), failure: z.string().optional() });
 const heartbeatSchema = z.object({ ...checked, hasUrl: z.boolean(), switches: z.array(switchSchema) });
+const ntfyQuotaSchema = z.object({ ...checked, lowHosts: z.array(z.string()) });
 /** The last result of pushing to residents; `failure` is null after a delivery. */
 const residentPushSchema = z.object({ ...checked, failure: z.string().nullable() });
 /** The last scheduled backup. `lastMs` is when one last succeeded. */
@@ -36,6 +37,7 @@ export const parseInstallationRecord = ({
   api = '',
   notices = '',
   heartbeat = '',
+  ntfyQuota = '',
   residentPush = '',
   backup = '',
   backupOff,
@@ -49,6 +51,7 @@ export const parseInstallationRecord = ({
   api: parseJsonWithSchema(apiSchema, api),
   notices: parseJsonWithSchema(noticesSchema, notices),
   heartbeat: parseJsonWithSchema(heartbeatSchema, heartbeat),
+  ntfyQuota: parseJsonWithSchema(ntfyQuotaSchema, ntfyQuota),
   residentPush: parseJsonWithSchema(residentPushSchema, residentPush),
   pushServices: Object.entries(others)
     .filter(([field]) => field.startsWith(PUSH_SERVICE_FIELD_PREFIX))

@@ -23,6 +23,7 @@ export interface InstallationState {
   readonly api?: { readonly missingS: number } | undefined;
   readonly notices?: { readonly haveRecipient: boolean } | undefined;
   readonly heartbeat?: { readonly hasUrl: boolean; readonly switches: readonly SwitchStatus[] } | undefined;
+  readonly ntfyQuota?: { readonly lowHosts: readonly string[] } | undefined;
   /** Why the latest pushes to residents all failed. */
   readonly pushFailure?: string | undefined;
   readonly failingPushServices?: readonly { readonly service: string; readonly failure: string }[];

@@ -66,14 +66,23 @@ function remind(context: FollowUpContext, subject: FollowUpSubject, chain: Fallb
   const { plan, route, resumedMs } = context;
   const { scope, version, isExpiry } = subject;
   const people = chain.filter(({ channel }) => !channel.isMachine);
-  const [preferred] = people;
+  const [preferred, ...fallbacks] = people;
   const sinceMs = subject.sinceMsOf(chain, 'reminder');
   if (preferred === undefined || sinceMs === undefined) return;
-  const done = subject.historyOf(preferred).filter((each) => isDeliverySettled(each) || each.state === 'failed');
-  // A failed reminder stays current until its fallback channels have been tried.
-  const over = done.filter((each) => isDeliverySettled(each) || people.length === 1);
-  const reminders = over.filter((each) => each.purpose === 'reminder' && each.version === version);
-  const step = Math.max(-1, ...reminders.map((each) => each.step)) + 1;
+  const isReminder = (each: Delivery): boolean => each.purpose === 'reminder' && each.version === version;
+  const history = subject.historyOf(preferred);
+  const done = history.filter((each) => isDeliverySettled(each) || each.state === 'failed');
+  // A failed reminder stays current until a fallback channel has delivered it, or the last one has failed too.
+  const endedSteps = fallbacks
+    .flatMap((hop) => subject.historyOf(hop).filter(isReminder))
+    .filter((each) => isDeliverySettled(each) || (each.state === 'failed' && each.fallbacks.length === 0))
+    .map((each) => each.step);
+  const over = done.filter(
+    (each) => isDeliverySettled(each) || fallbacks.length === 0 || (isReminder(each) && endedSteps.includes(each.step)),
+  );
+  // A failed reminder is pruned as soon as the next has an attempt.
+  const begun = history.filter((each) => isReminder(each) && each.sentVersion !== undefined).map((each) => each.step);
+  const step = Math.max(0, ...begun, ...over.filter(isReminder).map((each) => each.step + 1));
   const lastMs = Math.max(sinceMs, ...over.map(({ doneMs = 0 }) => doneMs));
   // In a group, any member that is severe enough carries the reminder.
   const isSevereEnough = isSeverityAtLeast(scope.alert.latest.severity, route.remind_min_severity ?? 'Unknown');

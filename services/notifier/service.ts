@@ -217,6 +217,7 @@ export async function startNotifier({
     diskDir: config.TELLTALE_NOTIFIER_DISK_DIR,
     haveNoticesRecipient: () => notices?.hasRecipient,
     describeHeartbeat: () => deadManSwitch.statuses && { hasUrl: !!heartbeat, switches: deadManSwitch.statuses },
+    findLowNtfyHosts: () => sender.ntfyQuota.findLow(shared.directory.channels.values()),
   });
   const health = new HealthReporter(new HealthMonitor({ database, redis: healthRedis }), notices, heartbeat, outages);
   const recordDetection = createDetectionRecorder(healthRedis);
@@ -267,6 +268,11 @@ export async function startNotifier({
         name: 'look up channels',
         pauseMs: PROBE_INTERVAL_MS,
         pass: () => sender.lookUp(shared.directory.channels.values()),
+      },
+      {
+        name: 'read ntfy quotas',
+        pauseMs: PROBE_INTERVAL_MS,
+        pass: () => sender.ntfyQuota.refresh(shared.directory.channels.values()),
       },
       { name: 'prove links', pauseMs: PROBE_INTERVAL_MS, pass: (signal) => probe.pass(signal) },
       {

@@ -27,6 +27,8 @@ export class HookReceiver implements AsyncDisposable {
 
   constructor() {
     this.#server = createServer((request, response) => {
+      // The notifier reads an ntfy channel's quota in the background, at times that no test controls.
+      if (request.url?.endsWith('/v1/account') === true) return void response.writeHead(404).end();
       const chunks: Buffer[] = [];
       request.on('data', (chunk: Buffer) => chunks.push(chunk));
       request.on('end', () => {

@@ -151,7 +151,7 @@ export const notifications = {
     fallback: (earlier: string, name: string) => `If ${earlier} fails, ${name} is used.`,
     reminders: (time: string) => `Reminders every ${time} until acknowledged.`,
     remindersOnlyFor: (alerts: string) => `They apply only to ${alerts}.`,
-    rationedReminders: (minutes: number) => `Without a login, ntfy.sh gets only one reminder in ${minutes} min.`,
+    rationedReminders: 'Reminders through ntfy.sh stop for the day when its daily quota runs low.',
     noReminders: (time: string) =>
       `Reminders (every ${time}) are not sent to integrations such as PagerDuty or webhooks.`,
     daily: (time: string, zone: string) =>

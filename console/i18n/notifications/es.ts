@@ -154,7 +154,7 @@ export const notifications: typeof english = {
     fallback: (earlier, name) => `Si ${earlier} falla, se usa ${name}.`,
     reminders: (time) => `Recordatorios cada ${time} hasta que se reconozca.`,
     remindersOnlyFor: (alerts) => `Solo se recuerdan ${alerts}.`,
-    rationedReminders: (minutes) => `Sin credenciales, ntfy.sh solo recibe un recordatorio cada ${minutes} min.`,
+    rationedReminders: 'Los recordatorios por ntfy.sh cesan ese día si queda poco de su cuota diaria.',
     noReminders: (time) => `Los recordatorios (cada ${time}) no se envían a canales de máquinas.`,
     daily: (time, zone) => `Se envía como resumen diario a las ${time} (${zone}), sin escalado ni recordatorios.`,
     notSummarised: (channels) => `Las alertas por ${channels} se envían una a una.`,

@@ -2,7 +2,7 @@ import type { Channel } from '../../../contracts/api/notifications.ts';
 import type { RouteRecipients, NotificationRoute } from '../../../contracts/operations/routes.ts';
 import type { Severity } from '../../../core/alerts/alert.ts';
 import { RULE_KINDS } from '../../../core/detection/rules/rule-kinds.ts';
-import { PUBLIC_NTFY_HOST, PUBLIC_NTFY_REMINDER_GAP_MIN } from '../../../core/notifications/public-ntfy.ts';
+import { PUBLIC_NTFY_HOST, PUBLIC_NTFY_LIMITS } from '../../../core/notifications/public-ntfy.ts';
 import { routeKindOf } from '../../../core/notifications/route-match.ts';
 import { ROLES } from '../../../core/roles.ts';
 import { formatSchedule } from '../../format/schedule.ts';
@@ -109,9 +109,8 @@ export class RouteFormatter {
       notes.push(reachesPeople ? t.reminders(this.duration(remindS)) : t.noReminders(this.duration(remindS)));
       const minimum = MINIMUMS.find((each) => each === this.#route.remind_min_severity);
       if (reachesPeople && minimum !== undefined) notes.push(t.remindersOnlyFor(describeMinimum(minimum, this.#t)));
-      const isRationed = channels.some(({ where, settings }) => where === PUBLIC_NTFY_HOST && !settings.has_token);
-      if (isRationed && remindS < PUBLIC_NTFY_REMINDER_GAP_MIN * 60)
-        notes.push(t.rationedReminders(PUBLIC_NTFY_REMINDER_GAP_MIN));
+      const isRationed = channels.some(({ where }) => where === PUBLIC_NTFY_HOST);
+      if (isRationed && remindS < PUBLIC_NTFY_LIMITS.reminderGapMin * 60) notes.push(t.rationedReminders);
     }
     if (reachesPeople && summaryAt === undefined && timeZone !== readerTimeZone) {
       notes.push(timeZone === 'UTC' ? t.installationTimeZone : t.messageTimeZone(timeZone));

@@ -126,6 +126,7 @@ export async function readInstallationState(redis: Redis): Promise<InstallationS
     // A record from a wrong clock must not pass as recent for years.
     ...(backup && { backup: { ...backup, ageS: Math.abs(nowMs - backup.checkedMs) / 1000 } }),
     ...asRecorded,
+    ntfyQuota: recent(asRecorded.ntfyQuota),
   };
 }
 

@@ -56,8 +56,9 @@ export async function buildHealthReport(
   const gateways = assessGateways(snapshot, zones, rules);
   const isGlobalAdmin = zones === null && hasRole(viewer, 'admin');
   const unsent = snapshot.unsentReports?.find((each) => hasRole(viewer, 'admin') && coversZones(zones, each.zones));
-  const { nightly } = snapshot.installation;
+  const { nightly, ntfyQuota } = snapshot.installation;
   const hasRealDevices = model.registry.devices.some(({ status }) => status === 'Actual');
+  const hosts = isGlobalAdmin ? (ntfyQuota?.lowHosts ?? []) : [];
   const withSymptoms = sortFindingsBySeverity([
     ...snapshot.platform,
     ...checkInstallation(snapshot.installation, {
@@ -68,6 +69,7 @@ export async function buildHealthReport(
     ...(isGlobalAdmin ? checkNightlyBackups(nightly, snapshot.nowMs) : []),
     ...(isGlobalAdmin ? checkHeartbeat(snapshot.installation, hasRealDevices && snapshot.hasChannels) : []),
     ...(isGlobalAdmin ? checkRetention(snapshot.installation, snapshot.nowMs) : []),
+    ...(hosts.length > 0 ? [{ code: 'ntfy-quota-low', level: 'warning', facts: { hosts } } as const] : []),
     ...(unsent ? [{ code: 'report-unsent', level: 'warning', facts: { failure: unsent.failure } } as const] : []),
     ...(isGlobalAdmin ? (snapshot.machineLoss ?? []) : []),
     ...(isGlobalAdmin ? checkLeftOutEntries(snapshot.leftOutEntries, snapshot.nowMs) : []),

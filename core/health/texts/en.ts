@@ -353,6 +353,11 @@ export const englishFindingTexts: FindingTranslations = {
     'no API process reports to Redis: alerts are still sent, but the console and acknowledge links do not work',
     'start it (node dist/services/api/main.js), and read its log',
   ],
+  'ntfy-quota-low': ({ hosts }) => [
+    `the daily quota of ${hosts.join(', ')} is running out`,
+    'what is left is kept for new alerts, so ntfy gets no reminders or confirmations until midnight UTC',
+    'acknowledge active alerts, remind less often, or use a paid plan or an ntfy server with a higher limit',
+  ],
   'push-service-failing': ({ service, failure }) => [
     `some residents get no push notifications (${service})`,
     `the latest pushes through this push service all failed: ${failure}`,

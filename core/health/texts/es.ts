@@ -357,6 +357,11 @@ export const spanishFindingTexts: FindingTranslations = {
     'ningún proceso de la API informa a Redis: las alertas se siguen enviando, pero la consola y los enlaces de confirmación no funcionan',
     'iníciela (node dist/services/api/main.js) y revise su registro',
   ],
+  'ntfy-quota-low': ({ hosts }) => [
+    `la cuota diaria de ${hosts.join(', ')} se está agotando`,
+    'lo que queda se reserva para alertas nuevas: ntfy no recibe recordatorios ni confirmaciones hasta la medianoche UTC',
+    'reconozca las alertas activas, espacie los recordatorios, o use un plan de pago o un servidor ntfy con más cuota',
+  ],
   'push-service-failing': ({ service, failure }) => [
     `algunos residentes no reciben notificaciones push (${service})`,
     `los últimos envíos por este servicio push fallaron todos: ${failure}`,

@@ -3,6 +3,7 @@ import type { OutgoingMessage } from '../messages/message.ts';
 import { noticeSubject } from '../messages/notice.ts';
 import type { Urgency } from '../messages/urgency.ts';
 import { sortAlertsByPriority, summaryTitle } from '../messages/summary-title.ts';
+import { NOTIFICATION_TEXTS } from '../messages/texts.ts';
 
 /** A message as plain text. `title` and `text` contain user input, which each channel must escape. */
 export interface MessageText {
@@ -55,6 +56,20 @@ export const withTick = (message: MessageText): MessageText =>
   message.isAllClear ? { ...message, title: `✅ ${message.title}` } : message;
 
 export const joinLines = (...parts: readonly (string | undefined)[]): string => parts.filter(Boolean).join('\n');
+
+/** The lines of a summary that fit, followed by the number of further alerts. Undefined for any other message. */
+export function truncateSummary({ contents, language }: OutgoingMessage, maxBytes: number): string | undefined {
+  if (contents.length < 2) return undefined;
+  const lines = sortAlertsByPriority(contents).map(summaryLineOf);
+  const textOf = (count: number): string =>
+    joinLines(
+      ...lines.slice(0, count).map((line) => escapeAndTruncate(line, maxBytes / 2, { unit: 'bytes' })),
+      count < lines.length ? NOTIFICATION_TEXTS[language].notListed(lines.length - count) : undefined,
+    );
+  let count = 1;
+  while (count < lines.length && Buffer.byteLength(textOf(count + 1)) <= maxBytes) count += 1;
+  return textOf(count);
+}
 
 interface FitOptions {
   readonly escape?: (character: string) => string;

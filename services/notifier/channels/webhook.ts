@@ -49,7 +49,7 @@ export const webhookChannelType: ChannelTypeDefinition<'webhook'> = {
         const posted = { ...request, url: url.href, headers, body };
         const classify = (reply: HttpReply) => preset.classifyReply?.(reply) ?? classifyResponse(reply);
         if (configuration.preset !== 'ntfy') return await poster.post(posted, classify);
-        return await ntfyQuota.send({ id, version, configuration }, message, () =>
+        return await ntfyQuota.send(configuration, message, () =>
           poster.post(posted, (reply) => ntfyQuota.count(configuration, reply, classify)),
         );
       },

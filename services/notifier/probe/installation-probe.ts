@@ -26,6 +26,7 @@ export interface InstallationProbeOptions {
   /** Undefined while unknown, or if health notices are turned off. */
   readonly haveNoticesRecipient: () => boolean | undefined;
   readonly describeHeartbeat?: () => InstallationState['heartbeat'];
+  readonly findLowNtfyHosts: () => readonly string[];
 }
 
 /** Publishes what other readers of health cannot observe: the disk, how long the API is gone, and who gets notices. */
@@ -51,6 +52,7 @@ export class InstallationProbe {
       api: await this.#findApi(checkedMs),
       notices: haveRecipient === undefined ? undefined : { haveRecipient },
       heartbeat: this.#options.describeHeartbeat?.(),
+      ntfyQuota: { lowHosts: this.#options.findLowNtfyHosts() },
     };
     const fields = Object.entries(state).flatMap(([name, part]) =>
       part ? [name, JSON.stringify({ ...part, checkedMs })] : [],

@@ -32,6 +32,7 @@ const openProbe = (diskDir: string) =>
     log,
     diskDir,
     haveNoticesRecipient: () => undefined,
+    findLowNtfyHosts: () => [],
   });
 const readRecord = async () => parseInstallationRecord(await stores.redis.hgetall(redisKeys.installation));
 

@@ -1,14 +1,15 @@
 import { muteUrlOf, type AlertMessageContent } from '../../messages/alert-content.ts';
 import type { OutgoingMessage } from '../../messages/message.ts';
 import { NOTIFICATION_TEXTS } from '../../messages/texts.ts';
-import { escapeAndTruncate, toShortMessageText } from '../message-text.ts';
+import type { HealthMessage } from '../health-events.ts';
+import { escapeAndTruncate, toShortMessageText, truncateSummary } from '../message-text.ts';
 import { splitTopicUrl } from '../ntfy/ntfy-topic.ts';
 import { HUMAN_CHANNEL_TRAITS } from '../type-definition.ts';
 import type { WebhookPreset } from './preset.ts';
 
 const PRIORITIES = { emergency: 5, high: 4, normal: 3, quiet: 2 } as const;
-/** ntfy turns a message of more than 4,096 bytes into an attachment. */
-const MAX_TEXT_BYTES = 3500;
+/** ntfy counts the text twice against FCM's 4,000 bytes, and cuts the whole excess from Android's copy. */
+const MAX_TEXT_BYTES = 1400;
 
 const isReal = ({ alert }: AlertMessageContent): boolean => alert.status === 'Actual' && alert.state !== 'cancelled';
 
@@ -44,17 +45,19 @@ function linkFieldsOf({ contents, acknowledgeLink: link, language }: OutgoingMes
 export const ntfyPreset: WebhookPreset = {
   // By default, every ntfy server allows a burst of 60 requests, and then one every 5 s.
   traits: { ...HUMAN_CHANNEL_TRAITS, rate: { count: 60, seconds: 300, isBucket: true } },
-  write(message, url) {
+  write(message: HealthMessage, url) {
     const { root, topic } = splitTopicUrl(url);
     url.pathname = root.pathname;
     const { title, text, url: click, isAllClear } = toShortMessageText(message);
     const content = {
       topic,
       title: escapeAndTruncate(title, 400, { unit: 'bytes' }),
-      message: escapeAndTruncate(text, MAX_TEXT_BYTES, { unit: 'bytes' }),
+      message: truncateSummary(message, MAX_TEXT_BYTES) ?? escapeAndTruncate(text, MAX_TEXT_BYTES, { unit: 'bytes' }),
     };
-    const { contents } = message;
-    if (contents.length === 0) return JSON.stringify({ ...content, priority: PRIORITIES.normal });
+    const { contents, health } = message;
+    // Below `high`, a sleeping Android phone may get a message hours late.
+    const noticeUrgency = health === undefined || health === 'recovered' ? 'normal' : 'high';
+    if (contents.length === 0) return JSON.stringify({ ...content, priority: PRIORITIES[noticeUrgency] });
     const priority = Math.max(...contents.map(priorityOf));
     return JSON.stringify({
       ...content,

@@ -55,7 +55,7 @@ test("Apprise's 204 means that nothing was sent", async () => {
   assert.match(failureOf(await server.send()).failure, /no configuration/);
 });
 
-test('ntfy is quiet about an alert that is over, and reminders leave the quota of ntfy.sh to alerts', async (t) => {
+test('ntfy is quiet about an alert that is over, and spaces out reminders while the quota of ntfy.sh is unknown', async (t) => {
   t.mock.timers.enable({ apis: ['Date'] });
   // The test's resolver maps the name to the local server.
   await using server = await open(PROVIDERS.ntfy, (origin) =>

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { z } from 'zod';
+import type { HealthMessage } from '../../../../services/notifier/channels/health-events.ts';
 import { ntfyPreset } from '../../../../services/notifier/channels/presets/ntfy.ts';
 import type { OutgoingMessage } from '../../../../services/notifier/messages/message.ts';
 import { EPICENTRE, QUORUM_RULES, quorumOf } from '../../../../testbed/alerts/quorums.ts';
@@ -181,6 +182,39 @@ test('the longest messages arrive as text, in any script', { skip }, async () =>
       assert.ok(text?.startsWith(filler.repeat(20)) === true && !text.includes('\ufffd'), text);
     assert.match(single?.message ?? '', /\.\.\.$/);
   }
+});
+
+test('a notice of a problem has high priority, and a recovery does not', { skip }, async () => {
+  const notice = { title: 'Telltale', text: 'Health has changed.' };
+  const messages = (['degraded', 'notice', 'recovered'] as const).map((health): HealthMessage => ({
+    ...messageOf({ purpose: 'test', contents: [], notice }),
+    health,
+  }));
+  const received = await deliver(`${ntfy.origin}/open-health`, messages);
+  assert.deepEqual(
+    received.map(({ priority }) => priority),
+    [4, 4, 3],
+  );
+});
+
+test('a summary that is cut has whole lines, and ends with the number of further alerts', { skip }, async () => {
+  const title = 'Cámara frigorífica del almacén: −9 °C';
+  const summaryOf = (length: number, language: 'en' | 'es') =>
+    messageOf({ purpose: 'summary', language, contents: Array.from({ length }, () => contentOf({}, { title })) });
+  const received = await deliver(`${ntfy.origin}/open-cut`, [
+    summaryOf(3, 'en'),
+    summaryOf(60, 'en'),
+    summaryOf(60, 'es'),
+  ]);
+  assert.deepEqual(
+    received.map(({ message }) => message.split('\n')),
+    [
+      Array(3).fill(title),
+      [...Array<string>(31).fill(title), '29 more are not listed.'],
+      [...Array<string>(31).fill(title), 'Hay 29 más sin mostrar.'],
+    ],
+  );
+  assert.ok(received.every(({ message }) => Buffer.byteLength(message) <= 1400));
 });
 
 test('a refusal gives the reason, without the topic or the token', { skip }, async () => {

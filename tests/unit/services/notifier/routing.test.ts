@@ -121,6 +121,20 @@ test('a disabled route sends nothing more, and an edited one notifies its new re
   assert.deepEqual(within(601), ['ben raised', 'ben reminder']);
 });
 
+test('a reminder that a channel refuses goes to its fallback, and reminders resume after every channel has refused one', () => {
+  const { world, within } = open({ channels: ['phone', 'chats'], remind_every_s: 600 });
+  const refused = { ok: false, failure: 'no quota', concerns: 'recipient', isFinal: true } as const;
+  world.report('Minor');
+  assert.deepEqual(within(1), ['phone raised']);
+  world.replies.set('phone', refused);
+  assert.deepEqual(within(1200), ['chats reminder', 'chats reminder']);
+  world.replies.set('chats', refused);
+  world.advance(1800);
+  assert.equal(world.attempts.length, 6);
+  world.replies.clear();
+  assert.deepEqual(within(1200), ['phone reminder', 'phone reminder']);
+});
+
 test('after a release, each escalation and reminder comes once, counted from the release', () => {
   const { world, within } = open();
   world.report('Minor');
