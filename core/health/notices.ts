@@ -1,5 +1,6 @@
 /** Decides when admins are notified of health problems. Durations are counted in checks, which run every 10 s. */
 import { findingKey, type Finding, type FindingCode } from './finding.ts';
+import { NOTIFIER_NOT_RUNNING } from './pipeline.ts';
 
 /** Consecutive failed checks before notifying. A restart or failover takes less time. */
 export const FAILED_CHECKS_BEFORE_NOTICE = 3;
@@ -25,7 +26,7 @@ export interface HealthNoticeState {
   readonly isRelapse: boolean;
   /** Checks without an outage since the last one that admins know of. */
   readonly checksSinceOutage?: number | undefined;
-  /** The recipients who have had no notice of the open incident, because an outage's message reaches them. */
+  /** The recipients who have had no notice of the open incident, because it holds nothing new for them. */
   readonly spared?: readonly string[] | undefined;
 }
 
@@ -130,6 +131,22 @@ export function warningAndSetupFindings(
     .sort((a, b) => Number(known.has(findingKey(b))) - Number(known.has(findingKey(a))));
 }
 
+/** To a running notifier, this means only that its first test reading is still under way. */
+const isStaleProbe = (finding: Finding): boolean =>
+  finding.code === 'link-broken' && finding.facts.failure === NOTIFIER_NOT_RUNNING;
+
+/** Whether the finding means that part of the check could not run. */
+export const isInconclusive = (finding: Finding): boolean =>
+  finding.code === 'database-down' ||
+  isStaleProbe(finding) ||
+  (finding.level === 'unknown' && finding.code !== 'probe-partial');
+
+/** Omits what a notice disproves by arriving: that its channel is failing, and that rules have no working channel. */
+export function findingsForChannel(findings: readonly Finding[], channel: string): readonly Finding[] {
+  const own = findings.find(({ code, subject }) => code === 'channel-failing' && subject?.id === channel);
+  return own === undefined ? findings : findings.filter((each) => each !== own && each.code !== 'channels-failing');
+}
+
 const STORAGE_BACKLOGS: readonly FindingCode[] = ['storing-behind', 'alerts-unstored'];
 const BACKLOGS_CAUSED_BY: Partial<Record<FindingCode, readonly FindingCode[]>> = {
   'database-down': STORAGE_BACKLOGS,
@@ -160,6 +177,7 @@ export function problemsToReport(
     draining.has(finding.code) && !known.has(findingKey(finding)) && !(findingKey(finding) in pending);
   return findings
     .filter((finding) => finding.level === 'problem' && !explained.has(finding.code) && !isDraining(finding))
+    .filter((finding) => !isStaleProbe(finding))
     .filter((finding) => (finding.isPremature !== true && finding.isAlerted !== true) || isKnown(finding))
     .sort((a, b) => Number(isKnown(a)) - Number(isKnown(b)));
 }

@@ -9,6 +9,9 @@ const NOTIFIER_PROBLEM_S = 10;
 /** Runnable processes per core at which a worker can miss the renewal of its leases. */
 const OVERLOAD = 4;
 
+/** The failure of the link `notifier` while the probe's last result is old. */
+export const NOTIFIER_NOT_RUNNING = 'the notifier does not run';
+
 export interface ProbeResult {
   /** When the probe last passed end to end, in Unix milliseconds. */
   readonly passedMs: number | undefined;

@@ -5,7 +5,7 @@ import { QUORUM_CURSOR_FIELD } from '../../../contracts/redis/quorum-checkpoint.
 import { consumerGroups, redisKeys, type LeaseName } from '../../../contracts/redis/redis-keys.ts';
 import { PIPELINE_SERVICES, WORKER_STREAMS } from '../../../core/health/finding.ts';
 import type { InstallationState } from '../../../core/health/installation.ts';
-import type { PipelineState, ProbeResult } from '../../../core/health/pipeline.ts';
+import { NOTIFIER_NOT_RUNNING, type PipelineState, type ProbeResult } from '../../../core/health/pipeline.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { readResidentSettings } from '../../../platform/redis/resident-settings.ts';
 import type { ShardProgressReader } from '../../../platform/redis/shard-progress.ts';
@@ -88,7 +88,7 @@ export async function readProbeResult(
   return {
     passedMs: passedMs > 0 && passedMs < Infinity ? passedMs : undefined,
     broken: isStale
-      ? [{ link: 'notifier', failure: 'the notifier does not run' }]
+      ? [{ link: 'notifier', failure: NOTIFIER_NOT_RUNNING }]
       : PIPELINE_SERVICES.flatMap((link) => {
           const failure = links.find((each) => each.link === link)?.failure ?? null;
           return failure === null ? [] : [{ link, failure }];

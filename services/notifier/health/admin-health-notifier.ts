@@ -6,7 +6,9 @@ import type { RuleNames } from '../../../core/health/describe-finding.ts';
 import { calibratedProbes } from '../../../core/health/calibrations.ts';
 import { findingKey, truncateDeviceList, type Finding } from '../../../core/health/finding.ts';
 import {
+  findingsForChannel,
   INITIAL_HEALTH_NOTICE_STATE,
+  isInconclusive,
   problemKeysOf,
   problemsToReport,
   warningAndSetupFindings,
@@ -69,7 +71,7 @@ export class AdminHealthNotifier {
   }
 
   async follow({ findings, ruleNames, snapshot }: HealthReport): Promise<void> {
-    const { redis, log, isCoordinator } = this.#context;
+    const { log, isCoordinator } = this.#context;
     const checksSinceStart = this.#checks++;
     const isRedisUp = snapshot.pipeline !== undefined;
     if (isRedisUp && !isCoordinator()) {
@@ -78,21 +80,15 @@ export class AdminHealthNotifier {
       this.#state = undefined;
       return;
     }
-    if (isRedisUp)
-      this.#state ??=
-        stateSchema.safeParse(JSON.parse((await redis.get(redisKeys.healthNotices)) ?? 'null')).data ??
-        INITIAL_HEALTH_NOTICE_STATE;
+    if (isRedisUp) this.#state ??= await this.#load();
     if (this.#state === undefined) return;
     const problems = problemsToReport(findings, this.#state, checksSinceStart);
-    const isCertain = !findings.some(
-      ({ level, code }) => code === 'database-down' || (level === 'unknown' && code !== 'probe-partial'),
-    );
+    const isCertain = !findings.some(isInconclusive);
     const { state, notice } = advanceHealthNoticeState(this.#state, problems.flatMap(problemKeysOf), isCertain);
     const listed = notice?.kind === 'recovered' ? warningAndSetupFindings(findings, this.#state) : problems;
     const all = findNoticeRecipients(this.#context.directory);
     const { spared = [], reported } = this.#state;
-    const skipped =
-      notice?.kind === 'degraded' ? this.#findOtherwiseInformed(all, problems, reported, snapshot) : spared;
+    const skipped = notice?.kind === 'degraded' ? this.#findSpared(all, problems, state, snapshot) : spared;
     const recipients = all.filter(({ key }) => !skipped.includes(key));
     const isNeedless = recipients.length === 0 && skipped.length > 0;
     const isSent =
@@ -109,18 +105,21 @@ export class AdminHealthNotifier {
     await this.#notifyFailedBackup(snapshot, findings).catch(() => undefined);
   }
 
-  /** The keys of the people whom an outage's message will tell of every new problem. */
-  #findOtherwiseInformed(
+  /** The keys of the recipients for whom each new problem is about their own channel, or is in an outage's message. */
+  #findSpared(
     recipients: readonly NoticeRecipient[],
     problems: readonly Finding[],
-    reported: readonly string[],
+    { pending }: HealthNoticeState,
     snapshot: HealthReport['snapshot'],
   ): string[] {
     const audiences = problems
-      .filter((finding) => !problemKeysOf(finding).every((key) => reported.includes(key)))
-      .map((finding) => findOutageAudience(finding, this.#context.outages.current, snapshot));
-    const isInformed = (key: string): boolean => audiences.length > 0 && audiences.every((each) => each.has(key));
-    return recipients.flatMap(({ key, isMachine }) => (!isMachine && isInformed(key) ? key : []));
+      .filter((finding) => problemKeysOf(finding).some((key) => key in pending))
+      .map((finding) => ({ finding, informed: findOutageAudience(finding, this.#context.outages.current, snapshot) }));
+    const isSpared = ({ key, isMachine, chain }: NoticeRecipient): boolean => {
+      const listed = new Set(chain.flatMap(({ id }) => findingsForChannel(problems, id)));
+      return audiences.every(({ finding, informed }) => !listed.has(finding) || (!isMachine && informed.has(key)));
+    };
+    return recipients.filter(isSpared).map(({ key }) => key);
   }
 
   async #notifyOverdue({ model, nowMs }: HealthReport['snapshot']): Promise<void> {
@@ -189,9 +188,18 @@ export class AdminHealthNotifier {
     ruleNames?: RuleNames,
     recipients?: readonly NoticeRecipient[],
   ): Promise<boolean> {
-    const build = (language: Language, isMachine: boolean) =>
-      buildHealthNotice(findings, language, this.#context.publicUrl, ruleNames, isMachine);
+    const build = (language: Language, isMachine: boolean, channel: string) => {
+      const listed = findingsForChannel(findings, channel);
+      if (listed.length === 0 && health !== 'recovered') return undefined;
+      return buildHealthNotice(listed, language, this.#context.publicUrl, ruleNames, isMachine);
+    };
     return sendToAdmins(this.#context, { health, build }, recipients);
+  }
+
+  /** Problems must be confirmed anew: a notice that was already due would go out with the findings of a restart. */
+  async #load(): Promise<HealthNoticeState> {
+    const json = await this.#context.redis.get(redisKeys.healthNotices);
+    return { ...(stateSchema.safeParse(JSON.parse(json ?? 'null')).data ?? INITIAL_HEALTH_NOTICE_STATE), pending: {} };
   }
 
   async #save(state: HealthNoticeState, isTransient = false): Promise<void> {

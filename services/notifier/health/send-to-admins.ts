@@ -23,7 +23,8 @@ export interface AdminSenderContext {
 
 interface AdminNotice {
   readonly health: HealthEvent;
-  readonly build: (language: Language, isMachine: boolean) => SystemNotice;
+  /** Returns undefined if there is nothing to send through that channel. */
+  readonly build: (language: Language, isMachine: boolean, channel: string) => SystemNotice | undefined;
 }
 
 export interface NoticeRecipient {
@@ -89,6 +90,8 @@ async function send(
   account: DirectoryAccount | undefined,
 ): Promise<boolean> {
   const language = account?.language ?? registry.settings.language;
+  const notice = build(language, channelTraitsOf(channel.configuration).isMachine, channel.id);
+  if (notice === undefined) return false;
   const message: HealthMessage = {
     id: randomUUID(),
     purpose: 'test',
@@ -99,7 +102,7 @@ async function send(
     contents: [],
     email: account?.email_sealed ? keyRing.open(account.email_sealed, emailSealContext(account.id)) : null,
     pushTargets: (account?.push ?? []).map((row) => decryptPushSubscription(row, keyRing)),
-    notice: build(language, channelTraitsOf(channel.configuration).isMachine),
+    notice,
     health,
   };
   return (await sender.send(channel, message)).ok;
