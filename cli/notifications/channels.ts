@@ -4,6 +4,7 @@ import { isRelayPreset, isSirenChannel } from '../../contracts/operations/siren-
 import * as changes from '../../control/notifications/channels/change-channels.ts';
 import { findChannel, listChannels as list } from '../../control/notifications/channels/list-channels.ts';
 import { sendTestNotification } from '../../control/notifications/channels/send-test.ts';
+import type { ChannelStores } from '../../control/notifications/channels/stored-channel.ts';
 import { findDelivery } from '../../control/notifications/deliveries/deliveries.ts';
 import { parseInput } from '../../control/outcome.ts';
 import { readJsonFile } from '../../platform/files/read-json-file.ts';
@@ -13,6 +14,7 @@ import { localOperator } from '../operator.ts';
 import { parseDurationMs } from '../options/duration.ts';
 import { formatTable } from '../output/table.ts';
 import { printNotice, printConfirmation, printResult, type OutputOptions } from '../output/print.ts';
+import { withRedis } from '../stores/with-stores.ts';
 import { unwrapFileOutcome, unwrapOutcome } from '../unwrap-outcome.ts';
 
 const ALL = { limit: 2000 };
@@ -39,7 +41,7 @@ export async function listChannels(options: OutputOptions): Promise<void> {
 /** Adds a channel. Only its signing secret, if it has one, is printed on stdout. */
 export async function addChannel(file: string, options: OutputOptions): Promise<void> {
   const channel = unwrapFileOutcome(parseInput(newChannelSchema, readJsonFile(file)), `${file} is not a valid channel`);
-  await withSealed(async (stores) => {
+  await withStoresFor(channel, async (stores) => {
     const added = unwrapOutcome(await changes.addChannel(stores, localOperator(), channel));
     printSecret(options, added, isSirenChannel(channel));
     if (options.json !== true) printNotice(`${added.id} is added`);
@@ -105,8 +107,16 @@ export async function testChannel(
   });
 }
 
+/** Opens Redis only for the settings that are refused during an upgrade. */
+async function withStoresFor(fields: object, use: (stores: ChannelStores) => Promise<void>): Promise<void> {
+  const needsRedis = ['call', 'dead_man_switch'].some((name) => Reflect.get(fields, name) === true);
+  await withSealed((stores, url) =>
+    needsRedis && url ? withRedis(url, (redis) => use({ ...stores, redis })) : use(stores),
+  );
+}
+
 async function apply(id: string, change: ChannelUpdate, options: OutputOptions, line: string): Promise<void> {
-  await withSealed(async (stores) => {
+  await withStoresFor(change, async (stores) => {
     unwrapOutcome(await changes.changeChannel(stores, localOperator(), id, change));
     printConfirmation(options, { channel: id }, line);
   });

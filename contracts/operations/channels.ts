@@ -44,9 +44,9 @@ export function storedFieldsOf(kind: ChannelType): ChannelFields {
   return { ...fields, ...generated };
 }
 
-/** A notice must not sound a siren, or go to a topic that anybody can join. Nor does a zone's channel carry notices. */
+/** A notice must not sound a siren, make a call, or go to a topic that anybody can join. Nor does a zone's channel carry notices. */
 export const canCarryHealthNotices = (channel: ChannelKind): boolean =>
-  channel.kind !== 'fcm' && !isSirenChannel(channel);
+  channel.kind !== 'fcm' && channel.call !== true && !isSirenChannel(channel);
 
 const [firstType, ...otherTypes] = DECLARATIONS;
 
@@ -59,6 +59,10 @@ export const newChannelSchema = z
   .refine((channel) => channel.kind !== 'email' || !channel.oauth || channel.user !== null, {
     path: ['user'],
     error: 'is required with oauth',
+  })
+  .refine((channel) => channel.kind !== 'twilio' || channel.call !== true || channel.from.startsWith('+'), {
+    path: ['from'],
+    error: 'must be a phone number for calls, such as +15005550006',
   })
   .refine(
     (channel) =>

@@ -5,6 +5,7 @@ export type RelayPresetName = (typeof RELAY_PRESETS)[number];
 export interface ChannelKind {
   readonly kind: string;
   readonly preset?: string | undefined;
+  readonly call?: boolean | undefined;
 }
 
 export const isRelayPreset = (preset: string | undefined): preset is RelayPresetName =>

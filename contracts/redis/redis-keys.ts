@@ -176,6 +176,8 @@ export const redisKeys = {
   notifyDirectoryVersions: 'tt:{alerts}:notify:directory-versions',
   /** Hash: what each FCM topic was last sent for this alert: see topic-ledger.ts. Expires after a day. */
   notifyTopics: (channel: string, alert: string) => `tt:{alerts}:notify:topics:${channel}:${alert}`,
+  /** Exists for two minutes after a call. `number` is the hash of the phone number. */
+  notifyCall: (number: string) => `tt:{alerts}:notify:call:${number}`,
   /** How many pushes about other alerts a Firebase project has had lately: see alert-allowance.ts. Expires. */
   notifyAlertAllowance: (project: string) => `tt:{alerts}:notify:allowance:${project}`,
 

@@ -99,7 +99,7 @@ export const isGroupEnd = ({ reason }: Pick<Delivery, 'reason'>): boolean =>
 
 /**
  * Deliveries with the same key leave as one message if they are due together: those that the storm limit has held, and
- * their reminders and escalations to people.
+ * their reminders and escalations to people. So do all calls, unless they have reached different numbers.
  */
 export function sharedMessageKeyOf(
   delivery: Delivery,
@@ -107,6 +107,7 @@ export function sharedMessageKeyOf(
   { channels }: RoutingConfig,
 ): string | undefined {
   const { alert, route, channel, recipient, addresses, purpose, cause } = delivery;
+  if (channels.get(channel)?.isCall === true) return JSON.stringify([route, addresses?.accepted ?? []]);
   const start = progress[alert]?.routes[route ?? '']?.[cause === undefined ? 'grouping' : 'groupStart'];
   const followsSummary = typeof start?.untilMs === 'number' && channels.get(channel)?.isMachine === false;
   const isShared = isStateUpdate(delivery) ? purpose === 'summary' : followsSummary;

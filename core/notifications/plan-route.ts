@@ -167,7 +167,8 @@ class RoutePlanner {
     const steps = route.escalation.map(({ to, channels = route.channels }) =>
       findFallbackChains(routing, this.#route, { to, channels }, zoned),
     );
-    const notified = distinct([...first, ...steps.flat().filter((chain) => this.#isEscalated(chain))], this.#scope);
+    const withoutCalls = steps.flat().map((chain) => chain.filter(({ channel }) => channel.isCall !== true));
+    const notified = distinct([...first, ...withoutCalls.filter((chain) => this.#isEscalated(chain))], this.#scope);
     for (const chain of notified) this.#planStateUpdate(chain);
     if (!this.#policy.needsAcknowledgement(this.#alert)) return this.#progress;
     const { unacknowledged, end } = this.#alert;

@@ -132,7 +132,7 @@ function planMandatoryEnds(context: DeliveryPlanContext, alert: TrackedAlert): v
     const { route, recipient } = delivery;
     const channel = routing.channels.get(delivery.channel) ?? findDisabled(context, alert, delivery);
     const key = `${route}|${deliveryDestinationKey(delivery)}`;
-    if (route === null || channel === undefined || seen.has(key)) continue;
+    if (route === null || channel === undefined || channel.isCall === true || seen.has(key)) continue;
     const mayBeOn = channel.needsEnd && delivery.sentVersion !== undefined;
     const hop = { channel, recipient };
     if (

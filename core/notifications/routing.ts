@@ -59,6 +59,8 @@ export interface RoutingChannel {
   /** True if the receiver is stateful and must get the end of every alert whose start it got. */
   readonly needsEnd: boolean;
   readonly isMail: boolean;
+  /** True for a phone call, which carries only escalations. */
+  readonly isCall?: boolean;
   /** True for a machine that is silenced by an acknowledgement, and so needs a reminder when that ends. */
   readonly mirrorsAcknowledgement?: boolean;
   /** The machine wants the all-clear of an alert that maintenance cancelled. */
@@ -129,6 +131,7 @@ export function findFallbackChains(
 ): readonly FallbackChain[] {
   const channels = channelIds
     .flatMap((id) => routing.channels.get(id) ?? [])
+    .filter(({ id, isCall }) => isCall !== true || !route.route.channels.includes(id))
     .filter((channel) => alertAffectsZones(channel.zones, alert, route.route.min_intensity));
   const own = channels.filter(({ hasRecipients }) => hasRecipients).map(toOwnHop);
   const people = own.length === channels.length ? [] : findPeople(routing, route, to, alert);

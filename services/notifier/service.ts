@@ -24,6 +24,7 @@ import { BacklogMetrics } from './backlog.ts';
 import { createAlertAllowance } from './channels/fcm/alert-allowance.ts';
 import { createTopicLedger } from './channels/fcm/topic-ledger.ts';
 import { createChannelSenders } from './channels/open-senders.ts';
+import { createCallLimiter } from './channels/twilio-call-limiter.ts';
 import type { NotifierConfig } from './config.ts';
 import { RoutingDirectory } from './directory/directory.ts';
 import { NotifierRegistryCache } from './directory/registry-cache.ts';
@@ -121,6 +122,7 @@ export async function startNotifier({
     publicUrl,
     topicLedger: createTopicLedger(redis),
     alertAllowance: createAlertAllowance(redis, shared.registry),
+    limitCall: createCallLimiter(redis),
     tallies: new TallyWriter(redis),
     // Best effort: if PostgreSQL is down, the next send detects the expired subscription again.
     onPushTargetGone: (id) =>

@@ -46,6 +46,7 @@ const CHANNELS = {
   relay: { ...HOOK, preset: 'shelly' },
   pager: { kind: 'pagerduty' },
   ringer: { kind: 'pushover' },
+  call: { kind: 'twilio', call: true, to: ['+525500000001'] },
   chats: { kind: 'telegram' },
   sms: { kind: 'twilio', to: Array.from({ length: 20 }, (_, index) => `+5255000000${10 + index}`) },
 };

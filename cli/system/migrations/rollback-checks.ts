@@ -1,3 +1,4 @@
+import { IS_CALL_SQL } from '../../../control/notifications/channels/configuration.ts';
 import {
   DEMO_ONLY_SITES_SQL,
   IDLE_OFFLINE_SWITCH_SQL,
@@ -72,6 +73,10 @@ const BLOCKERS_OF_0_7: readonly RollbackBlocker[] = [
           jsonb_path_query(stored_definition, CASE WHEN stored_definition ? 'formula' THEN '$.inputs.*.unit' ELSE '$.unit' END::jsonpath) unit
           WHERE NOT '${JSON.stringify(COMMON_UNITS)}'::jsonb @> unit ORDER BY 1`,
     remedy: 'save it in another unit of that quantity, such as a SenML unit',
+  },
+  {
+    sql: `SELECT 'channel ' || id || ', which calls' AS object FROM channels c WHERE ${IS_CALL_SQL} ORDER BY id`,
+    remedy: 'set "call" to false with "telltale channels set", so that it sends an SMS instead, or remove it',
   },
 ];
 

@@ -36,7 +36,8 @@ export function ChannelDialog({ channel, saved, updated, onClose }: DialogProps)
     'name',
     ...formFieldsOf(kind, undefined).map(({ name }) => name),
   ]);
-  const offersNotices = hasGlobalRole('admin') && !channel?.zones && canCarryHealthNotices({ kind, preset });
+  const offersNotices =
+    hasGlobalRole('admin') && !channel?.zones && canCarryHealthNotices({ kind, preset, call: channel?.settings.call });
   // Email and push carry the admins' notices unless that is turned off.
   const hasNotices = channel?.health_notices ?? (kind === 'email' || kind === 'push');
   const submit = (form: FormData): Promise<void> => {

@@ -21,7 +21,7 @@ export function defaultAudienceFor(
 }
 
 export function defaultRoute(choices: RouteEditorChoices): NotificationRoute {
-  const { channels } = choices;
+  const channels = choices.channels.filter(({ settings }) => settings.call !== true);
   const shared = channels.filter(({ zones }) => zones === null);
   const channel = shared.find(isPersonalEmail) ?? shared[0] ?? channels[0];
   const ids = channel === undefined ? [] : [channel.id];

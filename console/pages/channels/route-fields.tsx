@@ -43,7 +43,7 @@ function RecipientFields({ route, choices, change }: RouteFieldProps) {
         label={t.channels}
         hint={route.every_channel ? undefined : t.channelsHint}
         error={route.channels.length === 0 ? t.noChannel : undefined}
-        channels={choices.channels}
+        channels={choices.channels.filter(({ settings }) => settings.call !== true)}
         values={route.channels}
         onChange={(ids) => change({ ...route, channels: [...ids] })}
       />

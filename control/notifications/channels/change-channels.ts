@@ -18,6 +18,7 @@ import { lockAndAuthorizeChannel, authorizeChannelZones } from './channel-scope.
 import { isSealedField, type ChannelConfiguration } from './configuration.ts';
 import { rejectHealthNotices } from './health-notices.ts';
 import { rejectNtfySettings } from './ntfy-settings.ts';
+import { rejectCalls } from './reject-calls.ts';
 import {
   loadChannels,
   channelNotFound,
@@ -49,6 +50,8 @@ export async function addChannel(
     const scoped = { configuration, zones };
     const unfit = rejectHealthNotices(scoped) ?? (await rejectNtfySettings(redis, scoped));
     if (unfit !== undefined) return unfit;
+    const refused = channel.kind === 'twilio' && channel.call === true ? await rejectCalls(client, redis) : undefined;
+    if (refused !== undefined) return refused;
     const id = channel.id ?? (await deriveId(client, channel));
     const { kind, settings, sealed } = encryptChannelConfiguration(keyRing, id, configuration);
     const { rowCount } = await client.query(
@@ -104,6 +107,8 @@ export async function changeChannel(
     const { name, configuration: next } = merged.value;
     const redirected = rejectDestinationChange(old, change);
     if (redirected !== undefined) return redirected;
+    const refused = change.call === true ? await rejectCalls(client, redis, id) : undefined;
+    if (refused !== undefined) return refused;
     if (zones !== undefined) {
       const allowed = await authorizeChannelZones(client, actor, { id, kind: old.kind, zones });
       if (!allowed.ok) return allowed;

@@ -53,6 +53,9 @@ const SETTINGS_SQL = `coalesce(c.settings->'extended', c.settings->'added', c.se
 /** SQL: the preset of the channel `c` if it is a webhook, and otherwise its type. */
 export const CHANNEL_VIA_SQL = `coalesce(${SETTINGS_SQL}->>'preset', ${SETTINGS_SQL}->>'kind', c.kind)`;
 
+/** SQL: whether the channel `c` makes phone calls. */
+export const IS_CALL_SQL = `${SETTINGS_SQL} @> '{"call": true}'`;
+
 /** SQL: the kind of the channel `c`, where every type but email and push counts as `webhook`. */
 export const CHANNEL_KIND_SQL = `CASE WHEN c.kind IN ('email', 'push') THEN c.kind ELSE 'webhook' END`;
 

@@ -22,7 +22,7 @@ const isForGlobalAdmins = ({ route, reach, disabled }: StoredRoute): boolean =>
 /** Why the channel cannot carry notices; undefined if it can. */
 function findObstacle({ configuration, zones }: ScopedChannel): string | undefined {
   if (!canCarryHealthNotices(configuration))
-    return 'is not for sirens, MQTT or phone apps, where a notice would sound an alarm or be public: use another channel';
+    return 'is not for sirens, calls, MQTT or phone apps, where a notice would sound an alarm or be public: use another channel';
   if (zones !== null)
     return 'is not for a zone’s channel, because notices describe all zones: turn it off, or use a shared channel';
   return undefined;

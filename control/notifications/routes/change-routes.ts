@@ -16,6 +16,7 @@ import {
   type StoredRoute,
 } from './stored-route.ts';
 import { channelVisibleSql } from '../channels/channel-scope.ts';
+import { IS_CALL_SQL } from '../channels/configuration.ts';
 import { coversZones, sharesZoneSql } from '../../zone-scope.ts';
 import { channelsUsedBy, zonesOfRoute } from './route-scope.ts';
 
@@ -141,7 +142,7 @@ async function validateReferences(
        WHERE NOT EXISTS (SELECT FROM zones z WHERE z.id = given.id AND ($4::text[] IS NULL OR z.id = ANY($4)))`,
     [channelsUsedBy(route), people, route.zones ?? [], actor.zones],
   );
-  if (rows.length === 0) return await validateChannelZones(client, actor, route);
+  if (rows.length === 0) return await validateChannels(client, actor, route);
   const errors = rows.map(({ kind, id }): FieldError => ({
     pointer: { channel: '/channels', account: '/to/people', zone: '/zones' }[kind] ?? '',
     detail: `there is no ${kind} ${id}`,
@@ -149,16 +150,22 @@ async function validateReferences(
   return errorOutcome('schema-invalid', errors.map(({ detail }) => detail).join('; '), errors);
 }
 
-/** A zone's channel delivers only that zone's alerts, so a wider route would silently drop the others. */
-async function validateChannelZones(
+async function validateChannels(
   client: PoolClient,
   actor: Actor,
   route: NotificationRoute,
 ): Promise<Outcome<undefined>> {
-  const { rows } = await client.query<{ id: string; zones: string[] | null }>(
-    'SELECT id, zones FROM channels WHERE id = ANY($1) ORDER BY id FOR SHARE',
+  const { rows } = await client.query<{ id: string; zones: string[] | null; is_call: boolean }>(
+    `SELECT id, zones, ${IS_CALL_SQL} AS is_call FROM channels c WHERE id = ANY($1) ORDER BY id FOR SHARE`,
     [channelsUsedBy(route)],
   );
+  const call = rows.find((row) => row.is_call && route.channels.includes(row.id));
+  if (call !== undefined)
+    return fieldErrorOutcome(
+      'channels',
+      `cannot have ${call.id}, as a call only escalates: move it to an escalation step`,
+    );
+  // A zone's channel delivers only that zone's alerts, so a wider route would silently drop the others.
   const narrow = rows.find(({ zones }) => !coversZones(zones, zonesOfRoute({ route, reach: actor.zones })));
   if (narrow === undefined) return successResult(undefined);
   const detail = `the channel ${narrow.id} does not serve all zones of this route: limit the route to the channel's zones, or use a shared channel`;

@@ -23,7 +23,7 @@ interface ChannelRow {
   readonly zones: readonly string[] | null;
   readonly failing_since: string | null;
   readonly failure: string | null;
-  readonly settings: { readonly recipients?: number };
+  readonly settings: { readonly recipients?: number; readonly extended?: { readonly call?: boolean } | null };
 }
 
 interface AccountRow extends RoutingAccount {
@@ -68,7 +68,8 @@ const QUERIES: Readonly<Record<Exclude<keyof RoutingRows, 'bounces'>, string>> =
   routes: `SELECT ${ROUTE_COLUMNS} FROM routes ORDER BY id`,
   channels: `
     SELECT id, kind, name, version, disabled, zones, failing_since, failure,
-      jsonb_build_object('recipients', settings->'recipients') AS settings FROM channels ORDER BY id`,
+      jsonb_build_object('recipients', settings->'recipients', 'extended', settings->'extended') AS settings
+    FROM channels ORDER BY id`,
   accounts: `
     SELECT id, handle, role, zones, left(email_sealed, 1) AS email_sealed,
       ARRAY(SELECT 1 FROM push_subscriptions WHERE account_id = a.id LIMIT 1) AS push
@@ -194,6 +195,7 @@ const toChannel = ({ id, kind, zones, settings, failing_since: since }: ChannelR
   id,
   zones,
   isMail: kind === 'email',
+  isCall: settings.extended?.call === true,
   isFailing: since !== null,
   hasRecipients: (kind !== 'email' && kind !== 'push') || (settings.recipients ?? 0) > 0,
   // Placeholders: these fields affect what is sent, not whether anything is.

@@ -26,6 +26,8 @@ export interface SenderOptions {
   readonly topicLedger: ChannelContext['topicLedger'];
   /** Unlimited by default. */
   readonly alertAllowance?: ChannelContext['alertAllowance'];
+  /** Unlimited by default. */
+  readonly limitCall?: ChannelContext['limitCall'];
   readonly tallies?: SirenTallies;
   /** Called when a push service reports that a subscription has expired. */
   readonly onPushTargetGone: (id: string) => void;
@@ -44,6 +46,7 @@ export function createChannelSenders({
   publicUrl,
   topicLedger,
   alertAllowance = () => Promise.resolve(0),
+  limitCall = (_number, place) => place(),
   tallies,
   onPushTargetGone,
   resolve,
@@ -75,6 +78,7 @@ export function createChannelSenders({
     ntfyQuota: new NtfyQuota(poster),
     topicLedger,
     alertAllowance,
+    limitCall,
     smtpProxy: proxyAt(config.TELLTALE_NOTIFIER_SMTP_PROXY),
     publicUrl,
     onPushTargetGone,

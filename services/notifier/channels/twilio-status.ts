@@ -8,20 +8,26 @@ const SENDER_ERRORS = new Map<unknown, string>([
   [30_032, 'verify the toll-free number with Twilio'],
   [30_034, 'register the number for US A2P 10DLC'],
 ]);
+const CALL_FAILURE = 'Twilio could not connect the call: check the number, and see its call log';
 /** Longer than the validity period. Some carriers never send a receipt. */
 const FOLLOW_FOR_MS = 15 * 60_000;
 
+/** Final statuses that show no fault of the channel: a person may be busy, or not answer. */
+const SETTLED = new Set<unknown>(['delivered', 'completed', 'busy', 'no-answer', 'canceled']);
+
 type FetchStatus = () => Promise<HttpReply | undefined>;
 
-/** Follows one message to each of its recipients. Twilio's 201 says only that it has queued the message. */
-export class SmsStatusTracker {
+/** Follows one SMS or call to each of its recipients. Twilio's 201 says only that it has queued it. */
+export class TwilioStatusTracker {
   readonly #recipients: readonly string[];
+  readonly #isCall: boolean;
   readonly #untilMs = performance.now() + FOLLOW_FOR_MS;
   readonly #queued = new Map<string, FetchStatus>();
   /** Twilio's error code by recipient. */
   readonly #undelivered = new Map<string, unknown>();
 
-  constructor(recipients: readonly string[]) {
+  constructor(recipients: readonly string[], isCall: boolean) {
+    this.#isCall = isCall;
     this.#recipients = [...new Set(recipients)];
   }
 
@@ -33,7 +39,7 @@ export class SmsStatusTracker {
     this.#queued.set(to, fetchStatus);
   }
 
-  /** Fetches the pending statuses. Returns a failure if any SMS is known to be undelivered. */
+  /** Fetches the pending statuses. Returns a failure if any SMS or call is known to have failed. */
   async refresh(): Promise<Sent> {
     if (performance.now() > this.#untilMs) this.#queued.clear();
     await Promise.all(
@@ -41,7 +47,7 @@ export class SmsStatusTracker {
         const { status, error_code: code } = (await fetchStatus())?.json ?? {};
         const isUndelivered = status === 'undelivered' || status === 'failed';
         if (isUndelivered) this.#undelivered.set(to, code);
-        if (isUndelivered || status === 'delivered') this.#queued.delete(to);
+        if (isUndelivered || SETTLED.has(status)) this.#queued.delete(to);
       }),
     );
     const failures = [...this.#undelivered];
@@ -49,7 +55,7 @@ export class SmsStatusTracker {
     if (to === undefined) return { ok: true };
     const fix = SENDER_ERRORS.get(code);
     const reason = `Twilio could not deliver the SMS${typeof code === 'number' ? ` (error ${code})` : ''}`;
-    const failure = `${reason}: ${fix ?? 'see its message log'}`;
+    const failure = this.#isCall ? CALL_FAILURE : `${reason}: ${fix ?? 'see its message log'}`;
     return fix !== undefined || failures.length === this.#recipients.length
       ? sendFailure(failure, 'channel', { isFinal: true })
       : sendFailure(`${recipientLabel(to, this.#recipients)}: ${failure}`, 'recipient', { isFinal: true });

@@ -6,7 +6,8 @@ import { describeHttpError, classifyHttpReply, type HttpReply } from '../../../p
 import type { OutgoingMessage } from '../messages/message.ts';
 import { joinUrl, FORM_HEADERS, sendToEachRecipient } from './requests.ts';
 import { renderSms, shortWarningOf } from './sms-text.ts';
-import { SmsStatusTracker } from './twilio-status.ts';
+import { renderTwiml } from './twilio-speech.ts';
+import { TwilioStatusTracker } from './twilio-status.ts';
 import { HUMAN_CHANNEL_TRAITS, type ChannelRate, type ChannelTypeDefinition } from './type-definition.ts';
 
 /** By default Twilio would still send a queued warning ten hours later. */
@@ -17,6 +18,8 @@ const MIN_VALIDITY_S = 6;
 const TEST_WAIT_S = 4;
 /** Invalid number, region not enabled, unverified on a trial account, opted out, unreachable, not a mobile number. */
 const RECIPIENT_ERRORS = new Set<unknown>([21_211, 21_408, 21_608, 21_610, 21_612, 21_614]);
+/** For calls: invalid number, not reachable, region not enabled, blocked, invalid again, unverified on a trial account. */
+const CALLEE_ERRORS = new Set<unknown>([13_224, 21_214, 21_215, 21_216, 21_217, 21_219]);
 
 /** The usual length of an SMS that is not a short warning. */
 const LONG_SEGMENTS = 3;
@@ -36,37 +39,52 @@ function validityS(message: OutgoingMessage): number {
   return leftS > 0 ? Math.min(VALIDITY_S, Math.max(MIN_VALIDITY_S, leftS)) : VALIDITY_S;
 }
 
+const smsFields = (from: string, message: OutgoingMessage) => ({
+  [/^MG[0-9a-f]{32}$/i.test(from) ? 'MessagingServiceSid' : 'From']: from,
+  Body: renderSms(message),
+  ValidityPeriod: String(validityS(message)),
+});
+
 export const twilioChannelType: ChannelTypeDefinition<'twilio'> = {
-  traits: ({ to }) => ({ ...HUMAN_CHANNEL_TRAITS, concurrency: 2, rate: rateOf(to.length) }),
-  open({ poster }) {
+  traits: ({ to, call }) => ({
+    ...HUMAN_CHANNEL_TRAITS,
+    concurrency: 2,
+    ...(call === true ? { isCall: true } : { rate: rateOf(to.length) }),
+  }),
+  open({ poster, limitCall }) {
     /** By channel id: its last message that Twilio queued. */
-    const lastSent = new Map<string, { readonly version: number; readonly statuses: SmsStatusTracker }>();
+    const lastSent = new Map<string, { readonly version: number; readonly statuses: TwilioStatusTracker }>();
     return {
-      async send({ id, version, configuration: { account_sid: sid, token, from, to, api_url: apiUrl } }, message) {
-        const fields = {
-          [/^MG[0-9a-f]{32}$/i.test(from) ? 'MessagingServiceSid' : 'From']: from,
-          Body: renderSms(message),
-          ValidityPeriod: String(validityS(message)),
-        };
-        const base = joinUrl(apiUrl ?? twilioChannel.apiUrl, `/2010-04-01/Accounts/${sid}/Messages`);
+      async send({ id, version, configuration }, message) {
+        const { account_sid: sid, token, from, to, call = false, api_url: apiUrl } = configuration;
+        const isTest = message.purpose === 'test';
+        // An operator can resend an escalation whose alert has ended.
+        if (call && !isTest && message.purpose !== 'escalation')
+          return sendFailure('a call is only for the escalation of an active alert', 'recipient', { isFinal: true });
+        const fields = call ? { From: from, Twiml: renderTwiml(message) } : smsFields(from, message);
+        const base = joinUrl(
+          apiUrl ?? twilioChannel.apiUrl,
+          `/2010-04-01/Accounts/${sid}/${call ? 'Calls' : 'Messages'}`,
+        );
         const request = {
           url: `${base}.json`,
           headers: { ...FORM_HEADERS, authorization: basicAuthHeader(sid, token) },
           secrets: [token, ...to.map((number) => number.slice(1))],
         };
-        const statuses = new SmsStatusTracker(to);
-        const sent = await sendToEachRecipient(message, to, (To) =>
+        const statuses = new TwilioStatusTracker(to, call);
+        const post = (To: string) =>
           poster.post({ ...request, body: new URLSearchParams({ To, ...fields }).toString() }, (reply) => {
-            const { sid: sms } = reply.json;
-            if (typeof sms === 'string' && /^\w+$/.test(sms))
-              statuses.follow(To, () => poster.get({ ...request, url: `${base}/${sms}.json` }));
+            const { sid: created } = reply.json;
+            if (typeof created === 'string' && /^\w+$/.test(created))
+              statuses.follow(To, () => poster.get({ ...request, url: `${base}/${created}.json` }));
             return classifyResponse(reply, to.length);
-          }),
-        );
-        const result = sent.ok && message.purpose === 'test' ? await awaitStatuses(statuses) : sent;
+          });
+        const sent = await sendToEachRecipient(message, to, (To) => (call ? limitCall(To, () => post(To)) : post(To)));
+        const result = sent.ok && isTest ? await awaitStatuses(statuses) : sent;
         if (statuses.isPending) lastSent.set(id, { version, statuses });
         else if (result.ok) lastSent.delete(id);
-        return result;
+        // A test must not ring minutes after its failure was shown.
+        return call && isTest && !result.ok ? { ...result, isFinal: true } : result;
       },
       async check({ id, version }) {
         const last = lastSent.get(id);
@@ -78,7 +96,7 @@ export const twilioChannelType: ChannelTypeDefinition<'twilio'> = {
   },
 };
 
-async function awaitStatuses(statuses: SmsStatusTracker): Promise<Sent> {
+async function awaitStatuses(statuses: TwilioStatusTracker): Promise<Sent> {
   for (let waitedS = 0; ; waitedS += 1) {
     const result = await statuses.refresh();
     if (!result.ok || !statuses.isPending || waitedS === TEST_WAIT_S) return result;
@@ -88,6 +106,6 @@ async function awaitStatuses(statuses: SmsStatusTracker): Promise<Sent> {
 
 /** If the channel's only recipient fails, the whole channel is failing. */
 const classifyResponse = (reply: HttpReply, recipients: number): Sent =>
-  RECIPIENT_ERRORS.has(reply.json['code'])
+  RECIPIENT_ERRORS.has(reply.json['code']) || CALLEE_ERRORS.has(reply.json['code'])
     ? sendFailure(describeHttpError(reply), recipients === 1 ? 'channel' : 'recipient', { isFinal: true })
     : classifyHttpReply(reply);

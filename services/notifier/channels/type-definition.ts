@@ -8,6 +8,7 @@ import type { Sent } from '../../../platform/sending/sent.ts';
 import type { SsrfSafeHttpClient } from '../../../platform/sending/web/ssrf-safe-http-client.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
 import type { Sirens } from '../sirens/sirens.ts';
+import type { CallLimiter } from './twilio-call-limiter.ts';
 import type { NtfyQuota } from './ntfy/ntfy-quota.ts';
 
 /** At most `count` requests start in any `seconds`. */
@@ -32,7 +33,7 @@ export interface ChannelLimits {
 
 export type ChannelTraits = Pick<
   RoutingChannel,
-  'isMachine' | 'hasRecipients' | 'needsEnd' | 'isMail' | 'mirrorsAcknowledgement' | 'followsMaintenance'
+  'isMachine' | 'hasRecipients' | 'needsEnd' | 'isMail' | 'isCall' | 'mirrorsAcknowledgement' | 'followsMaintenance'
 > &
   ChannelLimits;
 
@@ -43,6 +44,7 @@ export type ChannelOf<Kind extends ChannelType> = Pick<StoredChannel, 'id' | 've
 export interface SenderContext {
   readonly poster: SsrfSafeHttpClient;
   readonly sirens: Sirens;
+  readonly limitCall: CallLimiter;
   readonly ntfyQuota: NtfyQuota;
   readonly smtpProxy: OutboundProxy | undefined;
   readonly publicUrl: string;

@@ -87,6 +87,8 @@ export interface QueuedMessage extends DeadlineEntry {
   readonly reason?: NotificationReason;
   /** Messages with the same key are sent as one. */
   readonly group?: string | undefined;
+  /** Until then, it leaves only together with another message of its group. Unix milliseconds. */
+  readonly gatherUntilMs?: number | undefined;
 }
 
 export interface ChannelSchedulingState extends ChannelLimits {
@@ -156,7 +158,7 @@ export class ChannelScheduler<T extends QueuedMessage> {
       for (const queue of lane.queues) {
         for (const ready of queue.inOrder(nowMs)) {
           const openMs = openAtMs(lane, state, ready);
-          const startMs = Math.max(openMs, heldUntilMs(state, ready));
+          const startMs = Math.max(openMs, heldUntilMs(state, ready), ready.gatherUntilMs ?? 0);
           if (startMs > nowMs) wakeMs = Math.min(wakeMs, startMs);
           if (openMs > nowMs) break;
           if (startMs > nowMs || !isCurrent(ready)) continue;

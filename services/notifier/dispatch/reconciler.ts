@@ -34,6 +34,8 @@ export interface ReconcilerContext {
 
 /** Time slice for background work in each step, which bounds the delay to a new alert. */
 const BACKGROUND_SLICE_MS = 10;
+/** A call waits this long for other escalations, as the next one is minutes away. Shorter than the fallback delay. */
+const CALL_GATHER_MS = 3000;
 const RETRY_AFTER_ERROR_MS = 10_000;
 
 const idOf = (name: readonly unknown[]): string => nameBasedUuid(JSON.stringify(name));
@@ -231,7 +233,7 @@ export class NotificationReconciler {
 }
 
 function toReady(partition: NotificationLogPartition, send: DueDelivery, routing: RoutingConfig): QueuedAlertMessage {
-  const { id, channel, attempts, route } = send.delivery;
+  const { id, channel, attempts, route, dueMs, retryMs = 0 } = send.delivery;
   const group = sharedMessageKeyOf(send.delivery, partition.progress, routing);
   const { priority, deadlineMs, reason } = send;
   const isUpdate = route === null && reason === 'worsened';
@@ -248,6 +250,7 @@ function toReady(partition: NotificationLogPartition, send: DueDelivery, routing
     isRetry: attempts > 0,
     reason,
     group,
+    gatherUntilMs: routing.channels.get(channel)?.isCall ? Math.max(dueMs, retryMs) + CALL_GATHER_MS : undefined,
     partition,
     send,
   };

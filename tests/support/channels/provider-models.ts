@@ -1,4 +1,6 @@
 /** The state that each service documents, so that tests can assert what a person gets. */
+import assert from 'node:assert/strict';
+import { DOMParser, onWarningStopParsing } from '@xmldom/xmldom';
 import { jsonOf, type HookReply, type ReceivedPost } from '../hook-receiver.ts';
 import { formOf, type ProviderModel } from './providers.ts';
 
@@ -48,6 +50,36 @@ export class TwilioModel implements ProviderModel {
     const code = this.errors.get(this.#recipients[Number(/SM(\d+)\.json$/.exec(post.path)?.[1])]) ?? null;
     const status = code === null ? 'delivered' : 'undelivered';
     return { status: 200, body: JSON.stringify({ status, error_code: code }) };
+  }
+}
+
+/** What a TwiML document says. Throws unless it is well-formed, and only pauses and speaks. */
+export function speechOf(twiml: string) {
+  assert.doesNotMatch(twiml, /[^\t\n\r\x20-\uD7FF\uE000-\uFFFD\u{10000}-\u{10FFFF}]/u);
+  const document = new DOMParser({ onError: onWarningStopParsing }).parseFromString(twiml, 'text/xml');
+  const elements = [...document.getElementsByTagName('*')];
+  assert.deepEqual(
+    elements.map(({ tagName }) => tagName),
+    ['Response', 'Pause', 'Say'],
+  );
+  const say = elements[2]!;
+  return {
+    text: say.textContent ?? '',
+    language: say.getAttribute('language'),
+    times: Number(say.getAttribute('loop')),
+  };
+}
+
+/** Twilio queues a call, whose outcome shows only in its status. */
+export class TwilioCallModel implements ProviderModel {
+  readonly calls: (ReturnType<typeof speechOf> & { readonly to: string | undefined })[] = [];
+  status: 'ringing' | 'completed' | 'busy' | 'no-answer' | 'failed' = 'completed';
+
+  handle(post: ReceivedPost): HookReply {
+    if (post.method !== 'POST') return { status: 200, body: JSON.stringify({ status: this.status }) };
+    const { To: to, Twiml: twiml = '' } = formOf(post);
+    const sid = `CA${this.calls.push({ to, ...speechOf(twiml) })}`;
+    return { status: 201, body: JSON.stringify({ sid, status: 'queued' }) };
   }
 }
 

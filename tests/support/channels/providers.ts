@@ -193,8 +193,13 @@ export const PROVIDERS = {
     success: json(201, { status: 'queued' }),
     validate(post) {
       z.literal(`Basic ${btoa(`${SID}:${KEY}`)}`).parse(post.headers.authorization);
-      if (post.method === 'GET' && new RegExp(`^/2010-04-01/Accounts/${SID}/Messages/SM\\w+.json$`).test(post.path))
+      if (
+        post.method === 'GET' &&
+        new RegExp(`^/2010-04-01/Accounts/${SID}/(Messages/SM|Calls/CA)\\w+.json$`).test(post.path)
+      )
         return;
+      if (post.path === `/2010-04-01/Accounts/${SID}/Calls.json`)
+        return void z.strictObject({ To: z.e164(), From: z.e164(), Twiml: text(4000) }).parse(formOf(post));
       z.object({ To: z.e164(), From: z.e164(), Body: text(1600), ValidityPeriod: z.coerce.number().max(900) }).parse(
         formOf(request(post, new RegExp(`^/2010-04-01/Accounts/${SID}/Messages.json$`))),
       );

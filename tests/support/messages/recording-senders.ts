@@ -51,6 +51,7 @@ export class RecordingSenders implements Disposable {
   };
   readonly #context = {
     publicUrl: PUBLIC_URL,
+    limitCall: (_number: string, place: () => Promise<unknown>) => place(),
     topicLedger: new MemoryTopicLedger(),
     // A siren follows its state, whatever message a delivery has.
     sirens: { send: () => OK },

@@ -26,8 +26,16 @@ test('what is stored is found under the same names by every release', () => {
     ingestCounts: intake,
     ...others
   } = redisKeys;
-  const { idempotentResponse: createdBy, serviceNonce, notifyTopics, notifyAlertAllowance, ...names } = others;
+  const {
+    idempotentResponse: createdBy,
+    serviceNonce,
+    notifyTopics,
+    notifyCall,
+    notifyAlertAllowance,
+    ...names
+  } = others;
   assert.equal(notifyAlertAllowance('app'), 'tt:{alerts}:notify:allowance:app');
+  assert.equal(notifyCall('hash'), 'tt:{alerts}:notify:call:hash');
   assert.equal(notifyTopics('app', 'id'), 'tt:{alerts}:notify:topics:app:id');
   assert.deepEqual(
     [readings, epoch, barrier, trust, deadLetters, detect, heard, heardVersion, ownTimes, contacts, intake].map(

@@ -1,0 +1,24 @@
+import { createHash } from 'node:crypto';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import type { Redis } from '../../../platform/redis/open-redis.ts';
+import { sendFailure, type Sent } from '../../../platform/sending/sent.ts';
+
+const CALL_GAP_MS = 120_000;
+
+/** Places a call, unless any channel or process has just called that number. */
+export type CallLimiter = (number: string, place: () => Promise<Sent>) => Promise<Sent>;
+
+export function createCallLimiter(redis: Redis, gapMs = CALL_GAP_MS): CallLimiter {
+  return async (number, place) => {
+    const key = redisKeys.notifyCall(createHash('sha256').update(number).digest('base64url'));
+    // If Redis rejects the write, a second call is better than none.
+    if ((await redis.set(key, '1', 'PX', gapMs, 'NX').catch(() => 'OK')) === null) {
+      const retryAfterS = Math.max(1, Math.ceil((await redis.pttl(key)) / 1000));
+      const failure = `the number was called less than 2 minutes ago, and can be called again in ${retryAfterS} s`;
+      return sendFailure(failure, 'recipient', { retryAfterS });
+    }
+    const sent = await place();
+    if (!sent.ok && sent.mayHaveArrived !== true) await redis.del(key).catch(() => undefined);
+    return sent;
+  };
+}
