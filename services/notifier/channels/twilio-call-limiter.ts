@@ -8,11 +8,11 @@ const CALL_GAP_MS = 120_000;
 /** Places a call, unless any channel or process has just called that number. */
 export type CallLimiter = (number: string, place: () => Promise<Sent>) => Promise<Sent>;
 
-export function createCallLimiter(redis: Redis, gapMs = CALL_GAP_MS): CallLimiter {
+export function createCallLimiter(redis: Redis): CallLimiter {
   return async (number, place) => {
     const key = redisKeys.notifyCall(createHash('sha256').update(number).digest('base64url'));
     // If Redis rejects the write, a second call is better than none.
-    if ((await redis.set(key, '1', 'PX', gapMs, 'NX').catch(() => 'OK')) === null) {
+    if ((await redis.set(key, '1', 'PX', CALL_GAP_MS, 'NX').catch(() => 'OK')) === null) {
       const retryAfterS = Math.max(1, Math.ceil((await redis.pttl(key)) / 1000));
       const failure = `the number was called less than 2 minutes ago, and can be called again in ${retryAfterS} s`;
       return sendFailure(failure, 'recipient', { retryAfterS });

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { speechOf } from '../../../support/channels/provider-models.ts';
 import { PROVIDERS } from '../../../support/channels/providers.ts';
+import { GroupingWorld } from '../../../support/grouping-world.ts';
 import { recordMessages } from '../../../support/messages/record-messages.ts';
 import { FRIDGE_RULE, squareZone, warmFridge } from '../../../support/messages/scenes.ts';
 import { NotificationWorld } from '../../../support/notification-world.ts';
@@ -68,6 +69,22 @@ test('30 escalations make one call, and later ones share the next, unless they a
     calls.map(({ length }) => length),
     [30, 2],
   );
+});
+
+test('an outage and repeated crossings each make one call, and their all-clears none', () => {
+  const world = new GroupingWorld();
+  const calls = watchCalls(world);
+  world.addDevices('north', [10, 10, 10, 60]);
+  world.setRoute('duty', { channels: ['phone'], escalation: callAfter(600) });
+  world.run(120);
+  world.switchPower('north', false);
+  world.run(1800);
+  world.switchPower('north', true);
+  world.run(1800);
+  assert.deepEqual(calls.splice(0), [['outage']]);
+  world.cross(50);
+  world.run(7200);
+  assert.deepEqual(calls, [['recurrence']]);
 });
 
 test('a route that is stored with a call as its first channel does not call', () => {
