@@ -174,6 +174,10 @@ export const redisKeys = {
   notifyDirectory: 'tt:{alerts}:notify:directory',
   /** Hash: the fingerprint of each of those parts. */
   notifyDirectoryVersions: 'tt:{alerts}:notify:directory-versions',
+  /** Hash: what each channel with `replies` was asked to acknowledge. See services/notifier/replies. */
+  notifyQuestions: 'tt:{alerts}:notify:questions',
+  /** Hash: the random code in the token of each of those questions, until it is answered. */
+  notifyQuestionCodes: 'tt:{alerts}:notify:question-codes',
   /** Hash: what each FCM topic was last sent for this alert: see topic-ledger.ts. Expires after a day. */
   notifyTopics: (channel: string, alert: string) => `tt:{alerts}:notify:topics:${channel}:${alert}`,
   /** Exists for two minutes after a call. `number` is the hash of the phone number. */

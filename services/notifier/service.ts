@@ -47,6 +47,10 @@ import { Preloader } from './preloader.ts';
 import { answerPreviews } from './preview/preview-responder.ts';
 import { HealthProbe } from './probe/health-probe.ts';
 import { InstallationProbe } from './probe/installation-probe.ts';
+import { withReplyButtons } from './replies/ask.ts';
+import { openReplyReaders } from './replies/open-readers.ts';
+import { Questions } from './replies/questions.ts';
+import { ReplyWatch } from './replies/reply-watch.ts';
 import { ReportMailer } from './reports/report-mailer.ts';
 import { PUSH_LEASE_RENEWAL_MS, ResidentPush } from './residents/resident-push.ts';
 import { writeTestEarthquake } from './send/earthquake/test-earthquake.ts';
@@ -74,6 +78,7 @@ const SYNC_INTERVAL_MS = 100;
 const IDLE_INTERVAL_MS = 1000;
 const PUSH_SYNC_INTERVAL_MS = 2000;
 const OUTAGE_SYNC_INTERVAL_MS = 500;
+const REPLY_WATCH_INTERVAL_MS = 1000;
 const TRACK_RECORD_INTERVAL_MS = 30_000;
 /** The notifier also starts without Redis, in order to report that. */
 const FIRST_READ_TIMEOUT_MS = 1000;
@@ -134,10 +139,14 @@ export async function startNotifier({
     stretchable(FIRST_READ_TIMEOUT_MS),
     Promise.allSettled([shared.directory.refresh(), shared.registry.refresh()]),
   );
+  const healthRedis = openRedis({ url: config.REDIS_URL, name: 'notifier proofs', mode: 'fail-fast' }, log);
+  resources.defer('Redis of proofs', () => healthRedis.disconnect());
+  const asked = new Activity();
+  const asking = { sender, questions: new Questions(healthRedis, keyRing), readerOf: openReplyReaders(sender.poster) };
   const excursions = new ExcursionLookup(database);
   const runner = new SendJobRunner({
     ...shared,
-    sender,
+    sender: withReplyButtons({ ...asking, onAsked: asked.note }),
     keyRing,
     publicUrl,
     maps,
@@ -157,8 +166,6 @@ export async function startNotifier({
   );
   const activity = new Activity();
   const progress = new Activity();
-  const healthRedis = openRedis({ url: config.REDIS_URL, name: 'notifier proofs', mode: 'fail-fast' }, log);
-  resources.defer('Redis of proofs', () => healthRedis.disconnect());
   const outages = new OutageTracker({
     database,
     redis: healthRedis,
@@ -227,6 +234,7 @@ export async function startNotifier({
   const residents = new ResidentPush({ stores: { ...stores, redis }, config, attempts: metrics.residentPushes, fail });
   resources.defer('pushes to residents', () => residents.close());
   const reports = new ReportMailer(stores, sender.reportSender, publicUrl);
+  const replies = new ReplyWatch({ ...shared, ...asking, outages, stores: { ...stores, redis: healthRedis } });
   const withoutResidents = (pauseMs: number) => ({ pauseMs, until: residents.activity, doze: UNTIL_COMMIT });
   const idle = { pauseMs: IDLE_INTERVAL_MS, until: activity, lingerMs: 2000 };
   const loops = (
@@ -301,6 +309,12 @@ export async function startNotifier({
         pass: async () => await notices?.reportDowntime(outages.found ?? []),
       },
       { name: 'check switches', pauseMs: HEALTH_CHECK_INTERVAL_MS, pass: () => deadManSwitch.pass(health.report) },
+      {
+        name: 'watch replies',
+        pauseMs: REPLY_WATCH_INTERVAL_MS,
+        idle: { pauseMs: PROBE_INTERVAL_MS, until: asked },
+        pass: () => replies.pass(),
+      },
       {
         name: 'keep the track record',
         pauseMs: TRACK_RECORD_INTERVAL_MS,

@@ -21,7 +21,7 @@ export class HookReceiver implements AsyncDisposable {
   /** What the next posts are answered, and when; 204 once there is none left. `never` keeps the sender waiting. */
   readonly replies: (HookReply | Promise<HookReply> | 'never')[] = [];
   /** Answers when `replies` is empty. */
-  respond: (post: ReceivedPost) => HookReply = () => ({ status: 204 });
+  respond: (post: ReceivedPost) => HookReply | Promise<HookReply> = () => ({ status: 204 });
   readonly #server: Server;
   #port = 0;
 

@@ -61,7 +61,7 @@ export class Notifying implements AsyncDisposable {
   }
 
   /** In the process of the test. */
-  async startNotifier(settings: ServiceSettings = {}): Promise<ResourceStack> {
+  async startNotifier(settings: ServiceSettings = {}, pausesMs: Record<string, number> = {}): Promise<ResourceStack> {
     const log = createLogger('notifier', 'silent');
     const resources = new ResourceStack(log);
     this.#services.push(resources);
@@ -74,7 +74,7 @@ export class Notifying implements AsyncDisposable {
       TELLTALE_NOTIFIER_HEALTH_NOTICES: 'false',
       ...settings,
     });
-    await startNotifier({ config, log, resources, fail: () => undefined });
+    await startNotifier({ config, log, resources, pausesMs, fail: () => undefined });
     return resources;
   }
 
@@ -174,12 +174,25 @@ export class Notifying implements AsyncDisposable {
   }
 
   /** As `tell`, without waiting for any projection. */
-  async append(kind: Transition['kind'], changes: Partial<TransitionRequest['transition']> = {}): Promise<Transition> {
+  async append(
+    kind: Transition['kind'],
+    changes: Partial<TransitionRequest['transition']> = {},
+    isByMaintenance = false,
+  ): Promise<Transition> {
     this.#causes += 1;
     const request = transitionRequest(kind, this.#causes, { status: 'Actual', ...changes });
-    const transition = await this.#log.append(request, FENCE);
+    const transition = await this.#log.append({ ...request, isByMaintenance }, FENCE);
     if (transition === undefined) throw new Error('the transition has no place in the life of the alert');
     return transition;
+  }
+
+  /** Hands an alert over to another rule, and pauses that one's alert by maintenance. Returns what ends the maintenance. */
+  async handOverAndPause({ rule: old, subject, zones }: Transition, rule: string): Promise<() => Promise<Transition>> {
+    const evidence = { rule_version: 1, readings: [] };
+    await this.append('raised', { rule, subject, zones, evidence: { ...evidence, replaces: old } });
+    await this.append('cancelled', { rule: old, subject, zones, evidence: { ...evidence, replaced_by: rule } });
+    await this.untilStored(await this.append('cancelled', { rule, subject, zones }, true));
+    return () => this.append('raised', { rule, subject, zones }, true);
   }
 
   /** The API reads alerts from PostgreSQL, where transitions are stored in order, some time after `tell` returns. */

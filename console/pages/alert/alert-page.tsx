@@ -11,6 +11,8 @@ import { serverNowMs } from '../../api/clock.ts';
 import { hasGlobalRole } from '../../api/permissions.ts';
 import { useApi } from '../../api/use-api.ts';
 import { useResource } from '../../api/use-resource.ts';
+import { isAcknowledgeLink } from '../../app/acknowledge-link.ts';
+import { navigate } from '../../app/router.ts';
 import { showErrorToast } from '../../app/toast.tsx';
 import { AlertBanner } from '../../components/alert-banner.tsx';
 import { formatAlertTitle } from '../../components/alert-text.ts';
@@ -119,6 +121,10 @@ export function AlertPage({ id }: { readonly id: string }) {
   useEffect(() => {
     if (isComplete) details.refresh();
   }, [isComplete]);
+  const successor = isAcknowledgeLink() && incident?.newest.state === 'active' ? incident.newest.id : id;
+  useEffect(() => {
+    if (successor !== id) navigate(`/alerts/${successor}#take`, 'replace');
+  }, [successor]);
   const places = useResource('places', loadLandmarks);
   const alert = details.current();
   const title = alert && formatAlertTitle(alert, t);

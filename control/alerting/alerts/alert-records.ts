@@ -33,20 +33,32 @@ export function filterActiveRecords(
   return [...records].filter(([, record]) => !hasAlertEnded(record));
 }
 
-/**
- * Returns the latest transitions that an acknowledgement of these alerts applies to: the alerts that are active, and the
- * newest crossing of each grouped recurrence that has not settled.
- */
+const isGrouped = ({ crossing = 1 }: Transition): boolean => crossing >= FIRST_GROUPED_CROSSING;
+
+/** Whether the alert is active, or the newest crossing of a grouped recurrence that has not settled. */
+export const isAnswerable = (record: LatestAlertRecord): boolean =>
+  !hasAlertEnded(record) || (isGrouped(record.transition) && Date.now() * 1000 <= (record.transition.settles_us ?? 0));
+
+/** The ids by which an acknowledgement reaches this alert: its own, its incident's and its grouped recurrence's. */
+export function answeredIdsOf(transition: Transition): readonly string[] {
+  const { alert_id: id, incident = id, recurrence = id } = transition;
+  return [id, incident, isGrouped(transition) ? recurrence : id];
+}
+
+export function currentAcknowledgementOf(alert: Transition): Transition['incident_acknowledged'] {
+  const { acknowledged_by: by, acknowledged_until_us: untilUs } = alert;
+  const own = by === undefined ? undefined : { by, until_us: untilUs };
+  return [own, alert.incident_acknowledged].find((each) => each && (each.until_us ?? Infinity) > Date.now() * 1000);
+}
+
+/** Returns the latest transitions that an acknowledgement of these alerts applies to, also after a handover or maintenance. */
 export async function findAnswerable({ redis, database }: Stores, ids: readonly string[]): Promise<Transition[]> {
   const { rows } = await database.query<{ id: string }>(
-    'SELECT DISTINCT recurrence_id AS id FROM alerts WHERE id = ANY($1) AND recurrence_id IS NOT NULL',
+    'SELECT DISTINCT unnest(ARRAY[recurrence_id, incident_id]) AS id FROM alerts WHERE id = ANY($1)',
     [ids],
   );
   const wanted = new Set([...ids, ...rows.map(({ id }) => id)]);
-  return [...(await loadAlertRecords(redis, { zones: null })).values()].flatMap((record) => {
-    const { alert_id: id, recurrence = id, crossing = 1, settles_us: settlesUs = 0 } = record.transition;
-    const isGrouped = crossing >= FIRST_GROUPED_CROSSING;
-    const isOpen = !hasAlertEnded(record) || (isGrouped && Date.now() * 1000 <= settlesUs);
-    return isOpen && (wanted.has(id) || (isGrouped && wanted.has(recurrence))) ? [record.transition] : [];
-  });
+  return [...(await loadAlertRecords(redis, { zones: null })).values()]
+    .filter((record) => isAnswerable(record) && answeredIdsOf(record.transition).some((id) => wanted.has(id)))
+    .map(({ transition }) => transition);
 }

@@ -131,7 +131,9 @@ async function findTarget(
     const alert = await findStoredAlert(database, actor, alertId);
     if (alert === undefined) return await refuseAlertChange(database, actor, alertId);
     if (alert.state !== 'active') {
-      const [latest] = kind === 'updated' ? await findAnswerable({ redis, database }, [alertId]) : [];
+      const answerable = kind === 'updated' ? await findAnswerable({ redis, database }, [alertId]) : [];
+      // Programs rely on the 409 for an alert that another one continues.
+      const latest = answerable.find(({ recurrence }) => recurrence !== undefined);
       if (latest === undefined || !isInZones(latest, actor.zones)) return alertAlreadyEnded(alertId);
       return successResult({ latest, version: alert.version });
     }

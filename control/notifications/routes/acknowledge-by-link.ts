@@ -11,7 +11,7 @@ import { isInAudience, recipientLocationZones } from '../../../core/notification
 import { successResult } from '../../../core/result.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { Actor } from '../../actor.ts';
-import { findAnswerable, isInZones } from '../../alerting/alerts/alert-records.ts';
+import { currentAcknowledgementOf, findAnswerable, isInZones } from '../../alerting/alerts/alert-records.ts';
 import { answerAlert } from '../../alerting/alerts/answer-alert.ts';
 import { findAlert } from '../../alerting/alerts/find-alert.ts';
 import { acknowledgeAlert } from '../../alerting/alerts/operate-alerts.ts';
@@ -166,16 +166,10 @@ async function hasNewAddress(
   return addressChangedAt.getTime() > (rows[0]?.raised_at?.getTime() ?? Math.min(...startsMs));
 }
 
-function currentAcknowledger(alert: Transition): string | undefined {
-  const own = { by: alert.acknowledged_by, until_us: alert.acknowledged_until_us };
-  return [own, alert.incident_acknowledged].find((each) => each?.by && (each.until_us ?? Infinity) > Date.now() * 1000)
-    ?.by;
-}
-
 /** Leaves out what is acknowledged: a second recipient must not silently replace the first one's acknowledgement. */
 const unacknowledgedOf = (link: ResolvedLink): ResolvedLink => ({
   ...link,
-  alerts: link.alerts.filter((alert) => currentAcknowledger(alert) === undefined),
+  alerts: link.alerts.filter((alert) => currentAcknowledgementOf(alert) === undefined),
   outages: link.outages.filter(({ acknowledged }) => acknowledged === null),
 });
 
@@ -190,7 +184,7 @@ function describeLink(link: ResolvedLink): Omit<AcknowledgeLinkPreview, 'device'
   const isRecurrence = link.target.kind === 'alert' && (alert?.crossing ?? 1) >= FIRST_GROUPED_CROSSING;
   return {
     headline: alert?.headline ?? 'Devices are silent',
-    acknowledged_by: (alert ? currentAcknowledger(alert) : outages[0]?.acknowledged?.by) ?? null,
+    acknowledged_by: (alert ? currentAcknowledgementOf(alert)?.by : outages[0]?.acknowledged?.by) ?? null,
     ...(link.target.kind !== 'alert' && { group: { alerts: alerts.length, outages: outages.length, devices } }),
     ...(isRecurrence && { crossings: alert?.crossing }),
   };

@@ -21,6 +21,9 @@ export interface HttpReply {
 
 export const isHttpSuccess = ({ status }: HttpReply): boolean => status >= 200 && status < 300;
 
+/** Whether repeating the request would not help. */
+export const isHttpRefusal = ({ status }: HttpReply): boolean => status >= 400 && status < 500 && status !== 429;
+
 /** Default classification: 2xx means delivered; any other status is a retryable channel failure. */
 export function classifyHttpReply(reply: HttpReply): Sent {
   if (isHttpSuccess(reply)) return { ok: true };

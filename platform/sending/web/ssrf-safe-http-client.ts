@@ -24,7 +24,7 @@ interface HttpGetRequest extends Omit<HttpPostRequest, 'body'> {
 }
 
 const REPLY_TIMEOUT_MS = 15_000;
-const MAX_REPLY_BYTES = 65_536;
+export const MAX_REPLY_BYTES = 65_536;
 
 /** Posts to URLs that users have configured. Follows no redirects, and connects only where the guard allows. */
 export class SsrfSafeHttpClient {

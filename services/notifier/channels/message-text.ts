@@ -20,10 +20,11 @@ const BY_URGENCY = ['emergency', 'high', 'normal', 'quiet'] as const;
 const summaryLineOf = ({ title, recap }: AlertMessageContent): string =>
   recap === undefined ? title : `${title}. ${recap}`;
 
-export function toMessageText({ contents, notice, language }: OutgoingMessage): MessageText {
+export function toMessageText({ contents, notice, language, isConfirmation }: OutgoingMessage): MessageText {
   if (notice !== undefined) {
     const title = noticeSubject(notice, language);
-    return { title, text: notice.text, url: notice.action?.url, urgency: 'normal', isAllClear: false };
+    const urgency = isConfirmation === true ? 'quiet' : 'normal';
+    return { title, text: notice.text, url: notice.action?.url, urgency, isAllClear: false };
   }
   const [first] = contents;
   if (first === undefined) throw new Error('a message needs an alert or a notice');

@@ -52,6 +52,7 @@ export function createChannelSenders({
   resolve,
 }: SenderOptions): Required<ChannelSender> & {
   readonly sirens: Sirens;
+  readonly poster: SsrfSafeHttpClient;
   readonly ntfyQuota: NtfyQuota;
   readonly ntfySchedule: ReturnType<typeof createNtfySchedule>;
   readonly isPrivate: (url: string) => Promise<boolean>;
@@ -93,6 +94,7 @@ export function createChannelSenders({
   });
   return {
     sirens,
+    poster,
     ntfyQuota: context.ntfyQuota,
     ntfySchedule: createNtfySchedule(poster, context.ntfyQuota),
     isPrivate: async (url) => {

@@ -12,6 +12,7 @@ import { HUMAN_CHANNEL_TRAITS, type ChannelTypeDefinition } from './type-definit
 
 const PRIORITIES = { emergency: 2, high: 1, normal: 0, quiet: -1 } as const;
 const MAX_URL_LENGTH = 512;
+const RECEIPT = /^[A-Za-z0-9]{1,64}$/;
 /** Pushover requires this delay before retrying after a 5xx. */
 const SERVER_ERROR_WAIT_S = 5;
 
@@ -29,7 +30,11 @@ export const pushoverChannelType: ChannelTypeDefinition<'pushover'> = {
             body: new URLSearchParams({ token, ...fields }).toString(),
             secrets: [token, user],
           },
-          classifyResponse,
+          (reply) => {
+            const { receipt } = reply.json;
+            if (typeof receipt === 'string' && RECEIPT.test(receipt)) message.reply?.onReceipt(receipt);
+            return classifyResponse(reply);
+          },
         );
       const cancel = (tag: string) => post(`/1/receipts/cancel_by_tag/${tag}.json`, {});
       const steps = new Map<string, () => Promise<Sent>>();
@@ -40,8 +45,10 @@ export const pushoverChannelType: ChannelTypeDefinition<'pushover'> = {
         if (message.purpose === 'summary' && reason === 'missed') continue;
         steps.set(`cancel ${tagOf(content)}`, cancel(tagOf(content)));
       }
+      for (const receipt of message.receipts ?? []) steps.set(receipt, post(`/1/receipts/${receipt}/cancel.json`, {}));
       // An emergency rings until it is cancelled by its tag. A follow-up about several alerts has that of the gravest.
-      const [ringing] = message.purpose === 'summary' ? [] : sortAlertsByPriority(message.contents);
+      const mayRing = message.purpose !== 'summary' || message.reply !== undefined;
+      const [ringing] = mayRing ? sortAlertsByPriority(message.contents) : [];
       const fields = writeFields(configuration, message, ringing && tagOf(ringing));
       steps.set('message', async () => {
         // Each emergency rings by itself. The result is ignored, because two ringing are better than none.
@@ -68,7 +75,10 @@ function writeFields(
   tag: string | undefined,
 ): Record<string, string> {
   const { title, text, url, urgency } = withTick(toShortMessageText(message));
-  const priority = PRIORITIES[urgency === 'emergency' && tag === undefined ? 'high' : urgency];
+  const loudest = tag === undefined ? 'high' : 'emergency';
+  // Only an emergency has an Acknowledge button.
+  const isLoudest = urgency === 'emergency' || (urgency === 'high' && message.reply !== undefined);
+  const priority = PRIORITIES[isLoudest ? loudest : urgency];
   return {
     title: escapeAndTruncate(title, 250),
     message: escapeAndTruncate(text, 980),

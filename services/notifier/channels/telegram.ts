@@ -6,6 +6,8 @@ import {
   classifyHttpReply,
   type HttpReply,
 } from '../../../platform/sending/web/http-reply.ts';
+import type { OutgoingMessage } from '../messages/message.ts';
+import { NOTIFICATION_TEXTS } from '../messages/texts.ts';
 import { escapeMention, escapeAndTruncate, joinLines, toShortMessageText, withTick } from './message-text.ts';
 import { RequestPacer } from './request-pacer.ts';
 import { joinUrl, JSON_HEADERS, sendToEachRecipient } from './requests.ts';
@@ -34,13 +36,20 @@ export const telegramChannelType: ChannelTypeDefinition<'telegram'> = {
         };
         return await sendToEachRecipient(message, to, async (chat) => {
           await pacer.wait(request.url);
-          const body = JSON.stringify({ chat_id: chat, ...content });
+          const body = JSON.stringify({ chat_id: chat, ...content, reply_markup: buttonOf(message, chat) });
           return await poster.post({ ...request, body }, (reply) => classifyResponse(reply, to.length));
         });
       },
     };
   },
 };
+
+/** Anybody can join a public `@channel`, so it gets no button. */
+function buttonOf({ reply, contents, language }: OutgoingMessage, chat: string): object | undefined {
+  if (reply === undefined || chat.startsWith('@')) return undefined;
+  const text = NOTIFICATION_TEXTS[language][contents.length === 1 ? 'acknowledge' : 'acknowledgeAll'];
+  return { inline_keyboard: [[{ text, callback_data: reply.token }]] };
+}
 
 function classifyResponse(reply: HttpReply, chats: number): Sent {
   if (isHttpSuccess(reply))

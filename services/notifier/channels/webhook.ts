@@ -10,7 +10,7 @@ import { switchTestPreset } from './ntfy/ntfy-schedule.ts';
 import { apprisePreset } from './presets/apprise.ts';
 import { discordPreset } from './presets/discord.ts';
 import { homeAssistantPreset } from './presets/home-assistant.ts';
-import { ntfyPreset } from './presets/ntfy.ts';
+import { NTFY_RATE_WITH_REPLIES, ntfyPreset } from './presets/ntfy.ts';
 import type { WebhookPreset } from './presets/preset.ts';
 import { slackPreset } from './presets/slack.ts';
 import { standardWebhookPreset } from './presets/standard.ts';
@@ -31,8 +31,10 @@ const PRESETS: Readonly<Record<Exclude<WebhookPresetName, RelayPresetName>, Webh
 
 /** Requests of every preset except the relays are signed according to Standard Webhooks 1.0. */
 export const webhookChannelType: ChannelTypeDefinition<'webhook'> = {
-  traits: ({ preset, follows_maintenance: followsMaintenance = false }) =>
-    isRelayPreset(preset) ? MACHINE_CHANNEL_TRAITS : { ...PRESETS[preset].traits, followsMaintenance },
+  traits: ({ preset, follows_maintenance: followsMaintenance = false, replies }) =>
+    isRelayPreset(preset)
+      ? MACHINE_CHANNEL_TRAITS
+      : { ...PRESETS[preset].traits, followsMaintenance, ...(replies === true && { rate: NTFY_RATE_WITH_REPLIES }) },
   open({ poster, sirens, ntfyQuota }) {
     return {
       async send({ id, version, configuration }, message: HealthMessage) {

@@ -63,7 +63,17 @@ export interface AlertMessageContent extends ContentSlots {
   readonly link?: AlertLink | undefined;
 }
 
-export type AlertLink = Readonly<Record<'token' | 'pageUrl' | 'postUrl', string>>;
+/** What a link follows from one alert to the next. */
+export interface LinkSubject {
+  /** Of an incident, a recurrence or an outage. */
+  readonly id: string;
+  /** The subject of its alerts, such as a device. Null for an outage. */
+  readonly about: string | null;
+}
+
+export interface AlertLink extends Readonly<Record<'token' | 'pageUrl' | 'postUrl' | 'route' | 'target', string>> {
+  readonly subject: LinkSubject;
+}
 
 /** The id by which a later message replaces or cancels this one. */
 export const tagOf = ({ group, alert }: AlertMessageContent): string => group?.id ?? alert.id;

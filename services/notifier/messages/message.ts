@@ -28,8 +28,14 @@ export interface OutgoingMessage {
   readonly contents: readonly AlertMessageContent[];
   /** Acknowledges everything in `contents`. */
   readonly acknowledgeLink?: AlertLink | undefined;
+  /** For a channel with `replies`: what its button sends back, and where Pushover's receipt goes. */
+  readonly reply?: { readonly token: string; readonly onReceipt: (receipt: string) => void };
   /** Set if the `notice` confirms an acknowledgement. */
   readonly isConfirmation?: boolean;
+  /** The id of the message that this one replaces on the phone. */
+  readonly replaces?: string | undefined;
+  /** The receipts of the emergencies that must stop ringing. */
+  readonly receipts?: readonly string[];
   /** Content that is not about an alert: a test, a drill or an account email. */
   readonly notice?: SystemNotice | undefined;
   /** A finished email, such as a report, in place of `contents` and `notice`. */

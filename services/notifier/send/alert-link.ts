@@ -5,11 +5,12 @@ import { formatLinkTarget, type LinkTarget } from '../../../control/notification
 import type { StoredRoute } from '../../../control/notifications/routes/stored-route.ts';
 import { emailLinksApi } from '../../../contracts/api/endpoints/email-links.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
-import type { AlertLink, AlertMessageContent } from '../messages/alert-content.ts';
+import type { AlertLink, AlertMessageContent, LinkSubject } from '../messages/alert-content.ts';
 import { isFollowUpReason } from '../messages/describe-state.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
 import { isFullAlert } from '../messages/recipient-alert.ts';
 import { sortAlertsByPriority } from '../messages/summary-title.ts';
+import type { SendJob } from '../send-job.ts';
 
 interface LinkRecipient {
   readonly route: StoredRoute | undefined;
@@ -23,14 +24,17 @@ interface LinkRecipient {
 export function withLinks(
   messageId: string,
   alerts: readonly AlertMessageContent[],
+  tracked: SendJob['alerts'],
   recipient: LinkRecipient,
   { keyRing, publicUrl }: { readonly keyRing: KeyRing; readonly publicUrl: string },
 ): Pick<OutgoingMessage, 'contents' | 'acknowledgeLink'> {
   const linkTo = (content: AlertMessageContent, target: LinkTarget): AlertLink | undefined => {
     const token = createToken(content, formatLinkTarget(target), recipient, keyRing);
-    if (token === undefined) return undefined;
+    if (token === undefined || recipient.route === undefined) return undefined;
     const pageUrl = `${publicUrl}/alerts/${content.alert.id}#acknowledge=${token}`;
-    return { token, pageUrl, postUrl: `${publicUrl}${emailLinksApi.acknowledge.path}` };
+    const postUrl = `${publicUrl}${emailLinksApi.acknowledge.path}`;
+    const subject = subjectOf(content, tracked);
+    return { token, pageUrl, postUrl, subject, route: recipient.route.id, target: formatLinkTarget(target) };
   };
   const contents = alerts.map((content) => {
     const { group, alert } = content;
@@ -44,6 +48,11 @@ export function withLinks(
     contents,
     acknowledgeLink: alerts.length > 1 ? linkTo(first, { kind: 'summary', id: messageId }) : first.link,
   };
+}
+
+function subjectOf({ group, alert }: AlertMessageContent, tracked: SendJob['alerts']): LinkSubject {
+  const { incident = alert.id, subject = null } = tracked[alert.id] ?? {};
+  return { id: group?.id ?? incident, about: group?.kind === 'outage' ? null : subject };
 }
 
 function createToken(

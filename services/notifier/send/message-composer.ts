@@ -149,7 +149,7 @@ export class MessageComposer {
         channel.configuration.kind === 'push'
           ? (account?.push ?? []).map((row) => decryptPushSubscription(row, keyRing))
           : [],
-      ...withLinks(id, contents, linkRecipient, this.#context),
+      ...withLinks(id, contents, this.#alerts, linkRecipient, this.#context),
       unsubscribeUrl: unsubscribeToken && `${publicUrl}/leave/${unsubscribeToken}`,
       ...rendered[0]?.attachments,
       ...((purpose === 'summary' || rendered.length > 1) && { drawMap: undefined }),

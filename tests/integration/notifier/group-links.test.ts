@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { acknowledgeByLinkSchema } from '../../../contracts/api/acknowledge-link.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { listActiveAlerts } from '../../../control/alerting/alerts/operate-alerts.ts';
+import { acknowledgeAlert, listActiveAlerts } from '../../../control/alerting/alerts/operate-alerts.ts';
 import { findOutage } from '../../../control/alerting/outages/list-outages.ts';
 import { storeOutage } from '../../../control/alerting/outages/stored-outage.ts';
 import { loadChannels } from '../../../control/notifications/channels/stored-channel.ts';
@@ -185,4 +185,26 @@ test("a summary's link acknowledges an outage, and not the alert that stands for
   assert.equal(valueOf(await findOutage(stores, ADMIN, outage.id)).acknowledged?.by, 'ana');
   const active = await listActiveAlerts(stores, ADMIN);
   assert.equal(active.find(({ subject }) => subject === 'north-3')?.version, 1);
+});
+
+test('the link of a first message follows its incident through a handover and maintenance', async () => {
+  const first = await platform.append('raised', { subject: 'fridge', rule: 'site-limit', ...NORTH });
+  const { topic } = linksTo({ kind: 'alert', id: first.alert_id });
+  const endMaintenance = await platform.handOverAndPause(first, 'own-limit');
+  const paused = await press(topic);
+  assert.equal(paused.ok || paused.error.code, 'alert-over');
+
+  const third = await endMaintenance();
+  await platform.untilStored(third);
+  assert.equal(valueOf(await showLinkedAlert(stores, topic)).alert?.state, 'active');
+  const byProgram = await acknowledgeAlert(stores, ADMIN, first.alert_id, {});
+  assert.equal(byProgram.ok || byProgram.error.code, 'alert-over');
+  assert.equal(valueOf(await press(linksTo({ kind: 'alert', id: third.follows ?? '' }).ana)).already, false);
+  assert.deepEqual(valueOf(await press(topic)), { headline: 'Strong motion', acknowledged_by: 'ana', already: true });
+
+  const own = { subject: 'fridge', rule: 'own-limit', ...NORTH };
+  await platform.append('cleared', own);
+  await platform.untilStored(await platform.append('raised', own));
+  const unrelated = await press(topic);
+  assert.equal(unrelated.ok || unrelated.error.code, 'alert-over');
 });

@@ -7,3 +7,13 @@ export function splitTopicUrl(topicUrl: URL | string): { readonly root: URL; rea
   root.pathname = root.pathname.replace(/[^/]*\/*$/, '');
   return { root, topic };
 }
+
+/** Marks what the Acknowledge button posts, so that the server can filter out junk. */
+export const REPLY_TAG = 'telltale';
+
+export const replyTopicOf = (topicUrl: URL): string => `${splitTopicUrl(topicUrl).topic}-reply`;
+
+/** Has none of the channel's query, which may contain its login. */
+export const replyButtonUrlOf = (topicUrl: URL): string =>
+  new URL(`./${encodeURIComponent(replyTopicOf(topicUrl))}?tags=${REPLY_TAG}&firebase=no`, splitTopicUrl(topicUrl).root)
+    .href;

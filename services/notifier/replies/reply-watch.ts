@@ -1,0 +1,145 @@
+import type { StoredChannel } from '../../../control/notifications/channels/stored-channel.ts';
+import { acknowledgeByLink } from '../../../control/notifications/routes/acknowledge-by-link.ts';
+import { createChannelToken } from '../../../control/notifications/routes/channel-link.ts';
+import { intersectZones } from '../../../control/zone-scope.ts';
+import { recipientLocationZones } from '../../../core/notifications/routing.ts';
+import type { Logger } from '../../../platform/log/logger.ts';
+import type { ChannelSender } from '../channels/channel-type.ts';
+import type { RoutingDirectory } from '../directory/directory.ts';
+import type { OutageTracker } from '../health/outage-tracker.ts';
+import { writeConfirmation, type AnsweredQuestion } from './confirmation.ts';
+import { readAlertRecords, stateOfQuestion } from './question-state.ts';
+import type { Question, Questions } from './questions.ts';
+import type { FindReplyReader, Inbox, ReplyReader } from './reply-reader.ts';
+
+interface ReplyWatchContext {
+  readonly stores: Parameters<typeof acknowledgeByLink>[0];
+  readonly directory: RoutingDirectory;
+  readonly outages: Pick<OutageTracker, 'current' | 'found'>;
+  readonly questions: Questions;
+  readonly readerOf: FindReplyReader;
+  readonly sender: ChannelSender;
+  readonly log: Logger;
+}
+
+/** A channel's confirmations use its rate limit, so those that follow each other closely are merged. */
+const CONFIRMATION_GAP_S = 15;
+const PAUSE_AFTER_FAILURE_S = 10;
+
+/** On the coordinator: fetches replies while a question is open, and confirms each acknowledgement, whoever has made it. */
+export class ReplyWatch {
+  readonly #context: ReplyWatchContext;
+  /** The pass in which each task may start again. Infinity while it runs. */
+  readonly #duePasses = new Map<string, number>();
+  readonly #failing = new Set<string>();
+  /** Counts the seconds: while any question waits, there is one pass in each. */
+  #passes = 0;
+
+  constructor(context: ReplyWatchContext) {
+    this.#context = context;
+  }
+
+  /** Waits for no provider, so that a slow one delays no other. Returns whether any question waits for something. */
+  async pass(): Promise<boolean> {
+    const { stores, directory, outages, questions, readerOf } = this.#context;
+    if (outages.found === undefined || ![...directory.channels.values()].some(readerOf)) return false;
+    this.#passes += 1;
+    const all = await questions.list();
+    const records = await readAlertRecords(stores.redis, all);
+    const open: Question[] = [];
+    const over: Question[] = [];
+    const answered: AnsweredQuestion[] = [];
+    for (const question of all) {
+      const { message } = question;
+      const sources = { records, outages: outages.current, zones: this.#zonesOf(question) };
+      const state = stateOfQuestion(question, sources, Date.now());
+      if (state === 'open') open.push(question);
+      else if (typeof state === 'object' && message) answered.push({ ...question, message, answer: state });
+      else if (state !== 'paused') over.push(question);
+    }
+    await Promise.all([questions.spend(answered), questions.close(over)]);
+    this.#confirm(answered);
+    this.#poll(open);
+    return open.length + answered.length > 0;
+  }
+
+  #zonesOf({ channel, route }: Question): readonly string[] | null {
+    const { channels, routes } = this.#context.directory;
+    const stored = routes.get(route);
+    const rights = intersectZones(stored?.reach ?? null, channels.get(channel)?.zones ?? null);
+    return recipientLocationZones(rights, stored?.route.zones ?? null);
+  }
+
+  #confirm(answered: readonly AnsweredQuestion[]): void {
+    const { directory, questions, readerOf, sender } = this.#context;
+    const newestFirst = answered.toSorted((a, b) => b.askedMs - a.askedMs);
+    for (const id of new Set(answered.map(({ channel }) => channel))) {
+      const [first, ...others] = newestFirst.filter(({ channel }) => channel === id);
+      if (first === undefined) continue;
+      const channel = directory.channels.get(id);
+      const isAlike = ({ answer, message }: AnsweredQuestion): boolean =>
+        JSON.stringify(answer) === JSON.stringify(first.answer) && message.status === first.message.status;
+      const together = [first, ...others.filter(isAlike)] as const;
+      this.#start(`confirm ${id}`, [id], CONFIRMATION_GAP_S, async () => {
+        const sent = channel && readerOf(channel) && (await sender.send(channel, writeConfirmation(together)));
+        const isOwed = sent?.ok === false && sent.isFinal !== true && !sent.addresses?.accepted.length;
+        if (!isOwed) await questions.close(together);
+        return isOwed ? sent.failure : undefined;
+      });
+    }
+  }
+
+  #poll(open: readonly Question[]): void {
+    const { directory, questions, readerOf } = this.#context;
+    const inboxes = new Map<
+      string,
+      { reader: ReplyReader; channels: [StoredChannel]; receipts: Map<string, string> }
+    >();
+    for (const { key: questionKey, channel: id, message } of open) {
+      const channel = directory.channels.get(id);
+      const reader = channel && readerOf(channel);
+      if (channel === undefined || reader === undefined) continue;
+      const key = reader.inboxKeyOf(channel);
+      const inbox = inboxes.get(key) ?? { reader, channels: [channel], receipts: new Map<string, string>() };
+      inboxes.set(key, inbox);
+      if (!inbox.channels.includes(channel)) inbox.channels.push(channel);
+      for (const receipt of message?.receipts ?? [])
+        inbox.receipts.set(receipt, questions.tokenOf(questionKey, message?.code ?? '', channel));
+    }
+    for (const [key, { reader, channels, receipts }] of inboxes) {
+      const take: Inbox['take'] = (token, isSource) =>
+        this.#take(token, (each) => readerOf(each) === reader && reader.inboxKeyOf(each) === key && isSource(each));
+      const ids = channels.map(({ id }) => id);
+      this.#start(`read ${key}`, ids, reader.intervalS, () => reader.read({ key, channels, receipts, take }));
+    }
+  }
+
+  /** A reply passes the same checks as the channel's acknowledge link. */
+  async #take(token: string, isSource: (channel: StoredChannel) => boolean): Promise<boolean> {
+    const { stores, directory, questions } = this.#context;
+    const question = await questions.findAnswered(token, directory.channels);
+    const channel = question && directory.channels.get(question.channel);
+    if (question === undefined || channel === undefined || !isSource(channel)) return false;
+    const link = createChannelToken(stores.keyRing, question.target, question.route, channel) ?? '';
+    const { ok } = await acknowledgeByLink(stores, { token: link }, null);
+    if (ok) await questions.spend([question]);
+    return ok;
+  }
+
+  /** @param run resolves to its failure, if any */
+  #start(task: string, channels: string[], intervalS: number, run: () => Promise<string | undefined>): void {
+    const started = this.#passes;
+    if (started < (this.#duePasses.get(task) ?? 0)) return;
+    this.#duePasses.set(task, Infinity);
+    void run()
+      .catch(String)
+      .then((failure) => {
+        // The task's name may contain a login.
+        if (failure !== undefined && !this.#failing.has(task))
+          this.#context.log.warn({ channels, failure }, 'replies cannot be fetched or confirmed, trying again');
+        if (failure === undefined) this.#failing.delete(task);
+        else this.#failing.add(task);
+        this.#duePasses.set(task, started + Math.max(intervalS, failure === undefined ? 0 : PAUSE_AFTER_FAILURE_S));
+      });
+  }
+}
