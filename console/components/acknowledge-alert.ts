@@ -12,10 +12,12 @@ import { openOutageOf } from '../live/causes.ts';
 /** Replaces the displayed alert with a newer version. */
 export type AlertListener = (alert: Alert) => void;
 
-export const acknowledgedByMe = (alert: Alert, until: string | null): Alert => ({
-  ...alert,
-  acknowledged: { by: currentUser.value?.handle ?? '', at: new Date(serverNowMs()).toISOString(), until },
-});
+/** @param durationMs undefined for as long as the alert lasts */
+export function acknowledgedByMe(alert: Alert, durationMs: number | undefined) {
+  const at = new Date(serverNowMs()).toISOString();
+  const until = durationMs === undefined ? null : new Date(serverNowMs() + durationMs).toISOString();
+  return { ...alert, acknowledged: { by: currentUser.value?.handle ?? '', at, until } };
+}
 
 export const isAcknowledgedByMe = ({ acknowledged }: Alert): boolean =>
   acknowledged !== null && acknowledged.by === currentUser.value?.handle;
@@ -26,8 +28,8 @@ export async function acknowledgeAlert(
   durationMs: number | undefined,
   onAlertChange: AlertListener,
 ): Promise<void> {
-  const until = durationMs === undefined ? null : new Date(serverNowMs() + durationMs).toISOString();
-  const expected = acknowledgedByMe(alert, until);
+  const expected = acknowledgedByMe(alert, durationMs);
+  const { until } = expected.acknowledged;
   onAlertChange(expected);
   try {
     onAlertChange(await saveAcknowledgement(expected));

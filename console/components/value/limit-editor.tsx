@@ -130,14 +130,14 @@ export function LimitEditor({ shown, alerting, corrections, close }: LimitEditor
             onExemptChange={(isExempt) => change({ isExempt })}
             onRemoved={finish}
           />
+          <LimitNotes {...{ level, savedWarnings }} check={body && check.latest} error={check.error} />
+          <OtherRules rules={alerting.other_rules} probe={probe} />
           {!draft.isExempt && (
             <InstructionField
               value={instruction ?? (check.latest?.limit ?? alerting.limit)?.instruction ?? ''}
               onValueChange={setInstruction}
             />
           )}
-          <LimitNotes {...{ level, savedWarnings }} check={body && check.latest} error={check.error} />
-          <OtherRules rules={alerting.other_rules} probe={probe} />
           {preview && (
             <NotifiedList notified={preview.notified} status={device.status}>
               <label class="soft">

@@ -1,4 +1,4 @@
-import { useRef, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 import type { Alert, AlertDetails } from '../../../contracts/api/alerts.ts';
 import { alertsApi } from '../../../contracts/api/endpoints/alerts.ts';
 import { HOUR_MS } from '../../../core/time/units.ts';
@@ -19,7 +19,7 @@ import { describeQuorum, describePeakReading } from '../../components/alert-text
 import { CauseNote, formatHeading } from '../../components/cause-parts.tsx';
 import { Dialog } from '../../components/dialog.tsx';
 import { describeMagnitude, summariseEarthquake } from '../../components/earthquake.ts';
-import { TextField } from '../../components/form.tsx';
+import { Select, SelectField, TextField, type SelectOption } from '../../components/form.tsx';
 import { mayMute, MuteDialog, MuteNote, offersMute } from '../../components/mute.tsx';
 import { getFormText } from '../../format/form-data.ts';
 import { formatExactDuration } from '../../format/times.ts';
@@ -68,10 +68,16 @@ interface AlertHeaderProps {
   readonly onAlertChange: (alert: Alert) => void;
 }
 
+const durationsOf = ({ alertPage: t }: Texts): readonly SelectOption[] => [
+  [HOUR_MS, t.acknowledgeFor1h],
+  [8 * HOUR_MS, t.acknowledgeFor8h],
+  ['', t.acknowledgeUntilResolved],
+];
+
 export function AlertHeader({ alert, incident, hasAllStations, onAlertChange }: AlertHeaderProps) {
   const t = texts.value;
   const { locale } = userLocale.value;
-  const length = useRef<HTMLSelectElement>(null);
+  const [duration, setDuration] = useState(String(HOUR_MS));
   const [isCancelling, setCancelling] = useState(false);
   // The preliminary stations are those around an early epicentre, so a total from them would change after the end.
   const witnesses = alert.state === 'active' || hasAllStations ? alert.witnesses : [];
@@ -120,16 +126,17 @@ export function AlertHeader({ alert, incident, hasAllStations, onAlertChange }: 
             <span class="take">
               <button
                 class="btn main"
-                onClick={() => void acknowledgeAlert(alert, Number(length.current?.value) || undefined, onAlertChange)}
+                onClick={() => void acknowledgeAlert(alert, Number(duration) || undefined, onAlertChange)}
               >
                 {t.alert.acknowledge}
               </button>
               {openOutageOf(alert) === undefined && (
-                <select ref={length} class="select" aria-label={t.alertPage.duration}>
-                  <option value={HOUR_MS}>{t.alertPage.acknowledgeFor1h}</option>
-                  <option value={8 * HOUR_MS}>{t.alertPage.acknowledgeFor8h}</option>
-                  <option value="">{t.alertPage.acknowledgeUntilResolved}</option>
-                </select>
+                <Select
+                  aria-label={t.alertPage.duration}
+                  options={durationsOf(t)}
+                  value={duration}
+                  onValueChange={setDuration}
+                />
               )}
             </span>
           )}
@@ -186,7 +193,10 @@ function AcknowledgeDialog({ alert, onAlertChange }: Props) {
   const t = texts.value;
   const acknowledge = async (form: FormData): Promise<void> => {
     const note = getFormText(form, 'note').trim() || undefined;
-    const acknowledged = await saveAcknowledgement(acknowledgedByMe(alert, null), note);
+    const acknowledged = await saveAcknowledgement(
+      acknowledgedByMe(alert, Number(getFormText(form, 'duration')) || undefined),
+      note,
+    );
     dropHash();
     onAlertChange(acknowledged);
   };
@@ -199,6 +209,9 @@ function AcknowledgeDialog({ alert, onAlertChange }: Props) {
       onClose={dropHash}
     >
       <TextField label={t.alertPage.note} name="note" maxLength={200} autocomplete="off" />
+      {openOutageOf(alert) === undefined && (
+        <SelectField label={t.alertPage.duration} name="duration" options={durationsOf(t)} defaultValue="" />
+      )}
     </Dialog>
   );
 }
