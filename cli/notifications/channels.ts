@@ -3,6 +3,7 @@ import { channelUpdateSchema, newChannelSchema, type ChannelUpdate } from '../..
 import { isRelayPreset, isSirenChannel } from '../../contracts/operations/siren-channels.ts';
 import * as changes from '../../control/notifications/channels/change-channels.ts';
 import { findChannel, listChannels as list } from '../../control/notifications/channels/list-channels.ts';
+import { findNewSetting } from '../../control/notifications/channels/reject-settings.ts';
 import { sendTestNotification } from '../../control/notifications/channels/send-test.ts';
 import type { ChannelStores } from '../../control/notifications/channels/stored-channel.ts';
 import { findDelivery } from '../../control/notifications/deliveries/deliveries.ts';
@@ -109,7 +110,7 @@ export async function testChannel(
 
 /** Opens Redis only for the settings that are refused during an upgrade. */
 async function withStoresFor(fields: object, use: (stores: ChannelStores) => Promise<void>): Promise<void> {
-  const needsRedis = ['call', 'dead_man_switch'].some((name) => Reflect.get(fields, name) === true);
+  const needsRedis = findNewSetting(fields) !== undefined;
   await withSealed((stores, url) =>
     needsRedis && url ? withRedis(url, (redis) => use({ ...stores, redis })) : use(stores),
   );

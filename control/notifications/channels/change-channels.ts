@@ -17,8 +17,7 @@ import { diffFields, type AuditedFields } from '../../security/audit/audit-entry
 import { lockAndAuthorizeChannel, authorizeChannelZones } from './channel-scope.ts';
 import { isSealedField, type ChannelConfiguration } from './configuration.ts';
 import { rejectHealthNotices } from './health-notices.ts';
-import { rejectNtfySettings } from './ntfy-settings.ts';
-import { rejectCalls } from './reject-calls.ts';
+import { rejectNewSettings } from './reject-settings.ts';
 import {
   loadChannels,
   channelNotFound,
@@ -48,10 +47,8 @@ export async function addChannel(
     const allowed = await authorizeChannelZones(client, actor, { kind: channel.kind, zones });
     if (!allowed.ok) return allowed;
     const scoped = { configuration, zones };
-    const unfit = rejectHealthNotices(scoped) ?? (await rejectNtfySettings(redis, scoped));
+    const unfit = rejectHealthNotices(scoped) ?? (await rejectNewSettings(client, redis, scoped));
     if (unfit !== undefined) return unfit;
-    const refused = channel.kind === 'twilio' && channel.call === true ? await rejectCalls(client, redis) : undefined;
-    if (refused !== undefined) return refused;
     const id = channel.id ?? (await deriveId(client, channel));
     const { kind, settings, sealed } = encryptChannelConfiguration(keyRing, id, configuration);
     const { rowCount } = await client.query(
@@ -107,16 +104,14 @@ export async function changeChannel(
     const { name, configuration: next } = merged.value;
     const redirected = rejectDestinationChange(old, change);
     if (redirected !== undefined) return redirected;
-    const refused = change.call === true ? await rejectCalls(client, redis, id) : undefined;
-    if (refused !== undefined) return refused;
     if (zones !== undefined) {
       const allowed = await authorizeChannelZones(client, actor, { id, kind: old.kind, zones });
       if (!allowed.ok) return allowed;
     }
     const oldOwner = { zones: before.zones, needs_review: before.needs_review };
     const owner = zones === undefined ? oldOwner : { zones, needs_review: false };
-    const scoped = { configuration: next, zones: owner.zones };
-    const unfit = rejectHealthNotices(scoped) ?? (await rejectNtfySettings(redis, scoped));
+    const scoped = { id, configuration: next, zones: owner.zones };
+    const unfit = rejectHealthNotices(scoped) ?? (await rejectNewSettings(client, redis, scoped));
     // Whatever its settings, a channel can be disabled.
     if (unfit !== undefined && (next !== old || zones !== undefined)) return unfit;
     const [was, is] = [
