@@ -12,7 +12,7 @@ import { DAY_MS, MINUTE_MS } from '../../../core/time/units.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { Sent } from '../../../platform/sending/sent.ts';
 import type { NtfyConfiguration } from '../channels/ntfy/ntfy-schedule.ts';
-import { splitTopicUrl } from '../channels/ntfy/ntfy-topic.ts';
+import { splitTopicUrl } from '../channels/presets/ntfy-topic.ts';
 import type { createChannelSenders } from '../channels/open-senders.ts';
 import type { Language } from '../messages/texts.ts';
 import { buildBackNotice, buildStoppedNotice } from './notice-text.ts';

@@ -40,12 +40,12 @@ const TEXTS = {
     andMore: (title: string, count: number) => `${title}, y ${count} más`,
     open: 'Abrir la consola',
     notWatching: (from: string, to: string) => `Telltale no estuvo vigilando entre ${from} y ${to}`,
-    noReadings: 'No recibió lecturas en ese tiempo. Si nadie lo detuvo, revisa su alimentación y su registro.',
+    noReadings: 'No recibió lecturas en ese tiempo. Si nadie lo detuvo, revise su alimentación y su registro.',
     stopped: 'Telltale no funciona o no tiene conexión',
     lastHeard: (at: string) =>
-      `Última señal: ${at}. Puede que no recibas alertas. Revisa su alimentación, red y estado.`,
+      `Última señal: ${at}. Puede que no reciba alertas. Revise su alimentación, red y estado.`,
     back: 'Telltale vuelve a funcionar',
-    gap: (from: string, to: string) => `Puede que no recibieras alertas entre ${from} y ${to}. Revisa la consola.`,
+    gap: (from: string, to: string) => `Puede que no haya recibido alertas entre ${from} y ${to}. Revise la consola.`,
   },
 } satisfies Record<Language, unknown>;
 

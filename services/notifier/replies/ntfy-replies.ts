@@ -4,7 +4,7 @@ import type { StoredChannel } from '../../../control/notifications/channels/stor
 import { parseJsonWithSchema } from '../../../core/text/parse-json-with.ts';
 import { classifyHttpReply, describeHttpError, isHttpRefusal } from '../../../platform/sending/web/http-reply.ts';
 import { MAX_REPLY_BYTES, type SsrfSafeHttpClient } from '../../../platform/sending/web/ssrf-safe-http-client.ts';
-import { REPLY_TAG, replyButtonUrlOf, replyTopicOf, splitTopicUrl } from '../channels/ntfy/ntfy-topic.ts';
+import { REPLY_TAG, replyButtonUrlOf, replyTopicOf, splitTopicUrl } from '../channels/presets/ntfy-topic.ts';
 import { webhookRequestOf } from '../channels/webhook-request.ts';
 import type { Inbox, ReplyReader } from './reply-reader.ts';
 

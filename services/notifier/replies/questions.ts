@@ -107,9 +107,12 @@ export class Questions {
     await this.#delete(redisKeys.notifyQuestionCodes, questions);
   }
 
+  /** Keeps a question that has been asked again since it was spent. */
   async close(questions: readonly Question[]): Promise<void> {
-    await this.spend(questions);
-    await this.#delete(redisKeys.notifyQuestions, questions);
+    if (questions.length === 0) return;
+    const codes = await this.#redis.hmget(redisKeys.notifyQuestionCodes, ...questions.map(({ key }) => key));
+    const spent = questions.filter((_, at) => codes[at] === null);
+    await this.#delete(redisKeys.notifyQuestions, spent);
   }
 
   async #delete(hash: string, questions: readonly Question[]): Promise<void> {

@@ -57,7 +57,8 @@ export class ReplyWatch {
       else if (typeof state === 'object' && message) answered.push({ ...question, message, answer: state });
       else if (state !== 'paused') over.push(question);
     }
-    await Promise.all([questions.spend(answered), questions.close(over)]);
+    await questions.spend([...answered, ...over]);
+    await questions.close(over);
     this.#confirm(answered);
     this.#poll(open);
     return open.length + answered.length > 0;

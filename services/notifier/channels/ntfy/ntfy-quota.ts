@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import type { ChannelConfigurationOf } from '../../../../control/notifications/channels/configuration.ts';
 import type { StoredChannel } from '../../../../control/notifications/channels/stored-channel.ts';
 import { PUBLIC_NTFY_HOST, PUBLIC_NTFY_LIMITS } from '../../../../core/notifications/public-ntfy.ts';
 import { DAY_MS, MINUTE_MS } from '../../../../core/time/units.ts';
@@ -6,11 +7,10 @@ import { sendFailure, type Sent } from '../../../../platform/sending/sent.ts';
 import { classifyHttpReply, isHttpSuccess, type HttpReply } from '../../../../platform/sending/web/http-reply.ts';
 import type { SsrfSafeHttpClient } from '../../../../platform/sending/web/ssrf-safe-http-client.ts';
 import type { OutgoingMessage } from '../../messages/message.ts';
-import type { ChannelOf } from '../type-definition.ts';
 import { webhookRequestOf } from '../webhook-request.ts';
-import { splitTopicUrl } from './ntfy-topic.ts';
+import { splitTopicUrl } from '../presets/ntfy-topic.ts';
 
-type Configuration = ChannelOf<'webhook'>['configuration'];
+type Configuration = ChannelConfigurationOf<'webhook'>;
 
 /** What a use must leave for new alerts: this many messages, or this share of a small limit. */
 const RESERVES = { reminder: { messages: 100, share: 0.4 }, switch: { messages: 20, share: 0.2 } } as const;

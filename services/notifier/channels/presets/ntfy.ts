@@ -3,7 +3,7 @@ import type { OutgoingMessage } from '../../messages/message.ts';
 import { NOTIFICATION_TEXTS } from '../../messages/texts.ts';
 import type { HealthMessage } from '../health-events.ts';
 import { escapeAndTruncate, toShortMessageText, truncateSummary } from '../message-text.ts';
-import { replyButtonUrlOf, splitTopicUrl } from '../ntfy/ntfy-topic.ts';
+import { replyButtonUrlOf, splitTopicUrl } from './ntfy-topic.ts';
 import { HUMAN_CHANNEL_TRAITS } from '../type-definition.ts';
 import type { WebhookPreset } from './preset.ts';
 

@@ -63,7 +63,8 @@ test('a restart and a failover give no message, and a kill gives one, with one a
       TELLTALE_NOTIFIER_DISK_DIR: 'none',
       TELLTALE_NOTIFIER_ADMIN_PORT: String(await findFreePort()),
     });
-  const readScheduled = async () => (await readMessages(url, '&sched=1')).filter(({ time }) => time > Date.now() / 1000);
+  const readScheduled = async () =>
+    (await readMessages(url, '&sched=1')).filter(({ time }) => time > Date.now() / 1000);
   const untilScheduled = (afterS = 0) =>
     eventually(async () => {
       const [only, ...others] = await readScheduled();
