@@ -106,6 +106,20 @@ test('the acknowledge link asks first; messages that are not due are not missing
   await page.waitForFunction(`/Value when raised: 12.25.°C\\. Lasted /.test(document.body.innerText)`);
 });
 
+test('the acknowledge link of an alert that another one continues asks about that one', async () => {
+  const first = await platform.tell('raised', { ...reading(13), rule: 'site-limit' });
+  const endMaintenance = await platform.handOverAndPause(first, 'own-limit');
+  const current = await endMaintenance();
+  await platform.untilStored(current);
+  await page.goto(`${origin}/alerts/${first.alert_id}#take`);
+  await clickOn(page, 'dialog button.main');
+  await eventually(async () => {
+    const rows = await query(`SELECT acknowledged_by FROM alerts WHERE id = '${current.alert_id}'`);
+    assert.deepEqual(rows, [{ acknowledged_by: 'ana' }]);
+  });
+  await platform.untilStored(await platform.tell('cleared', { ...reading(-20), rule: 'own-limit' }));
+});
+
 test('the push permission is requested within the click, before any request', async () => {
   const wasAsked = await page.evaluate(`(() => {
     let wasAsked = false;

@@ -142,6 +142,8 @@ test('what is stored is found under the same names by every release', () => {
     notifyHistory: 'tt:{alerts}:notify:history',
     notifyDirectory: 'tt:{alerts}:notify:directory',
     notifyDirectoryVersions: 'tt:{alerts}:notify:directory-versions',
+    notifyQuestions: 'tt:{alerts}:notify:questions',
+    notifyQuestionCodes: 'tt:{alerts}:notify:question-codes',
     residentSettings: 'tt:{registry}:resident-settings',
     residentRelayKey: 'tt:{registry}:resident-relay-key',
     pushSubscribers: 'tt:{push}:subscribers',
