@@ -196,6 +196,7 @@ export const en = {
   },
 
   alertPage: {
+    instruction: 'What to do:',
     acknowledgeWithNote: 'Acknowledge with a note',
     note: 'Note (optional)',
     acknowledgeFor1h: 'for 1 h',

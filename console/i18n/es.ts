@@ -206,6 +206,7 @@ export const es: Texts = {
   },
 
   alertPage: {
+    instruction: 'Qué hacer:',
     acknowledgeWithNote: 'Reconocer con una nota',
     note: 'Nota (opcional)',
     acknowledgeFor1h: 'durante 1 h',

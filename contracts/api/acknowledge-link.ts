@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { alertNoteSchema } from '../operations/alerts.ts';
-import { alertSchema } from './alerts.ts';
+import { alertDetailsSchema } from './alerts.ts';
 
 /** Body of `POST /v1/acknowledgements`: the token from an acknowledge link. Needs no sign-in. */
 export const acknowledgeByLinkSchema = alertNoteSchema.extend({ token: z.string().max(400) });
@@ -33,11 +33,12 @@ export const acknowledgeLinkPreviewRequestSchema = acknowledgeByLinkSchema.pick(
 });
 
 /** What a link discloses: no comments, notes, recipients or other alerts. */
-export const linkedAlertSchema = alertSchema.pick({
+export const linkedAlertSchema = alertDetailsSchema.pick({
   state: true,
   severity: true,
   status: true,
   headline: true,
+  instruction: true,
   rule: true,
   device: true,
   site: true,

@@ -338,6 +338,8 @@ export const alertDetailsSchema = alertSchema.extend({
   transitions: z.array(alertTransitionSchema),
   witnesses: z.array(stationEvidenceSchema),
   comments: z.array(commentSchema),
+  /** What to do, as the rule now says. Only while the alert is active, and its device is visible. */
+  instruction: z.string().optional(),
   /** Present if the alert also concerns zones outside the caller's, so that the caller cannot cancel it. */
   spans_other_zones: z.literal(true).optional(),
   /** Seconds by which offline stations delayed the alert; null if unknown. */

@@ -51,7 +51,10 @@ export function toOutageGroup(outage: Outage, member: OutageMember): AlertGroup 
   return {
     kind: 'outage',
     id,
-    unacknowledged: isAcknowledged || isCauseGone ? null : { sinceMs: withdrawnMs, isExpiry: false },
+    unacknowledged:
+      isAcknowledged || isCauseGone
+        ? null
+        : { sinceMs: withdrawnMs, isExpiry: false, isRelease: withdrawnMs > beganMs },
     silencesAlert: isAcknowledged,
     endsMs: endedMs,
     releaseMs: (member.releaseMs ?? endedMs) + RELEASE_DELAY_MS,

@@ -13,6 +13,7 @@ export interface FollowUpSubject {
   readonly scope: DeliveryScope;
   readonly version: number;
   readonly isExpiry: boolean;
+  readonly isRelease: boolean;
   /** The time from which this recipient's escalation or reminder delay counts; undefined if none is to be sent. */
   sinceMsOf(chain: FallbackChain, purpose: FollowUpRequest['purpose']): number | undefined;
   /** The number under which the recipient's nth escalation is logged; undefined if it is not needed. */
@@ -64,7 +65,7 @@ function escalate(context: FollowUpContext, subject: FollowUpSubject): void {
 /** The interval counts from the recipient's last notification, so that reminders do not pile up during a mute. */
 function remind(context: FollowUpContext, subject: FollowUpSubject, chain: FallbackChain): void {
   const { plan, route, resumedMs } = context;
-  const { scope, version, isExpiry } = subject;
+  const { scope, version, isExpiry, isRelease } = subject;
   const people = chain.filter(({ channel }) => !channel.isMachine);
   const [preferred, ...fallbacks] = people;
   const sinceMs = subject.sinceMsOf(chain, 'reminder');
@@ -88,7 +89,8 @@ function remind(context: FollowUpContext, subject: FollowUpSubject, chain: Fallb
   const isSevereEnough = isSeverityAtLeast(scope.alert.latest.severity, route.remind_min_severity ?? 'Unknown');
   const periodicMs =
     isSevereEnough && route.remind_every_s !== undefined ? lastMs + route.remind_every_s * 1000 : undefined;
-  const dueMs = isExpiry && lastMs === sinceMs ? sinceMs : periodicMs;
+  const isNews = isExpiry || (isRelease && preferred.channel.confirmsAcknowledgement === true);
+  const dueMs = isNews && lastMs === sinceMs ? sinceMs : periodicMs;
   if (dueMs === undefined || done.length === 0) return;
   const heldMs = lastMs < resumedMs ? resumedMs + REMINDER_HOLD_AFTER_RESTART_MS : 0;
   const request = { purpose: 'reminder', version, step, dueMs: Math.max(dueMs, heldMs) } as const;

@@ -119,6 +119,7 @@ export class GroupPlanner {
       scope: this.#scope,
       version: 1,
       isExpiry: unacknowledged.isExpiry,
+      isRelease: (group.kind === 'outage' ? unacknowledged : scope.alert.unacknowledged)?.isRelease === true,
       sinceMsOf: (chain, purpose) =>
         this.covers(chain) && this.#mayCarry(chain, (each) => each.purpose === purpose)
           ? Math.max(unacknowledged.sinceMs, startMs)

@@ -208,6 +208,7 @@ class RoutePlanner {
       scope: this.#scope,
       version: Math.max(unacknowledged.version, version),
       isExpiry: unacknowledged.isExpiry,
+      isRelease: unacknowledged.isRelease === true,
       sinceMsOf: (chain) => {
         const fromMs = this.#group === undefined ? 0 : this.#group.ownFollowUpsFromMs(chain);
         return fromMs === undefined ? undefined : Math.max(unacknowledged.sinceMs, matchedMs, heldMs, fromMs);

@@ -10,6 +10,7 @@ interface CrossingChange extends RecurrenceFields {
 export interface Unacknowledged {
   readonly sinceMs: number;
   readonly isExpiry: boolean;
+  readonly isRelease?: boolean;
 }
 
 export interface TrackedRecurrence {

@@ -63,6 +63,8 @@ export interface RoutingChannel {
   readonly isCall?: boolean;
   /** True for a machine that is silenced by an acknowledgement, and so needs a reminder when that ends. */
   readonly mirrorsAcknowledgement?: boolean;
+  /** True if people are told of an acknowledgement, and so must hear of its release. */
+  readonly confirmsAcknowledgement?: boolean;
   /** The machine wants the all-clear of an alert that maintenance cancelled. */
   readonly followsMaintenance?: boolean;
   /** True for a siren or phone app, which gets public drills unless its route opts out. */

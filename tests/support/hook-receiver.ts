@@ -22,13 +22,14 @@ export class HookReceiver implements AsyncDisposable {
   readonly replies: (HookReply | Promise<HookReply> | 'never')[] = [];
   /** Answers when `replies` is empty. */
   respond: (post: ReceivedPost) => HookReply | Promise<HookReply> = () => ({ status: 204 });
+  /** Otherwise it ignores the notifier's reads of ntfy's quota, which come at times that no test controls. */
+  hasQuota = false;
   readonly #server: Server;
   #port = 0;
 
   constructor() {
     this.#server = createServer((request, response) => {
-      // The notifier reads an ntfy channel's quota in the background, at times that no test controls.
-      if (request.url?.endsWith('/v1/account') === true) return void response.writeHead(404).end();
+      if (!this.hasQuota && request.url?.endsWith('/v1/account') === true) return void response.writeHead(404).end();
       const chunks: Buffer[] = [];
       request.on('data', (chunk: Buffer) => chunks.push(chunk));
       request.on('end', () => {

@@ -20,6 +20,7 @@ import { CauseNote, formatHeading } from '../../components/cause-parts.tsx';
 import { Dialog } from '../../components/dialog.tsx';
 import { describeMagnitude, summariseEarthquake } from '../../components/earthquake.ts';
 import { Select, SelectField, TextField, type SelectOption } from '../../components/form.tsx';
+import { Instruction } from '../../components/instruction.tsx';
 import { mayMute, MuteDialog, MuteNote, offersMute } from '../../components/mute.tsx';
 import { getFormText } from '../../format/form-data.ts';
 import { formatExactDuration } from '../../format/times.ts';
@@ -101,6 +102,7 @@ export function AlertHeader({ alert, incident, hasAllStations, onAlertChange }: 
         <p class="why">
           <b>{first}</b> {rest.join(' ')}
         </p>
+        <Instruction alert={alert} />
         {alert.state === 'active' && <p class="small soft">{t.alert.resolvesAutomatically}</p>}
         {alert.shaking && hasGlobalRole('viewer') && (
           <p>

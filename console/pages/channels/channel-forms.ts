@@ -174,7 +174,7 @@ export const CHANNEL_FORMS: { readonly [Type in DeclaredChannel as Type['kind']]
     },
   },
   twilio: {
-    name: { en: 'Twilio SMS', es: 'SMS de Twilio' },
+    name: { en: 'Twilio, for SMS or calls', es: 'Twilio, para SMS o llamadas' },
     icon: 'push',
     isMachine: false,
     inputs: {

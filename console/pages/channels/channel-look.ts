@@ -10,11 +10,12 @@ const PRESET_ICONS: Readonly<Record<string, IconName>> = {
 };
 
 /** What people call a channel's type. A webhook goes by the app that it sends to. */
-export function channelLookOf({ kind, settings: { preset } }: Pick<Channel, 'kind' | 'settings'>): {
+export function channelLookOf({ kind, settings: { preset, call } }: Pick<Channel, 'kind' | 'settings'>): {
   readonly name: string;
   readonly icon: IconName;
 } {
   const { name, icon } = CHANNEL_FORMS[kind];
+  if (call === true) return { name: translate({ en: 'Twilio call', es: 'Llamada de Twilio' }), icon };
   if (preset === undefined || preset === 'standard') return { name: translate(name).split(',')[0] ?? '', icon };
   return { name: translate(PRESET_NAMES[preset]), icon: PRESET_ICONS[preset] ?? icon };
 }

@@ -1,6 +1,7 @@
 import type { Channel } from '../../../contracts/api/notifications.ts';
 import { isProgramPreset, isSirenChannel } from '../../../contracts/operations/siren-channels.ts';
 import { CHANNEL_FORMS } from './channel-forms.ts';
+import { CALL_MUST_WAIT } from '../../../contracts/operations/channel-types/twilio.ts';
 
 // These mirror `traits` of the channel types in services/notifier/channels, which the API does not expose.
 
@@ -25,4 +26,4 @@ export const carriesAcknowledgeLink = (channel: Channel): boolean =>
 
 /** Also true after a failed test or a rejected address, which the API's `state` does not count. */
 export const isFailingChannel = ({ failing_since: since, disabled, last }: Channel): boolean =>
-  since !== null || (!disabled && last !== null && last.failure !== null);
+  since !== null || (!disabled && last !== null && last.failure !== null && last.failure !== CALL_MUST_WAIT);

@@ -7,6 +7,7 @@ import { useResource } from '../../api/use-resource.ts';
 import { currentUrl } from '../../app/router.ts';
 import { describeError } from '../../app/toast.tsx';
 import { Form, TextField } from '../../components/form.tsx';
+import { Instruction } from '../../components/instruction.tsx';
 import { useDocumentTitle } from '../../components/layout.tsx';
 import { getFormText } from '../../format/form-data.ts';
 import { routeFormTexts } from '../../i18n/route-form.ts';
@@ -69,6 +70,7 @@ export function AcknowledgePage({ token }: { readonly token: string }) {
           justAcknowledgedBy={result?.acknowledged_by ?? preview.data.value?.acknowledged_by ?? undefined}
         />
       )}
+      {alert !== undefined && <Instruction alert={alert} />}
       {result === undefined && obstacle === undefined && (
         <Form class="link-form" onSubmit={acknowledge}>
           <TextField label={t.note} name="note" maxLength={200} autocomplete="off" />

@@ -2,6 +2,9 @@ import { z } from 'zod';
 import { credential, declareChannelType, readable, sealed } from './declaration.ts';
 import { accessTokenSchema, apiUrlSchema, recipientListSchema } from './fields.ts';
 
+/** The failure of a call's attempt that only has to wait. */
+export const CALL_MUST_WAIT = 'the number was called less than 2 minutes ago, so this call must wait';
+
 export const twilioChannel = declareChannelType({
   kind: 'twilio',
   fields: {

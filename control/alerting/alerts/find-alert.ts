@@ -54,9 +54,19 @@ export async function findAlert(stores: Stores, actor: Actor, id: string): Promi
     transitions: shown.map((transition) => describeTransition(transition, visible)),
     witnesses: await loadStationEvidence(database, actor, alert),
     comments: await loadComments(database, id),
+    ...(alert.state === 'active' && visible.has(alert.subject) && (await loadInstruction(database, alert))),
     delay: await loadDelayFromOfflineStations(database, actor, alert),
     ...((await spansOtherZones(database, actor, alert)) && { spans_other_zones: true as const }),
   });
+}
+
+async function loadInstruction(database: Pool, { rule_id: rule }: StoredAlert) {
+  const { rows } = await database.query<{ instruction: string }>(
+    `SELECT definition #>> '{cap,instruction}' AS instruction FROM current_rules
+     WHERE id = $1 AND definition #>> '{cap,instruction}' <> ''`,
+    [rule],
+  );
+  return rows[0];
 }
 
 interface StoredTransition extends Pick<AlertTransition, 'version' | 'kind' | 'severity' | 'note' | 'acknowledges'> {

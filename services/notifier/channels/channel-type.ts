@@ -45,5 +45,11 @@ export interface ChannelSender {
 export function channelTraitsOf(configuration: ChannelConfiguration): ChannelTraits {
   const traits = channelTypeDefinitionOf(configuration.kind).traits(configuration);
   const { concurrency, rate_per_minute: rate } = configuration;
-  return { ...traits, ...(concurrency && { concurrency }), ...(rate && { rate: ratePerMinute(rate) }) };
+  const isConfirming = 'replies' in configuration && configuration.replies === true;
+  return {
+    ...traits,
+    ...(isConfirming && { confirmsAcknowledgement: true }),
+    ...(concurrency && { concurrency }),
+    ...(rate && { rate: ratePerMinute(rate) }),
+  };
 }

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { CALL_MUST_WAIT } from '../../../contracts/operations/channel-types/twilio.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { sendFailure, type Sent } from '../../../platform/sending/sent.ts';
@@ -14,8 +15,7 @@ export function createCallLimiter(redis: Redis): CallLimiter {
     // If Redis rejects the write, a second call is better than none.
     if ((await redis.set(key, '1', 'PX', CALL_GAP_MS, 'NX').catch(() => 'OK')) === null) {
       const retryAfterS = Math.max(1, Math.ceil((await redis.pttl(key)) / 1000));
-      const failure = `the number was called less than 2 minutes ago, and can be called again in ${retryAfterS} s`;
-      return sendFailure(failure, 'recipient', { retryAfterS });
+      return sendFailure(CALL_MUST_WAIT, 'recipient', { retryAfterS });
     }
     const sent = await place();
     if (!sent.ok && sent.mayHaveArrived !== true) await redis.del(key).catch(() => undefined);

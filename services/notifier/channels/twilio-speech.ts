@@ -14,7 +14,8 @@ const TEXTS = {
     voice: 'voice="Polly.Joanna" language="en-US"',
     alert: 'Telltale alert.',
     more: (count: number) => (count === 1 ? 'There is one more alert.' : `There are ${count} more alerts.`),
-    acknowledge: 'Answering does not acknowledge an alert. Do that in its message, or in the Telltale console.',
+    acknowledge:
+      'Answering this call does not acknowledge the alert. Acknowledge it in the Telltale console, or in a message about it.',
     minus: 'minus ',
     plusMinus: 'plus or minus ',
     per: ' per ',
@@ -24,7 +25,8 @@ const TEXTS = {
     voice: 'voice="Polly.Conchita" language="es-ES"',
     alert: 'Alerta de Telltale.',
     more: (count: number) => (count === 1 ? 'Hay una alerta más.' : `Hay ${count} alertas más.`),
-    acknowledge: 'Contestar no reconoce una alerta. Hágalo en su mensaje o en la consola de Telltale.',
+    acknowledge:
+      'Contestar esta llamada no reconoce la alerta. Reconózcala en la consola de Telltale o en un mensaje sobre ella.',
     minus: 'menos ',
     plusMinus: 'más o menos ',
     per: ' por ',

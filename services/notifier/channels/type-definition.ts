@@ -33,7 +33,14 @@ export interface ChannelLimits {
 
 export type ChannelTraits = Pick<
   RoutingChannel,
-  'isMachine' | 'hasRecipients' | 'needsEnd' | 'isMail' | 'isCall' | 'mirrorsAcknowledgement' | 'followsMaintenance'
+  | 'isMachine'
+  | 'hasRecipients'
+  | 'needsEnd'
+  | 'isMail'
+  | 'isCall'
+  | 'mirrorsAcknowledgement'
+  | 'confirmsAcknowledgement'
+  | 'followsMaintenance'
 > &
   ChannelLimits;
 

@@ -25,7 +25,8 @@ const TEXTS = {
     notWatching: (from: string, to: string) => `Telltale was not watching from ${from} to ${to}`,
     noReadings: 'It received no readings in that time. If you did not stop it, check its power and its log.',
     stopped: 'Telltale is not working or is unreachable',
-    lastHeard: (at: string) => `Last heard at ${at}. Alerts may not reach you. Check its power, internet and health.`,
+    lastHeard: (at: string) =>
+      `It stopped checking in after ${at}. Alerts may not reach you. Check its power, internet and health.`,
     back: 'Telltale is working again',
     gap: (from: string, to: string) => `Alerts may not have reached you between ${from} and ${to}. Check the console.`,
   },
@@ -43,7 +44,7 @@ const TEXTS = {
     noReadings: 'No recibió lecturas en ese tiempo. Si nadie lo detuvo, revise su alimentación y su registro.',
     stopped: 'Telltale no funciona o no tiene conexión',
     lastHeard: (at: string) =>
-      `Última señal: ${at}. Puede que no reciba alertas. Revise su alimentación, red y estado.`,
+      `Dejó de dar señal después de las ${at}. Puede que no reciba alertas. Revise su alimentación, red y estado.`,
     back: 'Telltale vuelve a funcionar',
     gap: (from: string, to: string) => `Puede que no haya recibido alertas entre ${from} y ${to}. Revise la consola.`,
   },

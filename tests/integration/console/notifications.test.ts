@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
+import { applyRules } from '../../../control/alerting/rules/apply-rules.ts';
 import { createSignInLink } from '../../../control/identity/accounts/create-sign-in-link.ts';
+import { ruleSchema } from '../../../core/detection/rules/rule.ts';
 import { PasswordHasher } from '../../../platform/crypto/password-hashes.ts';
 import { says, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
 import { choose, clickOn, fill, openConsoleBrowser, press } from '../../support/console-browser.ts';
@@ -106,12 +108,17 @@ test('the acknowledge link asks first; messages that are not due are not missing
   await page.waitForFunction(`/Value when raised: 12.25.°C\\. Lasted /.test(document.body.innerText)`);
 });
 
-test('the acknowledge link of an alert that another one continues asks about that one', async () => {
+test('the acknowledge link of an alert that another one continues asks about that one, which says what to do', async () => {
+  const limit = { id: 'own-limit', version: 1, kind: 'threshold', severity: 'Severe', headline: 'Too warm' };
+  const condition = { scope: { metrics: ['t'] }, when: 'above', limit: 8, clear_limit: 7 };
+  const rule = ruleSchema.parse({ ...limit, ...condition, cap: { instruction: 'Move the <b>vaccines</b>.' } });
+  valueOf(await applyRules(platform.stores, ADMIN, [rule]));
   const first = await platform.tell('raised', { ...reading(13), rule: 'site-limit' });
   const endMaintenance = await platform.handOverAndPause(first, 'own-limit');
   const current = await endMaintenance();
   await platform.untilStored(current);
   await page.goto(`${origin}/alerts/${first.alert_id}#take`);
+  await says(page, 'What to do: Move the <b>vaccines</b>.');
   await clickOn(page, 'dialog button.main');
   await eventually(async () => {
     const rows = await query(`SELECT acknowledged_by FROM alerts WHERE id = '${current.alert_id}'`);

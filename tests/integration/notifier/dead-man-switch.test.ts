@@ -95,6 +95,7 @@ async function openWorld(ntfySettings: Partial<NtfyModel> = {}, channelSettings:
   const ntfy = Object.assign(new NtfyModel(), ntfySettings);
   const receiver = await new HookReceiver().start();
   receiver.respond = ntfy.respond;
+  receiver.hasQuota = true;
   const sender = openTestSenders();
   const clock = new ManualClock('performance.now', 'Date.now');
   const directory = new RoutingDirectory(redis, keyRing, log, () => undefined);
@@ -184,7 +185,7 @@ test("the message is in the installation's language and time zone, and the next 
     world.stayDown(60);
   }
   const [first, allClear, second, ...others] = world.ntfy.delivered;
-  assert.match(first?.text ?? '', /^Última señal: 23:50 .*del 5 de enero/);
+  assert.match(first?.text ?? '', /^Dejó de dar señal después de las 23:50 .*del 5 de enero/);
   assert.match(allClear?.text ?? '', /entre 23:50 .* y 0?0:55/);
   assert.ok(second && second.id !== first?.id && others.length === 0);
 });

@@ -69,7 +69,7 @@ test('user text stays text, and the longest still fits', async () => {
   for (const content of [{ title: `${title}\0\uD800\uFFFF` }, { title: long, evidenceText: long, instruction: long }])
     assert.deepEqual(await senders.send(channelOf(fieldsOf()), escalationOf(content)), { ok: true });
   assert.ok(model.calls[0]?.text.includes(title));
-  assert.match(model.calls[1]?.text ?? '', /Telltale console\.$/);
+  assert.match(model.calls[1]?.text ?? '', /in a message about it\.$/);
 });
 
 test('a failed call is a failure of the channel, an unanswered one is not, and an all-clear makes none', async () => {

@@ -7,6 +7,7 @@ import {
   listActiveAlerts,
   unacknowledgeAlert,
 } from '../../../../control/alerting/alerts/operate-alerts.ts';
+import { unacknowledgeOutage } from '../../../../control/alerting/outages/acknowledge-outage.ts';
 import { findOutage } from '../../../../control/alerting/outages/list-outages.ts';
 import { changeChannel } from '../../../../control/notifications/channels/change-channels.ts';
 import { sendTestNotification } from '../../../../control/notifications/channels/send-test.ts';
@@ -113,7 +114,7 @@ describe('replies on ntfy', { skip }, () => {
     await untilAcknowledged(subject, `${rule}’s phone`);
   }
 
-  test('a press acknowledges its own alert once, and a quiet confirmation replaces the alarm', async () => {
+  test('a press acknowledges its own alert once, a quiet confirmation replaces the alarm, and a release brings a new button', async () => {
     const topic = await addTopic('ana');
     const fridge = await tell('raised', 'ana', 'fridge');
     await tell('raised', 'ana', 'oven');
@@ -132,6 +133,9 @@ describe('replies on ntfy', { skip }, () => {
     await untilRead(topic, 'ana', 'tank');
     assert.equal(await acknowledgerOf('fridge'), undefined);
     assert.equal((await readTopic(topic)).filter(({ message }) => /Message of.*fridge/.test(message)).length, 1);
+
+    await press(buttonOf(await untilMessage(topic, /^Reminder.*fridge/)));
+    await untilAcknowledged('fridge', 'ana’s phone');
   });
 
   test("another channel's token, an altered one, one for an old topic and a flood of junk do nothing", async () => {
@@ -223,6 +227,10 @@ test("an outage's button acknowledges the outage, and leaves its devices' alerts
   await eventually(() => assert.match(bot.messages[1]?.text ?? '', /^Acknowledged by Night shift\n/));
   assert.equal(valueOf(await findOutage(world.stores, ADMIN, outage)).acknowledged?.by, 'Night shift');
   assert.equal((await listActiveAlerts(world.stores, ADMIN))[0]?.acknowledged_by, undefined);
+
+  valueOf(await unacknowledgeOutage(world.stores, { ...ADMIN, name: 'operator:Night shift' }, outage));
+  await eventually(() => assert.match(bot.messages[2]?.text ?? '', /^Reminder.*1 device silent/));
+  assert.notDeepEqual(bot.messages[2]?.reply_markup, markup);
 });
 
 test('a Telegram button works only in its own chat, and a public channel gets none', async () => {

@@ -117,10 +117,10 @@ test('a call says where, the value and the limit, in the language of its route',
   const said = (language: string) => calls.find((call) => call.language === language)?.text ?? '';
   assert.match(
     said('en-US'),
-    /^Telltale alert\. Fridge 2 A: 8\.6 degrees Celsius.* Above 8 .* Answering does not acknowledge/,
+    /^Telltale alert\. Fridge 2 A: 8\.6 degrees Celsius.* Above 8 .* Answering this call does not acknowledge/,
   );
   assert.match(
     said('es-ES'),
-    /^Alerta de Telltale\. Fridge 2 A: 8,6 grados Celsius.* Por encima de 8 .* Contestar no reconoce/,
+    /^Alerta de Telltale\. Fridge 2 A: 8,6 grados Celsius.* Por encima de 8 .* Contestar esta llamada no reconoce/,
   );
 });
