@@ -11,6 +11,7 @@ const switchSchema = z.object({ name: z.string(), isPrivate: z.boolean(), failur
 const heartbeatSchema = z.object({ ...checked, hasUrl: z.boolean(), switches: z.array(switchSchema) });
 const ntfyQuotaSchema = z.object({ ...checked, lowHosts: z.array(z.string()) });
 /** The last result of pushing to residents; `failure` is null after a delivery. */
+const repliesSchema = z.object({ ...checked, failures: z.array(z.object({ name: z.string(), failure: z.string() })) });
 const residentPushSchema = z.object({ ...checked, failure: z.string().nullable() });
 /** The last scheduled backup. `lastMs` is when one last succeeded. */
 const backupSchema = z.object({
@@ -38,6 +39,7 @@ export const parseInstallationRecord = ({
   notices = '',
   heartbeat = '',
   ntfyQuota = '',
+  replies = '',
   residentPush = '',
   backup = '',
   backupOff,
@@ -52,6 +54,7 @@ export const parseInstallationRecord = ({
   notices: parseJsonWithSchema(noticesSchema, notices),
   heartbeat: parseJsonWithSchema(heartbeatSchema, heartbeat),
   ntfyQuota: parseJsonWithSchema(ntfyQuotaSchema, ntfyQuota),
+  replies: parseJsonWithSchema(repliesSchema, replies),
   residentPush: parseJsonWithSchema(residentPushSchema, residentPush),
   pushServices: Object.entries(others)
     .filter(([field]) => field.startsWith(PUSH_SERVICE_FIELD_PREFIX))

@@ -134,6 +134,7 @@ export interface SystemFindingParams {
   'no-heartbeat': NoFacts;
   'switch-failing': { readonly name: string; readonly failure: string };
   'switch-private': { readonly name: string };
+  'replies-failing': { readonly name: string; readonly failure: string };
   'ntfy-quota-low': { readonly hosts: readonly string[] };
   'push-service-failing': { readonly service: string; readonly failure: string };
   'resident-push-failing': { readonly failure: string };

@@ -23,6 +23,8 @@ export interface InstallationState {
   readonly api?: { readonly missingS: number } | undefined;
   readonly notices?: { readonly haveRecipient: boolean } | undefined;
   readonly heartbeat?: { readonly hasUrl: boolean; readonly switches: readonly SwitchStatus[] } | undefined;
+  /** The channels whose replies cannot be fetched. */
+  readonly replies?: { readonly failures: readonly Readonly<Record<'name' | 'failure', string>>[] } | undefined;
   readonly ntfyQuota?: { readonly lowHosts: readonly string[] } | undefined;
   /** Why the latest pushes to residents all failed. */
   readonly pushFailure?: string | undefined;
@@ -103,4 +105,14 @@ export function checkHeartbeat({ heartbeat }: InstallationState, isInUse: boolea
   });
   const isOn = heartbeat.hasUrl || heartbeat.switches.some(({ failure }) => failure === undefined);
   return isOn || !isInUse ? findings : [...findings, { code: 'no-heartbeat', level: 'info', facts: {} }];
+}
+
+export function checkPhoneChannels({ ntfyQuota, replies }: InstallationState): Finding[] {
+  const hosts = ntfyQuota?.lowHosts ?? [];
+  const failing = (replies?.failures ?? []).map((facts): Finding => ({
+    code: 'replies-failing',
+    level: 'warning',
+    facts,
+  }));
+  return hosts.length > 0 ? [{ code: 'ntfy-quota-low', level: 'warning', facts: { hosts } }, ...failing] : failing;
 }

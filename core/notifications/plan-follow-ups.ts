@@ -8,6 +8,9 @@ import type { ChannelRecipient, FallbackChain, RoutePolicy } from './routing.ts'
 /** After a restart, an alert may have ended unnoticed: devices must reconnect, and detection must read its backlog. */
 const REMINDER_HOLD_AFTER_RESTART_MS = 60_000;
 
+/** After a restart, an answer may be waiting at the provider, and takes a moment to fetch. */
+const ESCALATION_HOLD_FOR_REPLIES_MS = 10_000;
+
 /** What is unacknowledged: an alert, or its group. */
 export interface FollowUpSubject {
   readonly scope: DeliveryScope;
@@ -44,7 +47,8 @@ export function planFollowUps(context: FollowUpContext, subject: FollowUpSubject
 
 /** Steps are numbered per recipient, so that inserting or moving a step causes no duplicate escalation. */
 function escalate(context: FollowUpContext, subject: FollowUpSubject): void {
-  const { plan, route, steps } = context;
+  const { plan, route, steps, notified, resumedMs } = context;
+  const takesReplies = notified.flat().some(({ channel }) => channel.confirmsAcknowledgement === true);
   const { scope, version } = subject;
   const counts = new Map<string, number>();
   const inOrder = [...route.escalation.entries()].sort(([, a], [, b]) => a.after_s - b.after_s);
@@ -56,7 +60,9 @@ function escalate(context: FollowUpContext, subject: FollowUpSubject): void {
       const sinceMs = subject.sinceMsOf(chain, 'escalation');
       const step = subject.stepOf(chain, nth);
       if (sinceMs === undefined || step === undefined) continue;
-      const request = { purpose: 'escalation', version, step, stepIndex, dueMs: sinceMs + afterS * 1000 } as const;
+      const heldMs = takesReplies && sinceMs < resumedMs ? resumedMs + ESCALATION_HOLD_FOR_REPLIES_MS : 0;
+      const dueMs = Math.max(sinceMs + afterS * 1000, heldMs);
+      const request = { purpose: 'escalation', version, step, stepIndex, dueMs } as const;
       plan.want(scope, chain, (hop) => context.needOf(hop, subject.historyOf(hop), request));
     }
   }

@@ -184,7 +184,10 @@ export async function startNotifier({
     defaultConcurrency: config.TELLTALE_NOTIFIER_JOBS,
     submit: queue.submit,
     sirens: sender.sirens,
-    onNewTerm: () => runner.reportAgain(),
+    onNewTerm: () => {
+      runner.reportAgain();
+      asked.note();
+    },
   });
   resources.defer('jobs', async () => {
     queue.pause();
@@ -212,12 +215,18 @@ export async function startNotifier({
   resources.defer('heartbeat', () => heartbeat?.close());
   const isCoordinator = (): boolean => coordinator.isCoordinating;
   const noticeContext = { ...shared, sender, keyRing, publicUrl, outages, redis: healthRedis, isCoordinator };
-  const notices = config.TELLTALE_NOTIFIER_HEALTH_NOTICES ? new AdminHealthNotifier(noticeContext) : undefined;
+  const notices = config.TELLTALE_NOTIFIER_HEALTH_NOTICES
+    ? new AdminHealthNotifier({
+        ...noticeContext,
+        findRecoveredChannels: () => coordinator.findRecoveredChannels(sender),
+      })
+    : undefined;
   const deadManSwitch = new DeadManSwitch({
     ...noticeContext,
     pausesMs,
     getsDowntimeNotice: (key, afterMs) => notices?.reportsDowntimeTo(key, afterMs, outages.found ?? []) === true,
   });
+  const replies = new ReplyWatch({ ...shared, ...asking, outages, stores: { ...stores, redis: healthRedis } });
   const installation = new InstallationProbe({
     database,
     log,
@@ -226,6 +235,7 @@ export async function startNotifier({
     diskDir: config.TELLTALE_NOTIFIER_DISK_DIR,
     haveNoticesRecipient: () => notices?.hasRecipient,
     describeHeartbeat: () => deadManSwitch.statuses && { hasUrl: !!heartbeat, switches: deadManSwitch.statuses },
+    describeReplies: () => (isCoordinator() ? { failures: replies.listFailures() } : undefined),
     findLowNtfyHosts: () => sender.ntfyQuota.findLow(shared.directory.channels.values()),
   });
   const health = new HealthReporter(new HealthMonitor({ database, redis: healthRedis }), notices, heartbeat, outages);
@@ -234,7 +244,6 @@ export async function startNotifier({
   const residents = new ResidentPush({ stores: { ...stores, redis }, config, attempts: metrics.residentPushes, fail });
   resources.defer('pushes to residents', () => residents.close());
   const reports = new ReportMailer(stores, sender.reportSender, publicUrl);
-  const replies = new ReplyWatch({ ...shared, ...asking, outages, stores: { ...stores, redis: healthRedis } });
   const withoutResidents = (pauseMs: number) => ({ pauseMs, until: residents.activity, doze: UNTIL_COMMIT });
   const idle = { pauseMs: IDLE_INTERVAL_MS, until: activity, lingerMs: 2000 };
   const loops = (
@@ -312,7 +321,7 @@ export async function startNotifier({
       {
         name: 'watch replies',
         pauseMs: REPLY_WATCH_INTERVAL_MS,
-        idle: { pauseMs: PROBE_INTERVAL_MS, until: asked },
+        idle: { pauseMs: PROBE_INTERVAL_MS, until: asked, lingerMs: PROBE_INTERVAL_MS },
         pass: () => replies.pass(),
       },
       {

@@ -21,6 +21,7 @@ const ROUTING_CODES = new Set([
   'notices-unreachable',
   'no-heartbeat',
   'switch-failing',
+  'replies-failing',
   'no-channel',
   'no-route',
   'no-recipient',

@@ -94,7 +94,11 @@ async function applyOperatorAction(
     const name = authorNameOf(actor);
     const by = latest.acknowledged_by ?? latest.incident_acknowledged?.by;
     if (by === undefined) return successResult(latest);
-    if (by !== name) return errorOutcome('forbidden', `${by} has acknowledged it, not ${name}`);
+    if (by !== name)
+      return errorOutcome(
+        'forbidden',
+        `${by} has acknowledged it, not ${name}: acknowledge it yourself, and then release it`,
+      );
   }
   const transition = await answerAlert(stores, actor, latest, action);
   if (transition !== undefined) return successResult(transition);

@@ -127,6 +127,7 @@ export async function readInstallationState(redis: Redis): Promise<InstallationS
     ...(backup && { backup: { ...backup, ageS: Math.abs(nowMs - backup.checkedMs) / 1000 } }),
     ...asRecorded,
     ntfyQuota: recent(asRecorded.ntfyQuota),
+    replies: recent(asRecorded.replies),
   };
 }
 

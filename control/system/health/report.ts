@@ -11,7 +11,12 @@ import {
 import { calibratedProbes } from '../../../core/health/calibrations.ts';
 import { ruleNamesOf, type RuleNames } from '../../../core/health/describe-finding.ts';
 import { withDevicesOnline } from '../../../core/health/gateways.ts';
-import { checkHeartbeat, checkInstallation, checkRetention } from '../../../core/health/installation.ts';
+import {
+  checkHeartbeat,
+  checkPhoneChannels,
+  checkInstallation,
+  checkRetention,
+} from '../../../core/health/installation.ts';
 import { checkNightlyBackups } from '../../../core/health/nightly-backups.ts';
 import { checkLeftOutEntries } from '../../../core/health/left-out-entries.ts';
 import { findZonesWithOfflineDevices } from '../../../core/health/offline-zones.ts';
@@ -56,9 +61,8 @@ export async function buildHealthReport(
   const gateways = assessGateways(snapshot, zones, rules);
   const isGlobalAdmin = zones === null && hasRole(viewer, 'admin');
   const unsent = snapshot.unsentReports?.find((each) => hasRole(viewer, 'admin') && coversZones(zones, each.zones));
-  const { nightly, ntfyQuota } = snapshot.installation;
+  const { nightly } = snapshot.installation;
   const hasRealDevices = model.registry.devices.some(({ status }) => status === 'Actual');
-  const hosts = isGlobalAdmin ? (ntfyQuota?.lowHosts ?? []) : [];
   const withSymptoms = sortFindingsBySeverity([
     ...snapshot.platform,
     ...checkInstallation(snapshot.installation, {
@@ -69,7 +73,7 @@ export async function buildHealthReport(
     ...(isGlobalAdmin ? checkNightlyBackups(nightly, snapshot.nowMs) : []),
     ...(isGlobalAdmin ? checkHeartbeat(snapshot.installation, hasRealDevices && snapshot.hasChannels) : []),
     ...(isGlobalAdmin ? checkRetention(snapshot.installation, snapshot.nowMs) : []),
-    ...(hosts.length > 0 ? [{ code: 'ntfy-quota-low', level: 'warning', facts: { hosts } } as const] : []),
+    ...(isGlobalAdmin ? checkPhoneChannels(snapshot.installation) : []),
     ...(unsent ? [{ code: 'report-unsent', level: 'warning', facts: { failure: unsent.failure } } as const] : []),
     ...(isGlobalAdmin ? (snapshot.machineLoss ?? []) : []),
     ...(isGlobalAdmin ? checkLeftOutEntries(snapshot.leftOutEntries, snapshot.nowMs) : []),

@@ -353,6 +353,11 @@ export const englishFindingTexts: FindingTranslations = {
     'no API process reports to Redis: alerts are still sent, but the console and acknowledge links do not work',
     'start it (node dist/services/api/main.js), and read its log',
   ],
+  'replies-failing': ({ name, failure }) => [
+    `the Acknowledge button of ${name} does not work`,
+    failure,
+    'test the channel, which says what its provider needs. Until then, acknowledge in the console',
+  ],
   'ntfy-quota-low': ({ hosts }) => [
     `the daily quota of ${hosts.join(', ')} is running out`,
     'what is left is kept for new alerts, so ntfy gets no reminders or confirmations until midnight UTC',

@@ -357,6 +357,11 @@ export const spanishFindingTexts: FindingTranslations = {
     'ningún proceso de la API informa a Redis: las alertas se siguen enviando, pero la consola y los enlaces de confirmación no funcionan',
     'iníciela (node dist/services/api/main.js) y revise su registro',
   ],
+  'replies-failing': ({ name, failure }) => [
+    `el botón Reconocer de ${name} no funciona`,
+    failure,
+    'pruebe el canal, que indica qué necesita su proveedor. Mientras tanto, reconozca las alertas en la consola',
+  ],
   'ntfy-quota-low': ({ hosts }) => [
     `la cuota diaria de ${hosts.join(', ')} se está agotando`,
     'lo que queda se reserva para alertas nuevas: ntfy no recibe recordatorios ni confirmaciones hasta la medianoche UTC',

@@ -94,6 +94,14 @@ export class Coordinator {
     return true;
   }
 
+  /** Checks the channels at once, and returns the ids of those that this has shown to work again. */
+  async findRecoveredChannels(sender: Required<ChannelSender>): Promise<readonly string[]> {
+    const isFailing = (id: string) => this.#term?.dispatcher.routing.stateOf(id).isFailing;
+    const failing = [...this.#context.directory.channels.keys()].filter(isFailing);
+    await this.checkChannels(sender);
+    return failing.filter((id) => isFailing(id) === false);
+  }
+
   /** Commits the last results and releases the lease, so that another process takes over at once. */
   async close(): Promise<void> {
     this.#stop.abort();

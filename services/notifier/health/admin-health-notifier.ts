@@ -50,6 +50,7 @@ export interface AdminHealthNotifierContext extends AdminSenderContext {
   readonly log: Logger;
   readonly isCoordinator: () => boolean;
   readonly outages: Pick<OutageTracker, 'current'>;
+  readonly findRecoveredChannels?: () => Promise<readonly string[]>;
 }
 
 /** Notifies admins when health degrades and recovers. Runs on the coordinator, and continues while Redis is down. */
@@ -70,7 +71,7 @@ export class AdminHealthNotifier {
     return directory.revision === undefined ? undefined : findNoticeRecipients(directory).length > 0;
   }
 
-  async follow({ findings, ruleNames, snapshot }: HealthReport): Promise<void> {
+  async follow({ findings: found, ruleNames, snapshot }: HealthReport): Promise<void> {
     const { log, isCoordinator } = this.#context;
     const checksSinceStart = this.#checks++;
     const isRedisUp = snapshot.pipeline !== undefined;
@@ -82,6 +83,7 @@ export class AdminHealthNotifier {
     }
     if (isRedisUp) this.#state ??= await this.#load();
     if (this.#state === undefined) return;
+    const findings = await this.#recheckChannels(found, this.#state);
     const problems = problemsToReport(findings, this.#state, checksSinceStart);
     const isCertain = !findings.some(isInconclusive);
     const { state, notice } = advanceHealthNoticeState(this.#state, problems.flatMap(problemKeysOf), isCertain);
@@ -103,6 +105,12 @@ export class AdminHealthNotifier {
     await this.#save(this.#state, !isSent && checksSinceStart % CHECKS_PER_LASTING_SAVE !== 0);
     await this.#notifyOverdue(snapshot).catch(() => undefined);
     await this.#notifyFailedBackup(snapshot, findings).catch(() => undefined);
+  }
+
+  /** A notice gets through as soon as the network is back, while the channels may still count as failing. */
+  async #recheckChannels(findings: readonly Finding[], { pending }: HealthNoticeState): Promise<readonly Finding[]> {
+    if (!findings.some((each) => each.code === 'channel-failing' && findingKey(each) in pending)) return findings;
+    return ((await this.#context.findRecoveredChannels?.()) ?? []).reduce(findingsForChannel, findings);
   }
 
   /** The keys of the recipients for whom each new problem is about their own channel, or is in an outage's message. */

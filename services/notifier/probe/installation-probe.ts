@@ -26,6 +26,8 @@ export interface InstallationProbeOptions {
   /** Undefined while unknown, or if health notices are turned off. */
   readonly haveNoticesRecipient: () => boolean | undefined;
   readonly describeHeartbeat?: () => InstallationState['heartbeat'];
+  /** Undefined unless this process coordinates. */
+  readonly describeReplies?: () => InstallationState['replies'];
   readonly findLowNtfyHosts: () => readonly string[];
 }
 
@@ -52,6 +54,7 @@ export class InstallationProbe {
       api: await this.#findApi(checkedMs),
       notices: haveRecipient === undefined ? undefined : { haveRecipient },
       heartbeat: this.#options.describeHeartbeat?.(),
+      replies: this.#options.describeReplies?.(),
       ntfyQuota: { lowHosts: this.#options.findLowNtfyHosts() },
     };
     const fields = Object.entries(state).flatMap(([name, part]) =>

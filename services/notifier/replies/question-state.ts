@@ -15,7 +15,7 @@ import type { Question } from './questions.ts';
 /** The all-clear needs its question, in order to replace the alarm. */
 const KEPT_AFTER_END_MS = 10 * MINUTE_MS;
 /** An alert's record is pruned during a long maintenance, after which the incident may go on. */
-const KEPT_WHILE_PAUSED_MS = 30 * DAY_MS;
+const KEPT_WHILE_UNKNOWN_MS = 30 * DAY_MS;
 
 export interface Answer {
   readonly by: string;
@@ -23,8 +23,8 @@ export interface Answer {
   readonly untilMs?: number | undefined;
 }
 
-/** `paused`: nothing can be acknowledged now, but the question is still needed. */
-export type QuestionState = 'open' | 'paused' | 'over' | Answer;
+/** `paused`: by maintenance or a handover. `kept`: its alerts have ended or are unknown, but it may still be needed. */
+export type QuestionState = 'open' | 'paused' | 'kept' | 'over' | Answer;
 
 /** The records of the alerts that these questions may concern, under each id that they answer to. */
 export async function readAlertRecords(redis: Redis, questions: readonly Question[]) {
@@ -50,13 +50,15 @@ export function stateOfQuestion({ subjects, askedMs }: Question, sources: Source
     about === null ? stateOfOutage(id, sources, nowMs) : stateOfAlert(id, sources, nowMs),
   );
   if (states.includes('open')) return 'open';
-  const isPaused = states.includes('paused') && nowMs - askedMs < KEPT_WHILE_PAUSED_MS;
-  return states.find((state) => typeof state === 'object') ?? (isPaused ? 'paused' : 'over');
+  const answer = states.find((state) => typeof state === 'object');
+  if (answer !== undefined) return answer;
+  if (states.includes('paused')) return 'paused';
+  return states.includes('kept') && nowMs - askedMs < KEPT_WHILE_UNKNOWN_MS ? 'kept' : 'over';
 }
 
 function stateOfAlert(id: string, { records, outages }: Sources, nowMs: number): QuestionState {
   const record = records.get(id);
-  if (record === undefined) return 'paused';
+  if (record === undefined) return 'kept';
   const { transition } = record;
   if (!isAnswerable(record)) {
     const mayGoOn = transition.end_reason === 'maintenance' || transition.end_reason === 'replaced';
@@ -84,4 +86,4 @@ function stateOfOutage(id: string, { outages, zones }: Sources, nowMs: number): 
   return acknowledgementOf({ ...outage, members }) ?? 'open';
 }
 
-const stateAfterEnd = (endedMs: number, nowMs: number) => (nowMs - endedMs < KEPT_AFTER_END_MS ? 'paused' : 'over');
+const stateAfterEnd = (endedMs: number, nowMs: number) => (nowMs - endedMs < KEPT_AFTER_END_MS ? 'kept' : 'over');

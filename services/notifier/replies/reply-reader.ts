@@ -3,7 +3,7 @@ import type { StoredChannel } from '../../../control/notifications/channels/stor
 /** Channels whose replies one request fetches, such as the topics of a server or the chats of a bot. */
 export interface Inbox {
   readonly key: string;
-  /** Those with an unanswered question. */
+  /** Those that are read now. */
   readonly channels: readonly [StoredChannel, ...StoredChannel[]];
   /** Pushover's receipts of those questions, and the token that each stands for. */
   readonly receipts: ReadonlyMap<string, string>;
@@ -19,6 +19,8 @@ export interface Inbox {
 export interface ReplyReader {
   /** The time from the start of one read of an inbox to the next. */
   readonly intervalS: number;
+  /** Also read without a question, because the app waits for an answer to each press. */
+  readonly isAlwaysRead?: boolean;
   inboxKeyOf(channel: StoredChannel): string;
   /** Returns the failure, if there is one. */
   read(inbox: Inbox): Promise<string | undefined>;

@@ -10,7 +10,7 @@ import type { OutageTracker } from '../health/outage-tracker.ts';
 import { writeConfirmation, type AnsweredQuestion } from './confirmation.ts';
 import { readAlertRecords, stateOfQuestion } from './question-state.ts';
 import type { Question, Questions } from './questions.ts';
-import type { FindReplyReader, Inbox, ReplyReader } from './reply-reader.ts';
+import type { FindReplyReader, Inbox } from './reply-reader.ts';
 
 interface ReplyWatchContext {
   readonly stores: Parameters<typeof acknowledgeByLink>[0];
@@ -31,7 +31,10 @@ export class ReplyWatch {
   readonly #context: ReplyWatchContext;
   /** The pass in which each task may start again. Infinity while it runs. */
   readonly #duePasses = new Map<string, number>();
-  readonly #failing = new Set<string>();
+  /** By task, while it fails. */
+  readonly #failures = new Map<string, string>();
+  /** The channels that the last pass had to read, by task. */
+  #reading = new Map<string, readonly StoredChannel[]>();
   /** Counts the seconds: while any question waits, there is one pass in each. */
   #passes = 0;
 
@@ -42,7 +45,10 @@ export class ReplyWatch {
   /** Waits for no provider, so that a slow one delays no other. Returns whether any question waits for something. */
   async pass(): Promise<boolean> {
     const { stores, directory, outages, questions, readerOf } = this.#context;
-    if (outages.found === undefined || ![...directory.channels.values()].some(readerOf)) return false;
+    if (outages.found === undefined || ![...directory.channels.values()].some(readerOf)) {
+      this.#reading.clear();
+      return false;
+    }
     this.#passes += 1;
     const all = await questions.list();
     const records = await readAlertRecords(stores.redis, all);
@@ -53,15 +59,23 @@ export class ReplyWatch {
       const { message } = question;
       const sources = { records, outages: outages.current, zones: this.#zonesOf(question) };
       const state = stateOfQuestion(question, sources, Date.now());
-      if (state === 'open') open.push(question);
+      // A press that stayed unread during maintenance would silence the alarm that follows it.
+      if (state === 'open' || state === 'paused') open.push(question);
       else if (typeof state === 'object' && message) answered.push({ ...question, message, answer: state });
-      else if (state !== 'paused') over.push(question);
+      else if (state !== 'kept') over.push(question);
     }
     await questions.spend([...answered, ...over]);
     await questions.close(over);
     this.#confirm(answered);
     this.#poll(open);
     return open.length + answered.length > 0;
+  }
+
+  /** The names of the channels whose replies cannot be fetched, with the reason. */
+  listFailures(): { name: string; failure: string }[] {
+    return [...this.#failures].flatMap(([task, failure]) =>
+      (this.#reading.get(task) ?? []).map(({ name }) => ({ name, failure })),
+    );
   }
 
   #zonesOf({ channel, route }: Question): readonly string[] | null {
@@ -91,28 +105,34 @@ export class ReplyWatch {
   }
 
   #poll(open: readonly Question[]): void {
-    const { directory, questions, readerOf } = this.#context;
-    const inboxes = new Map<
-      string,
-      { reader: ReplyReader; channels: [StoredChannel]; receipts: Map<string, string> }
-    >();
-    for (const { key: questionKey, channel: id, message } of open) {
-      const channel = directory.channels.get(id);
-      const reader = channel && readerOf(channel);
-      if (channel === undefined || reader === undefined) continue;
+    const { directory, readerOf } = this.#context;
+    const inboxes = new Map<string, [StoredChannel, ...StoredChannel[]]>();
+    for (const channel of directory.channels.values()) {
+      const reader = readerOf(channel);
+      if (!reader || !(reader.isAlwaysRead === true || open.some((each) => each.channel === channel.id))) continue;
       const key = reader.inboxKeyOf(channel);
-      const inbox = inboxes.get(key) ?? { reader, channels: [channel], receipts: new Map<string, string>() };
-      inboxes.set(key, inbox);
-      if (!inbox.channels.includes(channel)) inbox.channels.push(channel);
-      for (const receipt of message?.receipts ?? [])
-        inbox.receipts.set(receipt, questions.tokenOf(questionKey, message?.code ?? '', channel));
+      inboxes.set(key, [channel, ...(inboxes.get(key) ?? [])]);
     }
-    for (const [key, { reader, channels, receipts }] of inboxes) {
+    this.#reading = inboxes;
+    for (const [key, channels] of inboxes) {
+      const reader = readerOf(channels[0]);
+      if (reader === undefined) continue;
       const take: Inbox['take'] = (token, isSource) =>
-        this.#take(token, (each) => readerOf(each) === reader && reader.inboxKeyOf(each) === key && isSource(each));
+        this.#take(token, (each) => readerOf(each)?.inboxKeyOf(each) === key && isSource(each));
       const ids = channels.map(({ id }) => id);
-      this.#start(`read ${key}`, ids, reader.intervalS, () => reader.read({ key, channels, receipts, take }));
+      const read = () => reader.read({ key, channels, take, receipts: this.#receiptsOf(channels[0], open) });
+      this.#start(key, ids, reader.intervalS, read);
     }
+  }
+
+  #receiptsOf(channel: StoredChannel, open: readonly Question[]): Inbox['receipts'] {
+    const receipts = new Map<string, string>();
+    for (const { key, channel: id, message } of open) {
+      if (id !== channel.id || message === undefined) continue;
+      for (const each of message.receipts)
+        receipts.set(each, this.#context.questions.tokenOf(key, message.code, channel));
+    }
+    return receipts;
   }
 
   /** A reply passes the same checks as the channel's acknowledge link. */
@@ -122,9 +142,9 @@ export class ReplyWatch {
     const channel = question && directory.channels.get(question.channel);
     if (question === undefined || channel === undefined || !isSource(channel)) return false;
     const link = createChannelToken(stores.keyRing, question.target, question.route, channel) ?? '';
-    const { ok } = await acknowledgeByLink(stores, { token: link }, null);
-    if (ok) await questions.spend([question]);
-    return ok;
+    const result = await acknowledgeByLink(stores, { token: link }, null);
+    if (result.ok || result.error.code === 'alert-over') await questions.spend([question]);
+    return result.ok;
   }
 
   /** @param run resolves to its failure, if any */
@@ -133,13 +153,13 @@ export class ReplyWatch {
     if (started < (this.#duePasses.get(task) ?? 0)) return;
     this.#duePasses.set(task, Infinity);
     void run()
-      .catch(String)
+      .catch((error: unknown) => `an answer cannot be recorded: ${String(error)}`)
       .then((failure) => {
         // The task's name may contain a login.
-        if (failure !== undefined && !this.#failing.has(task))
+        if (failure !== undefined && !this.#failures.has(task))
           this.#context.log.warn({ channels, failure }, 'replies cannot be fetched or confirmed, trying again');
-        if (failure === undefined) this.#failing.delete(task);
-        else this.#failing.add(task);
+        if (failure === undefined) this.#failures.delete(task);
+        else this.#failures.set(task, failure);
         this.#duePasses.set(task, started + Math.max(intervalS, failure === undefined ? 0 : PAUSE_AFTER_FAILURE_S));
       });
   }

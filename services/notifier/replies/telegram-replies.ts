@@ -25,6 +25,7 @@ const settingsOf = ({ configuration }: StoredChannel) => configuration as Channe
 
 export class TelegramReplies implements ReplyReader {
   readonly intervalS = 1;
+  readonly isAlwaysRead = true;
   readonly #poster: SsrfSafeHttpClient;
   /** By inbox: the first update that has not been handled. Asking for it deletes the earlier ones at Telegram. */
   readonly #offsets = new Map<string, number>();

@@ -4,10 +4,12 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { HealthMonitor } from '../../../control/system/health/monitor.ts';
 import type { Finding } from '../../../core/health/finding.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
+import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { RoutingDirectory } from '../../../services/notifier/directory/directory.ts';
 import { NotifierRegistryCache } from '../../../services/notifier/directory/registry-cache.ts';
 import { AdminHealthNotifier } from '../../../services/notifier/health/admin-health-notifier.ts';
 import { openTestSenders } from '../../support/channels/senders.ts';
+import { eventually } from '../../support/eventually.ts';
 import { HookReceiver, jsonOf } from '../../support/hook-receiver.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';
 
@@ -109,4 +111,24 @@ test('a channel that counts as failing gets the other problems', async () => {
   assert.match(phone, /^phone .*worker/);
   assert.doesNotMatch(phone, /failing/);
   assert.match(tablet, /phone is failing/);
+});
+
+test('when the network is back, the delayed notice does not say that the other channel is failing', async () => {
+  await using world = await openNotifying();
+  const port = await findFreePort();
+  for (const id of ['phone', 'tablet']) {
+    const url = `http://127.0.0.1:${port}/${id}`;
+    await world.addChannel({ kind: 'webhook', preset: 'ntfy', id, name: id, url, health_notices: true });
+  }
+  await world.addRoute({ channels: ['phone', 'tablet'] });
+  const pausesMs = { 'check health': 200, 'check channels': 3_600_000 };
+  await world.startNotifier({ TELLTALE_NOTIFIER_HEALTH_NOTICES: 'true' }, pausesMs);
+  await eventually(async () => {
+    const state = (await world.stores.redis.get(redisKeys.healthNotices)) ?? '';
+    assert.match(state, /channel-failing[^"]*tablet":(?:[4-9]|\d\d)/);
+  });
+  await using back = await new HookReceiver().start('127.0.0.1', port);
+  // No worker runs here, which is still worth a notice.
+  await eventually(() => assert.equal(back.posts.length, 2), 60_000);
+  assert.doesNotMatch(back.posts.map(({ body }) => body).join(), /failing/);
 });

@@ -3,6 +3,7 @@ import { execFile, spawnSync } from 'node:child_process';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { startLoopbackServer } from '../../../../testbed/stack/loopback-server.ts';
 import { openScratchFolder } from '../../../../testbed/stack/scratch-folder.ts';
@@ -19,6 +20,7 @@ const skip =
   'needs ntfy and network namespaces: see tests/README.md';
 /** Longer than a poll's interval, together with a failover. */
 const ESCALATE_AFTER_S = 28;
+const OVERDUE_AFTER_S = 8;
 
 test(
   'a phone that cannot reach Telltale stops the escalation, although the coordinator dies and the other notifier restarts',
@@ -39,7 +41,8 @@ test(
     const rules = ['steady', 'failover', 'restart', 'ignored'];
     for (const id of rules) {
       await platform.addChannel({ id, kind: 'webhook', preset: 'ntfy', name: id, url: topicOf(id), replies: true });
-      const escalation = [{ after_s: ESCALATE_AFTER_S, channels: ['boss'] }];
+      // The last two become due while no notifier runs.
+      const escalation = [{ after_s: rules.indexOf(id) < 2 ? ESCALATE_AFTER_S : OVERDUE_AFTER_S, channels: ['boss'] }];
       await platform.addRoute({ id, rules: [id], channels: [id], acknowledge_by_link: true, escalation });
     }
     const start = () => startService('notifier', { ...platform.settings, TELLTALE_API_PUBLIC_URL: origin });
@@ -70,7 +73,7 @@ test(
     await raise('restart');
     await raise('ignored');
     await second[Symbol.asyncDispose]();
-    await using _third = await answer('restart', start);
+    await using _third = await answer('restart', () => delay(OVERDUE_AFTER_S * 1000).then(start));
 
     // The alert that nobody answered is the newest, so every other escalation was due before its own.
     await untilMessage(topicOf('boss'), /ignored/, 60_000);

@@ -12,6 +12,7 @@ import { findOutage } from '../../../../control/alerting/outages/list-outages.ts
 import { changeChannel } from '../../../../control/notifications/channels/change-channels.ts';
 import { sendTestNotification } from '../../../../control/notifications/channels/send-test.ts';
 import { listDeliveries } from '../../../../control/notifications/deliveries/deliveries.ts';
+import { HealthMonitor } from '../../../../control/system/health/monitor.ts';
 import { ADMIN, valueOf } from '../../../../testbed/registry/control.ts';
 import { startLoopbackServer, type LoopbackServer } from '../../../../testbed/stack/loopback-server.ts';
 import { buttonOf, press, readTopic, untilMessage } from '../../../support/channels/ntfy-phone.ts';
@@ -28,7 +29,7 @@ const skip = NTFY === undefined && 'ntfy is not installed: install it or microma
 let platform: Notifying;
 before(async () => {
   platform = await openNotifying();
-  await platform.startNotifier({}, { 'watch replies': 20 });
+  await platform.startNotifier({}, { 'watch replies': 20, 'check health': 500 });
 });
 after(() => platform[Symbol.asyncDispose]());
 
@@ -186,6 +187,18 @@ describe('replies on ntfy', { skip }, () => {
     await untilAcknowledged('freezer', 'leo’s phone');
   });
 
+  test('a press during maintenance does not silence the alarm that follows it', async () => {
+    const topic = await addTopic('noa', { rules: ['noa', 'noa-own'] });
+    const first = await tell('raised', 'noa', 'cooler');
+    const button = buttonOf(await untilMessage(topic, /cooler/));
+    const endMaintenance = await platform.handOverAndPause(first, 'noa-own');
+    await press(button);
+    await untilRead(topic, 'noa', 'larder');
+    await platform.untilStored(await endMaintenance());
+    await untilRead(topic, 'noa', 'pantry');
+    assert.equal(await acknowledgerOf('cooler'), undefined);
+  });
+
   test("a summary's button acknowledges all that it lists, and an all-clear replaces its alarm", async () => {
     const topic = await addTopic('max', { storm: { after: 1, within_s: 2 } });
     for (const subject of ['s1', 's2', 's3']) await tell('raised', 'max', subject, { severity: 'Moderate' });
@@ -254,13 +267,17 @@ test('a Telegram button works only in its own chat, and a public channel gets no
   await eventually(() => assert.match(bot.messages[2]?.text ?? '', /cknowledged by tom’s phone/));
   assert.equal(bot.messages[2]?.disable_notification, true);
 
+  assert.match((await answerTo('-100123')) ?? '', /no longer works/);
   await releaseAs('tom’s phone', boiler);
-  await tell('raised', 'tom', 'kiln');
   assert.match((await answerTo('-100123')) ?? '', /no longer works/);
   assert.equal(await acknowledgerOf('boiler'), undefined);
 
   bot.webhook = 'https://example.org/hook';
   assert.match((await sendTest('tom')) ?? '', /create a bot for Telltale alone, or turn off replies$/);
+  await eventually(async () => {
+    const { findings } = await new HealthMonitor(platform.stores).report();
+    assert.match(JSON.stringify(findings.filter(({ code }) => code === 'replies-failing')), /tom’s phone[^}]*409/);
+  });
 });
 
 test('acknowledging in Pushover acknowledges the alert once, and any acknowledgement stops the ringing', async () => {
