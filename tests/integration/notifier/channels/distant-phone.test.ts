@@ -20,7 +20,7 @@ const skip =
   'needs ntfy and network namespaces: see tests/README.md';
 /** Longer than a poll's interval, together with a failover. */
 const ESCALATE_AFTER_S = 28;
-const OVERDUE_AFTER_S = 8;
+const OVERDUE_AFTER_S = 12;
 
 test(
   'a phone that cannot reach Telltale stops the escalation, although the coordinator dies and the other notifier restarts',
