@@ -35,6 +35,7 @@ export const notifications = {
     failingSince: (clock: string) => `Failing since ${clock}`,
     delivered: 'Delivered',
     failed: 'Failed',
+    callPostponed: 'Call postponed',
     unused: 'Not tested yet',
     disabled: 'Disabled',
     failures: (count: number, all: number) => `${count} of the last ${all} failed`,

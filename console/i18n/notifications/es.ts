@@ -34,6 +34,7 @@ export const notifications: typeof english = {
     failingSince: (clock) => `Falla desde las ${clock}`,
     delivered: 'Entregada',
     failed: 'Fallida',
+    callPostponed: 'Llamada aplazada',
     unused: 'Sin probar todavía',
     disabled: 'Desactivado',
     failures: (count, all) => `Fallaron ${count} de los últimos ${all}`,

@@ -1,4 +1,5 @@
 import type { Channel, NotificationRouteListItem } from '../../../contracts/api/notifications.ts';
+import { CALL_MUST_WAIT } from '../../../contracts/operations/channel-types/twilio.ts';
 import { now } from '../../api/clock.ts';
 import { Icon } from '../../components/icon.tsx';
 import { formatNumber } from '../../format/measures.ts';
@@ -56,6 +57,7 @@ function describeState({ state, last, failing_since: since, unconfirmed }: Chann
   if (state === 'disabled') return t.disabled;
   if (since !== null) return t.failingSince(clock(since));
   if (last === null) return t.unused;
+  if (last.failure === CALL_MUST_WAIT) return `${t.callPostponed} ${clock(last.at)}`;
   if (last.failure !== null) return `${t.failed} ${clock(last.at)}`;
   return `${unconfirmed ? t.acceptedStatus : t.delivered} ${clock(last.at)}`;
 }

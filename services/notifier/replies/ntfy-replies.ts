@@ -11,6 +11,9 @@ import type { Inbox, ReplyReader } from './reply-reader.ts';
 /** Each poll also covers this much of the time before the previous one. */
 const OVERLAP_S = 60;
 
+/** The topic is a secret, so a failure cannot name it. */
+const REPLY_TOPIC = 'the reply topic, whose name is the topic’s followed by -reply';
+
 const replySchema = z.object({ topic: z.string(), message: z.string() });
 
 const requestOf = ({ configuration }: StoredChannel) =>
@@ -47,12 +50,12 @@ export class NtfyReplies implements ReplyReader {
   async test(channel: StoredChannel): Promise<string | undefined> {
     const polled = await this.#poll([channel], { since: 'none' });
     if (!('ok' in polled) && isHttpRefusal(polled))
-      return `${describeHttpError(polled)}: let the channel read the topic <topic>-reply, whose name must fit in 64 characters`;
+      return `${describeHttpError(polled)}: let the channel read ${REPLY_TOPIC}, in at most 64 characters`;
     const { url, ca, secrets } = requestOf(channel);
     let refusal: string | undefined;
     // As the button does it: without the channel's login.
     await this.#poster.post({ url: replyButtonUrlOf(url), headers: {}, body: 'test', ca, secrets }, (reply) => {
-      if (isHttpRefusal(reply)) refusal = `${describeHttpError(reply)}: let everyone write to the topic <topic>-reply`;
+      if (isHttpRefusal(reply)) refusal = `${describeHttpError(reply)}: let everyone write to ${REPLY_TOPIC}`;
       return { ok: true };
     });
     return refusal;
