@@ -3,7 +3,8 @@ import { chooseUnit } from './choose-unit.ts';
 import type { DiscoveredDevice, DropReason, FieldOutcome } from './decoder.ts';
 import type { DeviceState } from './device-table.ts';
 import { traitsOf, type DropCode } from './drop-codes.ts';
-import { normalizeValues, normalizeWaveform, type NamedValue, type NormalizeContext } from './normalize.ts';
+import { normalizeWaveform } from './normalize-waveform.ts';
+import { normalizeValues } from './normalize.ts';
 import { parseScalar, parseStateWord } from './scalar.ts';
 import { followTimeField } from './sensor-clock.ts';
 import {
@@ -19,6 +20,7 @@ import {
 } from './source.ts';
 import { withStoredUnit } from './stored-units.ts';
 import { UnreadValue } from './unread-value.ts';
+import type { NamedValue, NormalizeContext } from './verdict.ts';
 
 const MAX_VALUES_PER_DEVICE = 1000;
 const MAX_OFFERED_FIELDS = 64;

@@ -6,8 +6,8 @@ import { parseSourceUnit, type SourceUnit } from '../../../core/telemetry/source
 import { isPlainSource, type DeviceMisreading } from './decoder.ts';
 import type { MetricState } from './device-table.ts';
 import { toMappingEntry } from './mapping-entry.ts';
-import type { NamedValue, NormalizeContext } from './normalize.ts';
 import { parseScalar } from './scalar.ts';
+import type { NamedValue, NormalizeContext } from './verdict.ts';
 
 export function withStoredUnit(
   named: NamedValue,

@@ -1,0 +1,57 @@
+/** The stage that turns what a source sent into a number in its primary unit, or into on or off. */
+import { namesStateTexts, parseStateTexts, STATE_TEXTS_SYNTAX } from '../../../core/telemetry/state-texts.ts';
+import { parseScalar, parseStateWord } from './scalar.ts';
+import { quote, textOf } from './source.ts';
+import { UnreadValue } from './unread-value.ts';
+import { drop, type NamedValue, type NormalizeContext, type ReadValue, type Verdict } from './verdict.ts';
+
+export function readValue(named: NamedValue, context: NormalizeContext): ReadValue | Verdict {
+  const { given, name, unit, requiredUnit } = named;
+  if (given.value instanceof UnreadValue) return dropUnread(given.value, name, context);
+  const scalar = interpret(named);
+  if (typeof scalar === 'number' && unit.fault !== undefined) return drop(context, 'unit', unit.fault, name);
+  const conversion = typeof scalar === 'number' ? unit.conversion : undefined;
+  const value = typeof scalar === 'number' && conversion ? parseScalar(conversion.convert(scalar)) : scalar;
+  if (value === 'no_value') return drop(context, 'no_value', `${name} has no value.`, name);
+  if (value === 'text') return drop(context, 'text', `${name} ${explainText(named)}.`, name);
+  if (requiredUnit !== undefined && conversion?.unit !== requiredUnit) {
+    const reason = `${name} is stored in ${requiredUnit}, but ${explainOtherUnit(value, conversion?.unit)}.`;
+    return drop(context, 'unit', reason, name);
+  }
+  return { value, unit: conversion?.unit ?? null };
+}
+
+/** The decoder of a batch has summarized its bad lines, and one that finds a conflict has explained it. */
+function dropUnread({ code, reason }: UnreadValue, metric: string, context: NormalizeContext): Verdict {
+  const isReported = code === 'malformed' || code === 'conflict' || context.dropped.at(-1)?.message === reason;
+  return isReported ? { metric, code, reason } : drop(context, code, reason, metric);
+}
+
+function interpret({ given, unit: { spelling: unit, conversion } }: NamedValue): ReturnType<typeof parseScalar> {
+  const { value, isNumberOnly, mappedUnit } = given;
+  const scalar = parseScalar(value);
+  if (isNumberOnly === true && typeof scalar === 'boolean') return 'text';
+  if (namesStateTexts(unit)) {
+    const [texts, text] = [parseStateTexts(unit), textOf(value).trim().toLowerCase()];
+    if (texts?.on.includes(text) === true) return true;
+    if (texts?.off.includes(text) === true) return false;
+    return scalar === 'no_value' ? scalar : 'text';
+  }
+  // A word from a sensor that has a unit is a status, and must not count as 0 or 1.
+  const mayBeState = conversion === undefined || (mappedUnit === null && isNumberOnly !== true);
+  return scalar === 'text' && mayBeState ? (parseStateWord(value) ?? scalar) : scalar;
+}
+
+function explainOtherUnit(value: number | boolean, unit: string | undefined): string {
+  if (typeof value === 'boolean') return 'this value is on or off. Send a number, or map the field to another metric';
+  const fault = unit === undefined ? 'has no unit' : `is in ${unit}`;
+  return `this value ${fault}. Map the field with its unit, or correct the stored unit`;
+}
+
+function explainText({ given: { value }, unit: { spelling: unit, conversion } }: NamedValue): string {
+  if (typeof value === 'object') return 'is a list or an object, which is neither a number nor on or off';
+  const what = `is ${quote(textOf(value))}`;
+  if (namesStateTexts(unit))
+    return `${what}, ${parseStateTexts(unit) ? 'which its mapping names neither as on nor as off' : `and its mapping ${STATE_TEXTS_SYNTAX}`}`;
+  return `${what}, which is ${conversion ? 'not a number' : 'neither a number nor a known word for on or off'}`;
+}
