@@ -11,14 +11,9 @@ import type { Receipts } from './inputs/receipts.ts';
 import type { GatewayMetrics } from './metrics.ts';
 import type { DiskQueue, QueueRecord } from './queue/disk-queue.ts';
 import type { QueueEntry } from './queue/entry.ts';
-import {
-  isPlainSource,
-  tooLarge,
-  type DecodedReading,
-  type DecodeResult,
-  type MessageDecoder,
-} from './sources/decoder.ts';
+import { isPlainSource, type DecodedReading, type DecodeResult, type MessageDecoder } from './sources/decoder.ts';
 import { traitsOf } from './sources/drop-codes.ts';
+import { tooLarge } from './sources/size-limits.ts';
 
 export interface MessageRouterOptions {
   readonly decoder: MessageDecoder;

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { MAX_MESSAGE_BYTES } from '../sources/decoder.ts';
+import { MAX_MESSAGE_BYTES } from '../sources/size-limits.ts';
 import type { MessageHandler } from './input.ts';
 import {
   DISCONNECT,

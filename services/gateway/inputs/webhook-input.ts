@@ -2,7 +2,8 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import { promisify } from 'node:util';
 import { gunzip } from 'node:zlib';
 import { listen } from '../../../platform/http/listen.ts';
-import { deviceOfPath, isWritePath, maxBytesOf } from '../sources/decoder.ts';
+import { deviceOfPath, isWritePath } from '../sources/decoder.ts';
+import { maxBytesOf } from '../sources/size-limits.ts';
 import type { Input, MessageHandler } from './input.ts';
 import { hasSecret, withoutLogin } from './webhook-login.ts';
 import { INFLUX_VERSION, refusal, replyToMessage, replyToProbe, replyToQuery, type Reply } from './webhook-replies.ts';

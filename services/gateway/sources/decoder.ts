@@ -8,10 +8,6 @@ import type { UnitSource } from '../../../contracts/protocol/gateway.ts';
 import type { Misreading } from '../../../core/health/misreadings.ts';
 import type { DropCode } from './drop-codes.ts';
 
-/** Larger messages are dropped unparsed. */
-export const MAX_MESSAGE_BYTES = 256 * 1024;
-/** InfluxDB's clients send batches of up to 5,000 lines. This allows 1 KiB for each. */
-const MAX_WRITE_BYTES = 5 * 1024 * 1024;
 const FLAT_JSON_PATH = /^\/sensors\/([^/?]+)\/?(?:\?|$)/;
 const WRITE_PATH = /^\/+(?:write|api\/v2\/write|api\/v3\/write_lp)\/?(?:\?|$)/;
 
@@ -21,12 +17,6 @@ export const isWritePath = (path: string): boolean => WRITE_PATH.test(path);
 export const isSensorsPath = (path: string): boolean => path.startsWith('/sensors/');
 /** The device in `/sensors/<device>`; empty for any other path. */
 export const deviceOfPath = (path: string): string => unescape(FLAT_JSON_PATH.exec(path)?.[1] ?? '');
-export const maxBytesOf = (path = ''): number => (isWritePath(path) ? MAX_WRITE_BYTES : MAX_MESSAGE_BYTES);
-
-export function tooLarge(path: string | undefined): DecodeResult {
-  const message = `The message is larger than ${maxBytesOf(path) / 1024} KiB.`;
-  return { source: undefined, readings: [], devices: [], dropped: [{ code: 'too_large', message }] };
-}
 
 /** At the limit, the least recently seen device that is not adopted is evicted. */
 export const MAX_DISCOVERED_DEVICES = 2000;

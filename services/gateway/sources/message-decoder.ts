@@ -6,8 +6,6 @@ import {
   isPlainSource,
   isWritePath,
   MAX_DISCOVERED_DEVICES,
-  maxBytesOf,
-  tooLarge,
   type DecodedReading,
   type DecodeResult,
   type DecoderSettings,
@@ -31,6 +29,7 @@ import { fingerprint } from './names.ts';
 import { decodeRaspberryShake, offeredShakeId } from './raspberry-shake.ts';
 import { decodeRtl433, RTL_433_TOPICS } from './rtl-433.ts';
 import { decodeShelly, SHELLY_TOPICS, suggestShellyNames } from './shelly.ts';
+import { isTooLarge, tooLarge } from './size-limits.ts';
 import { dropMessage, truncate, type SourceContext, type SourceResult, type TextMessage } from './source.ts';
 import { TASMOTA_TOPICS, TasmotaSource } from './tasmota.ts';
 import { decodeThingsStack, THINGS_STACK_TOPICS } from './things-stack.ts';
@@ -97,7 +96,7 @@ class SourceRouter implements MessageDecoder {
 
   decode(message: SourceMessage): DecodeResult {
     const { at, topic = '', path = '', from, payload } = message;
-    if (Buffer.byteLength(payload) > maxBytesOf(path)) return tooLarge(path);
+    if (isTooLarge(message)) return tooLarge(path);
     if (topic.length + path.length > MAX_ADDRESS_LENGTH)
       return unrouted('too_large', `The topic or path is longer than ${MAX_ADDRESS_LENGTH} characters.`);
     // In a batch, bytes that are not UTF-8 cost only their own line.

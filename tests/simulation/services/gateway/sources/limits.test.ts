@@ -5,7 +5,8 @@ import { parseDeviceId } from '../../../../../core/identity/ids.ts';
 import { parseMetricName } from '../../../../../core/telemetry/reading.ts';
 import { primaryUnitOf } from '../../../../../core/telemetry/units.ts';
 import { unicodeStringArbitrary } from '../../../../../measure/fuzz/arbitraries/any-text.ts';
-import { MAX_DISCOVERED_DEVICES, MAX_MESSAGE_BYTES } from '../../../../../services/gateway/sources/decoder.ts';
+import { MAX_DISCOVERED_DEVICES } from '../../../../../services/gateway/sources/decoder.ts';
+import { MAX_MESSAGE_BYTES } from '../../../../../services/gateway/sources/size-limits.ts';
 import { isTopicFilter } from '../../../../../services/gateway/sources/topic-filter.ts';
 import { openDecoder } from '../../../../support/sensor-messages.ts';
 
