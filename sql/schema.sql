@@ -1522,7 +1522,9 @@ CREATE TABLE public.gateway_devices (
     model text,
     fields jsonb,
     key_id text,
-    saved_owner text
+    saved_owner text,
+    origin text,
+    metric_origins jsonb
 );
 
 --

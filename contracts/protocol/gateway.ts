@@ -42,6 +42,8 @@ export const GATEWAY_LIMITS = {
   droppedValues: 50,
   misreadings: 200,
   descriptions: 200,
+  /** Sensors whose origins one request reports. */
+  origins: 20,
   inputs: 16,
   keysPerRequest: 100,
 } as const;
@@ -51,6 +53,8 @@ const message = z.string().max(GATEWAY_LIMITS.messageChars);
 const messages = z.array(message).max(GATEWAY_LIMITS.messages);
 const time = z.number().min(0).max(1e11);
 const amount = z.number().min(0);
+/** A fingerprint of the text by which a sensor names itself or a value. Different texts may have the same id. */
+const origin = z.string().regex(/^[0-9a-f]{24}$/);
 
 /** Prefix of the gateway's credential, followed by 32 random bytes in base64url. Sent as `Authorization: Bearer`. */
 export const GATEWAY_SECRET_PREFIX = 'tgs_';
@@ -116,6 +120,8 @@ const heardValueSchema = readingSchema.extend({
   raw: z.number().optional(),
   /** The unit in which it was sent, as limits spell it. Absent from gateways of 0.7.0. */
   stated_unit: name.optional(),
+  /** What the sensor calls the value, if a metric's name cannot spell that. */
+  label: name.optional(),
 });
 
 /** The latest reason of one kind for which a sensor's value was dropped or is in doubt, and how often that occurred. */
@@ -125,6 +131,10 @@ export type SensorDrop = z.output<typeof sensorDropSchema>;
 export const heardSensorSchema = z.object({
   /** The gateway's stable id for the sensor, and the default device id on adoption. */
   sensor: name.min(1),
+  /** The same on every gateway. Absent for stations and seismometers, and from gateways of 0.7.0. */
+  origin: origin.optional(),
+  /** The id without its hash, under which a gateway of 0.7.0 may have listed the sensor. */
+  plain_id: name.optional(),
   /** The decoder, such as `tasmota`. */
   source: name,
   /** Name and product as the sensor announces them. */
@@ -230,6 +240,22 @@ export const gatewaySyncRequestSchema = z.object({
     .array(z.object({ device: name, metric: name, unit: name }))
     .max(GATEWAY_LIMITS.descriptions)
     .optional(),
+  /** What adopted sensors call their values, where the adoption's `labels` differ. By the platform's ids and names. */
+  labels: z
+    .array(z.object({ device: name, metric: name, label: name }))
+    .max(GATEWAY_LIMITS.descriptions)
+    .optional(),
+  /** The origins of adopted sensors and of their metrics, where the adoption's differ. By the gateway's ids and names. */
+  origins: z
+    .array(
+      z.object({
+        sensor: z.string().regex(/^[\w.:-]{1,128}$/),
+        origin,
+        metrics: z.array(z.tuple([z.string().regex(/^[\w.-]{1,64}$/), origin])).max(GATEWAY_LIMITS.values),
+      }),
+    )
+    .max(GATEWAY_LIMITS.origins)
+    .optional(),
 });
 export type GatewaySyncRequest = z.output<typeof gatewaySyncRequestSchema>;
 
@@ -251,6 +277,14 @@ export const syncedAdoptionSchema = adoptionSchema.extend({
   voided: z.array(voidedRangeSchema).optional(),
   /** The descriptions that the platform has, by metric. A platform of release 0.7.0 takes none, and omits this. */
   stated_units: z.record(z.string(), z.string()).optional(),
+  /** The sensor's own labels that the platform has, by metric. A platform of release 0.7.0 omits this too. */
+  labels: z.record(z.string(), z.string()).optional(),
+  /** Only the sensor of this origin gets the id. Null until a gateway has reported it; omitted by release 0.7.0. */
+  origin: z.string().nullable().optional(),
+  /** The origin of each of the sensor's metrics, by its name before any renaming. */
+  metric_origins: z.record(z.string(), z.string()).optional(),
+  /** When the device's hardware was last replaced. If it changes, the gateway forgets what it knew of the old sensor. */
+  replaced_at: time.nullable().optional(),
 });
 export type SyncedAdoption = z.output<typeof syncedAdoptionSchema>;
 

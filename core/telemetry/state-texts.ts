@@ -18,3 +18,6 @@ export function parseStateTexts(unit: string | null | undefined): StateTexts | u
   if (parts.length !== 5 || parts[1] === parts[3] || on === undefined || off === undefined) return undefined;
   return [...on, ...off].includes('') || on.some((text) => off.includes(text)) ? undefined : { on, off };
 }
+
+/** In a field mapping, in place of a unit: the field is stored as the text that it is. */
+export const KEEP_AS_TEXT = 'text';

@@ -18,6 +18,7 @@ import { warnOfRemovedEntries } from './removed-entries.ts';
 import { warnOfRenamedMetrics } from './rename-warnings.ts';
 import { warnOfUnitlessLimits } from './unitless-limits.ts';
 import { withStoredMetricNames } from './resumed-metric-names.ts';
+import { findResumable, mayBeSameSensor, type AdoptedIdentity } from './sensor-origins.ts';
 import {
   findGatewayToChange,
   GATEWAY_KEY_REVOKED_SQL,
@@ -37,10 +38,11 @@ interface SensorSettings {
 }
 
 /** An existing adoption: by this gateway, or by a revoked one. */
-interface PreviousAdoption extends SensorSettings {
+interface PreviousAdoption extends SensorSettings, AdoptedIdentity {
   readonly device: string;
   readonly gateway: string;
-  readonly sensor: string;
+  /** Set if the sensor may as well be another one with the same id. */
+  readonly isDoubtful?: boolean;
 }
 
 /** Registers a sensor that the gateway hears as a device, changes the settings of an adopted one, or replaces a device's sensor. */
@@ -54,14 +56,14 @@ export async function adoptSensor(
   const report = (await readGatewayReports(stores.redis)).get(gateway);
   const heard = sensors.find(({ sensor }) => sensor === input.sensor) ?? findMergedSensor(report, input.sensor);
   const refused = findRefusedDevices(report?.status.notes);
-  const adopted = await findPreviousAdoption(stores.database, gateway, input);
+  const adopted = await findPreviousAdoption(stores.database, gateway, input, sensors);
   const affected = { devices: adopted === undefined ? [] : [adopted.device], site: input.site };
   const options = { needs: 'operator', revokesAccess: true, ...affected } as const;
   return await changeRegistryAndWarn(stores, actor, options, async (client, version) => {
     const stored = await findGatewayToChange(client, actor, gateway);
     if (!stored.ok) return stored;
     if (stored.value.revoked) return rejectRevokedGateway(gateway);
-    const previous = await findPreviousAdoption(client, gateway, input);
+    const previous = await findPreviousAdoption(client, gateway, input, sensors);
     const device = await chooseDevice(client, gateway, input, { previous, heard });
     if (!device.ok) return device;
     const isReplaced = previous?.gateway === gateway && previous.sensor !== input.sensor;
@@ -78,6 +80,8 @@ export async function adoptSensor(
     if (fault !== undefined) return fieldErrorOutcome('fields', fault);
 
     const id = device.value;
+    const isSame = previous !== undefined && mayBeSameSensor(previous, heard ?? input);
+    const origin = heard?.origin ?? (isSame ? previous.origin : null);
     const station = previous?.sensor === input.sensor ? undefined : heard?.station;
     const { lat = station?.lat, lon = station?.lon, alt_m: altM } = input;
     const site = await chooseSite(client, id, input, station !== undefined);
@@ -105,9 +109,10 @@ export async function adoptSensor(
         SLOW_STATION_INTERVAL_US / 1e6,
       ]);
     await client.query(
-      `INSERT INTO gateway_devices (device_id, gateway_id, sensor, model, fields) VALUES ($1, $2, $3, $4, $5)
-       ON CONFLICT (device_id) DO UPDATE SET sensor = excluded.sensor, model = excluded.model, fields = excluded.fields`,
-      [id, gateway, input.sensor, settings.model, settings.fields && JSON.stringify(settings.fields)],
+      `INSERT INTO gateway_devices (device_id, gateway_id, sensor, model, fields, origin) VALUES ($1, $2, $3, $4, $5, $6)
+       ON CONFLICT (device_id) DO UPDATE SET sensor = excluded.sensor, model = excluded.model, fields = excluded.fields,
+         origin = excluded.origin, metric_origins = CASE WHEN $7 THEN gateway_devices.metric_origins END`,
+      [id, gateway, input.sensor, settings.model, settings.fields && JSON.stringify(settings.fields), origin, isSame],
     );
     // A limit may be saved before the gateway's next report.
     const stated = statedUnitsOf(heard?.values ?? [], settings.fields);
@@ -116,7 +121,7 @@ export async function adoptSensor(
       [...stated].map(([metric, unit]) => ({ device: id, metric, unit, isStated: true })),
       version,
     );
-    if (previous !== undefined && previous.sensor !== input.sensor) {
+    if (previous !== undefined && !isSame) {
       await endCalibrations(client, id);
       await touchDevices(client, [id], version);
     }
@@ -145,16 +150,19 @@ async function findPreviousAdoption(
   client: Pick<PoolClient, 'query'>,
   gateway: string,
   { sensor, device }: AdoptSensor,
+  sensors: readonly HeardSensor[],
 ): Promise<PreviousAdoption | undefined> {
   const { rows } = await client.query<PreviousAdoption>(
-    `SELECT a.device_id AS device, a.gateway_id AS gateway, a.sensor, a.model, a.fields
+    `SELECT a.device_id AS device, a.gateway_id AS gateway, a.sensor, a.origin, a.model, a.fields
      FROM gateway_devices a JOIN gateways g ON g.id = a.gateway_id JOIN devices d ON d.id = a.device_id
      WHERE d.retired_at IS NULL AND (g.id = $1 AND (a.sensor = $2 OR a.device_id = $3)
-        OR g.revoked_at IS NOT NULL AND CASE WHEN $3::text IS NULL THEN a.sensor = $2 ELSE a.device_id = $3 END)
-     ORDER BY g.revoked_at DESC NULLS FIRST, (g.id = $1 AND a.sensor = $2) DESC, a.device_id LIMIT 1`,
+        OR g.revoked_at IS NOT NULL AND ($3::text IS NULL OR a.device_id = $3))
+     ORDER BY g.revoked_at DESC NULLS FIRST, (g.id = $1 AND a.sensor = $2) DESC, a.device_id`,
     [gateway, sensor, device ?? null],
   );
-  return rows[0];
+  if (device !== undefined || rows[0]?.gateway === gateway) return rows[0];
+  const found = findResumable(sensors.find((each) => each.sensor === sensor) ?? { sensor }, rows, sensors);
+  return found && { ...found.adoption, isDoubtful: !found.isCertain };
 }
 
 async function chooseDevice(
@@ -167,6 +175,10 @@ async function chooseDevice(
     return device === undefined || device === previous.device
       ? successResult(previous.device)
       : errorOutcome('device-exists', `${sensor} is already adopted as ${previous.device}: retire that device first`);
+  }
+  if (previous?.isDoubtful === true) {
+    const doubt = `${previous.device} had either ${sensor} or another sensor with a similar name`;
+    return fieldErrorOutcome('device', `is needed, because ${doubt}: name the device that it continues, or a new one`);
   }
   // A sleeping sensor must be resumable unheard: its next message may be an alarm.
   if (heard === undefined && previous?.sensor !== sensor)

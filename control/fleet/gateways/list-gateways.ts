@@ -1,10 +1,11 @@
-import type { AdoptedSensor, Gateway, GatewayDetails } from '../../../contracts/api/gateways.ts';
+import type { AdoptedSensor, DiscoveredSensor, Gateway, GatewayDetails } from '../../../contracts/api/gateways.ts';
 import { GATEWAY_OFFLINE_AFTER_MS } from '../../../core/health/gateways.ts';
 import { successResult } from '../../../core/result.ts';
 import { checkAllZonesAccess, type Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
 import { readGatewayReports, watchGatewayInventory } from './gateway-reports.ts';
+import { findResumable } from './sensor-origins.ts';
 import { gatewayNotFound } from './stored-gateway.ts';
 
 interface GatewayRow {
@@ -15,6 +16,12 @@ interface GatewayRow {
   readonly token_expires_at: Date;
   readonly enrolled_at: Date | null;
   readonly revoked: boolean;
+}
+
+interface AdoptionRow extends AdoptedSensor {
+  readonly origin: string | null;
+  readonly is_own: boolean;
+  readonly is_older: boolean;
 }
 
 export async function listGateways({ database, redis }: Stores, actor: Actor): Promise<Outcome<Gateway[]>> {
@@ -64,27 +71,40 @@ export async function loadHeardSensors(stores: Stores, gateway: Gateway): Promis
   const { id } = gateway;
   const { sensors, topics } =
     gateway.state === 'revoked' ? { sensors: [], topics: [] } : await watchGatewayInventory(stores.redis, id);
-  const { rows } = await stores.database.query<
-    AdoptedSensor & { readonly is_own: boolean; readonly is_older: boolean }
-  >(
-    `SELECT a.sensor, a.device_id AS device, a.model, a.fields, a.key_id, d.name, d.disabled, g.id = $1 AS is_own,
+  const { rows } = await stores.database.query<AdoptionRow>(
+    `SELECT a.sensor, a.device_id AS device, a.model, a.fields, a.key_id, d.name, d.disabled, a.origin, g.id = $1 AS is_own,
        g.created_at < (SELECT created_at FROM gateways WHERE id = $1) AS is_older
      FROM gateway_devices a JOIN gateways g ON g.id = a.gateway_id JOIN devices d ON d.id = a.device_id
-     WHERE d.retired_at IS NULL AND (g.id = $1 OR g.revoked_at IS NOT NULL) ORDER BY g.revoked_at, a.device_id`,
+     WHERE d.retired_at IS NULL AND (g.id = $1 OR g.revoked_at IS NOT NULL) ORDER BY g.revoked_at DESC, a.device_id`,
     [id],
   );
-  const resumable = new Map(rows.filter((row) => !row.is_own).map(({ sensor, device }) => [sensor, device]));
-  // Sensors of a gateway that this one may replace are listed before they wake up.
-  const listed = new Set([...sensors, ...rows.filter((row) => row.is_own)].map(({ sensor }) => sensor));
-  const awaited = rows
-    .filter(
-      ({ sensor, device, is_older: isOlder }) => isOlder && !listed.has(sensor) && resumable.get(sensor) === device,
-    )
-    .map(({ sensor, name }) => ({ sensor, name, source: '', product: null, last_seen: null, values: [] }));
-  const known = gateway.state === 'revoked' ? sensors : [...sensors, ...awaited];
+  const own = rows.filter((row) => row.is_own);
+  const revoked = rows.filter((row) => !row.is_own);
+  const heard = sensors.map((sensor) => {
+    const found = findResumable(sensor, revoked, sensors);
+    return { ...sensor, resumes: found?.isCertain === true ? found.adoption.device : null };
+  });
+  const awaited = gateway.state === 'revoked' ? [] : listAwaited(revoked, heard, own);
   return {
-    adopted: rows.filter((row) => row.is_own).map(({ is_own: _isOwn, is_older: _isOlder, ...adopted }) => adopted),
-    sensors: known.map((heard) => ({ ...heard, resumes: resumable.get(heard.sensor) ?? null })),
+    adopted: own.map(({ is_own: _isOwn, is_older: _isOlder, origin: _origin, ...adopted }) => adopted),
+    sensors: [...heard, ...awaited],
     topics,
   };
+}
+
+/** Sensors of a gateway that this one may replace are listed before they wake up. */
+function listAwaited(
+  revoked: readonly AdoptionRow[],
+  heard: readonly DiscoveredSensor[],
+  own: readonly AdoptionRow[],
+): DiscoveredSensor[] {
+  const listed = new Set([...heard, ...own].map(({ sensor }) => sensor));
+  const resumed = new Set(heard.map(({ resumes }) => resumes));
+  const awaited: DiscoveredSensor[] = [];
+  for (const { sensor, device, name, is_older: isOlder } of revoked) {
+    if (isOlder && !listed.has(sensor) && !resumed.has(device))
+      awaited.push({ sensor, name, source: '', product: null, last_seen: null, values: [], resumes: device });
+    listed.add(sensor);
+  }
+  return awaited;
 }

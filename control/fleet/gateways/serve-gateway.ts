@@ -13,6 +13,7 @@ import type { DatabaseStore, Stores } from '../../stores.ts';
 import { VOIDED_RANGES_SQL } from '../voids/list-voids.ts';
 import { saveDescriptions } from '../metrics/value-units.ts';
 import { saveGatewayReport } from './gateway-reports.ts';
+import { saveOrigins } from './sensor-origins.ts';
 import { listDeletedAlarms, readRuleRevisions } from './rule-revisions.ts';
 import { gatewayAuditSubject, hashGatewaySecret } from './stored-gateway.ts';
 import { listVotingMetrics } from './voting-metrics.ts';
@@ -95,6 +96,7 @@ export async function syncGateway(
 ): Promise<Omit<GatewaySyncReply, 'ingest_url'>> {
   const sendInventory = await saveGatewayReport(redis, gateway, request);
   await saveOwnDescriptions({ database }, gateway, request);
+  await saveOrigins(database, gateway, request.origins);
   // Read the revision first: a change between the two queries is then sent again instead of being missed.
   const versions = await database.query<{ revision: number }>(
     `SELECT coalesce(max(d.registry_version), 0)::float8 AS revision FROM ${OWN_DEVICES}`,
@@ -113,7 +115,8 @@ export async function syncGateway(
     `SELECT a.sensor, a.device_id AS device, a.model, a.fields, a.key_id, coalesce(${VOIDED_RANGES_SQL}, '[]') AS voided,
        (SELECT coalesce(json_object_agg(m.name, m.unit), '{}') FROM metrics m WHERE m.device_id = d.id) AS metrics,
        (SELECT coalesce(json_object_agg(u.metric, u.unit), '{}') FROM metric_descriptions u
-        WHERE u.device_id = d.id AND u.is_stated) AS stated_units
+        WHERE u.device_id = d.id AND u.is_stated) AS stated_units,
+       a.origin, coalesce(a.metric_origins, '{}') AS metric_origins, extract(epoch FROM d.replaced_at)::float8 AS replaced_at
      FROM ${OWN_DEVICES} AND NOT d.disabled ORDER BY d.id`,
     [gateway],
   );

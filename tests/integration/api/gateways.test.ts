@@ -136,7 +136,11 @@ test('a heard sensor becomes a device only by adoption, with the settings that i
   assert.equal((await gateway.sync({ revision })).body['adopted'], undefined);
 
   await adopt('farm', { sensor: 'shake', model: 'RS4D' });
-  assert.deepEqual((await gateway.sync({ revision })).body['adopted'], [
+  const { adopted = [] } = gatewaySyncReplySchema.parse((await gateway.sync({ revision })).body);
+  const settings = adopted.map(
+    ({ origin: _origin, metric_origins: _origins, labels: _labels, replaced_at: _replacedAt, ...rest }) => rest,
+  );
+  assert.deepEqual(settings, [
     {
       sensor: 'shake',
       device: 'barn',
