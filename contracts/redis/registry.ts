@@ -66,6 +66,8 @@ const deviceSchema = z.object({
   hardware_since_ms: z.int().optional(),
   /** When its previous hardware was taken out of service. Omitted like `hardware_since_ms`, and by release 0.5.0. */
   replaced_ms: z.int().optional(),
+  /** A gateway signs for it. Omitted unless it has `replaced_ms`, and by release 0.7.0. */
+  relayed: z.boolean().optional(),
   /** End of the latest maintenance period, for messages that say why an alert ended. Omitted if there was none. */
   maintenance_until_ms: z.int().optional(),
   /** Omitted if no reading is deleted, and by release 0.7.0. */

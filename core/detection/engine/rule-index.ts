@@ -20,6 +20,8 @@ export interface RuleTargetDevice extends ScopedDevice {
   readonly hardwareSinceUs?: number | undefined;
   /** When its previous hardware was taken out of service. Unix microseconds. */
   readonly replacedUs?: number | undefined;
+  /** A gateway signs for it, so its new key may also sign the replaced sensor's queued readings. */
+  readonly isRelayed?: boolean | undefined;
   /** The metrics that the registry knows it to have sent, with their units. */
   readonly metrics?: ReadonlyMap<string, string | null> | undefined;
   readonly calibrations?: readonly ProbeOffset[] | undefined;
