@@ -2011,6 +2011,17 @@ CREATE TABLE public.security_events (
 );
 
 --
+-- Name: sent_labels; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.sent_labels (
+    device_id text NOT NULL,
+    name text NOT NULL,
+    reported_json text NOT NULL,
+    shown text
+);
+
+--
 -- Name: sessions; Type: TABLE; Schema: public; Owner: -
 --
 
@@ -2822,6 +2833,13 @@ ALTER TABLE ONLY public.security_events
     ADD CONSTRAINT security_events_pkey PRIMARY KEY (id);
 
 --
+-- Name: sent_labels sent_labels_pkey; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.sent_labels
+    ADD CONSTRAINT sent_labels_pkey PRIMARY KEY (device_id, name);
+
+--
 -- Name: sessions sessions_pkey; Type: CONSTRAINT; Schema: public; Owner: -
 --
 
@@ -3590,6 +3608,13 @@ ALTER TABLE ONLY public.rollout_devices
 
 ALTER TABLE ONLY public.sample_rates
     ADD CONSTRAINT sample_rates_device_id_metric_id_fkey FOREIGN KEY (device_id, metric_id) REFERENCES public.metrics(device_id, metric_id) ON DELETE CASCADE;
+
+--
+-- Name: sent_labels sent_labels_device_id_fkey; Type: FK CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.sent_labels
+    ADD CONSTRAINT sent_labels_device_id_fkey FOREIGN KEY (device_id) REFERENCES public.devices(id) ON DELETE CASCADE;
 
 --
 -- Name: sessions sessions_account_id_fkey; Type: FK CONSTRAINT; Schema: public; Owner: -

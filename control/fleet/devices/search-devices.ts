@@ -26,12 +26,13 @@ import type { SnapshotDevice, SnapshotStores } from './fleet-snapshots.ts';
 import type { FleetPresence } from './presence.ts';
 import { listFirmwareInUse, matchesFirmware, readFleetStatuses } from './reported-status.ts';
 import { loadSeriesAs } from '../readings/series-views.ts';
+import { LABEL_SQL } from '../metrics/metric-labels.ts';
 import { displayFieldsOf, WAS_DELETED_SQL, type MetricSettings } from '../metrics/metric-settings.ts';
 import { UNIT_CHOICE_COLUMNS } from '../metrics/value-units.ts';
 
 type LabelledSeries = NamedSeries & Omit<MetricSettings, 'mergedInto' | 'mergedAtUs'>;
 
-const LABELLED_SERIES_COLUMNS = `device_id AS device, metric_id AS "metricId", name, unit, label, hidden AS "isHidden", ${UNIT_CHOICE_COLUMNS}`;
+const LABELLED_SERIES_COLUMNS = `device_id AS device, metric_id AS "metricId", name, unit, ${LABEL_SQL} AS label, hidden AS "isHidden", ${UNIT_CHOICE_COLUMNS}`;
 
 interface PageRow extends Pick<DeviceListRow, 'id' | 'zones' | 'site_id'> {
   readonly series: LabelledSeries | null;

@@ -11,6 +11,7 @@ import { errorOutcome, type Outcome } from '../../outcome.ts';
 import { appendAudit } from '../../security/audit/append-audit.ts';
 import type { DatabaseStore, Stores } from '../../stores.ts';
 import { VOIDED_RANGES_SQL } from '../voids/list-voids.ts';
+import { saveSentLabels } from '../metrics/metric-labels.ts';
 import { saveDescriptions } from '../metrics/value-units.ts';
 import { saveGatewayReport } from './gateway-reports.ts';
 import { saveOrigins } from './sensor-origins.ts';
@@ -72,20 +73,19 @@ export async function authenticateGateway({ database }: DatabaseStore, secret: s
 
 const OWN_DEVICES = 'gateway_devices a JOIN devices d ON d.id = a.device_id WHERE a.gateway_id = $1';
 
-/** A gateway may describe only its own devices. */
+/** A gateway may describe and label only its own devices. */
 async function saveOwnDescriptions(
   { database }: DatabaseStore,
   gateway: string,
-  { descriptions = [] }: GatewaySyncRequest,
+  { descriptions = [], labels = [] }: GatewaySyncRequest,
 ): Promise<void> {
-  if (descriptions.length === 0) return;
+  if (descriptions.length + labels.length === 0) return;
   const { rows } = await database.query<{ id: string }>(`SELECT d.id FROM ${OWN_DEVICES}`, [gateway]);
   const own = new Set(rows.map(({ id }) => id));
-  const valid = descriptions.filter(({ device }) => own.has(device));
-  await saveDescriptions(
-    database,
-    valid.map((each) => ({ ...each, isStated: true })),
-  );
+  const isOwn = ({ device }: { readonly device: string }): boolean => own.has(device);
+  const stated = descriptions.filter(isOwn).map((each) => ({ ...each, isStated: true }));
+  await saveDescriptions(database, stated);
+  await saveSentLabels(database, labels.filter(isOwn));
 }
 
 /** Saves an authenticated gateway's report, and returns its adoptions if they have changed. Disabled devices are left out. */
@@ -116,6 +116,7 @@ export async function syncGateway(
        (SELECT coalesce(json_object_agg(m.name, m.unit), '{}') FROM metrics m WHERE m.device_id = d.id) AS metrics,
        (SELECT coalesce(json_object_agg(u.metric, u.unit), '{}') FROM metric_descriptions u
         WHERE u.device_id = d.id AND u.is_stated) AS stated_units,
+       (SELECT coalesce(json_object_agg(l.name, l.reported_json::json), '{}') FROM sent_labels l WHERE l.device_id = d.id) AS labels,
        a.origin, coalesce(a.metric_origins, '{}') AS metric_origins, extract(epoch FROM d.replaced_at)::float8 AS replaced_at
      FROM ${OWN_DEVICES} AND NOT d.disabled ORDER BY d.id`,
     [gateway],

@@ -10,6 +10,7 @@ import type { DatabaseStore } from '../../stores.ts';
 import { findDeviceAndCheckVersion } from '../devices/change-device.ts';
 import { rejectRetiredDevice } from '../devices/stored-device.ts';
 import { touchDevices } from '../devices/write-devices.ts';
+import { SENT_LABEL_SQL } from './metric-labels.ts';
 import { listConfiguredSeries, mergeOf, type ConfiguredSeries } from './metric-settings.ts';
 import { planMerge } from './plan-merge.ts';
 import { listWatchingRules } from './watching-rules.ts';
@@ -30,7 +31,8 @@ export async function changeMetric(
     const all = await listConfiguredSeries(client, [device]);
     const current = all.find(({ name }) => name === metric);
     if (current === undefined) return errorOutcome('metric-unknown', `${device} has no metric ${metric}`);
-    const { label = current.label, hidden: isHidden = current.isHidden, merged_into: target } = change;
+    const { label: given = current.label, hidden: isHidden = current.isHidden, merged_into: target } = change;
+    const label = given ?? current.sentLabel;
     const namesake = all.find((each) => each !== current && (each.label ?? each.name) === change.label);
     if (namesake !== undefined)
       return fieldErrorOutcome('label', `is how the metric ${namesake.name} is shown: choose another label`);
@@ -44,7 +46,7 @@ export async function changeMetric(
     const before = describeSettings(current, all);
     const after = describeSettings(next, all);
     await client.query(
-      `UPDATE metrics SET label = $3, hidden = $4, merged_into = $5, merged_at = $6, display_unit = $7
+      `UPDATE metrics m SET label = nullif($3, ${SENT_LABEL_SQL}), hidden = $4, merged_into = $5, merged_at = $6, display_unit = $7
        WHERE device_id = $1 AND metric_id = $2`,
       [device, current.metricId, label, isHidden, next.mergedInto, after.merged_at, chosenUnit],
     );

@@ -2,6 +2,7 @@ import type { MetricMerge } from '../../../contracts/api/metrics.ts';
 import { displayUnitOf, type UnitChoices, type ValueUnit } from '../../../core/telemetry/value-unit.ts';
 import type { NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
 import { unixMicrosecondsSql, type Queryable } from '../../../platform/postgres/readings/series-query.ts';
+import { LABEL_SQL, SENT_LABEL_SQL } from './metric-labels.ts';
 import { UNIT_CHOICE_COLUMNS } from './value-units.ts';
 
 /** What an operator has set for a metric. Rules and exports ignore it. */
@@ -15,18 +16,21 @@ export interface MetricSettings extends UnitChoices {
 }
 
 type SeriesFlag = 'isNumber' | 'wasDeleted' | 'isCalibrated' | 'hasVoids';
-export type ConfiguredSeries = NamedSeries & MetricSettings & Readonly<Record<SeriesFlag, boolean>>;
+export interface ConfiguredSeries extends NamedSeries, MetricSettings, Readonly<Record<SeriesFlag, boolean>> {
+  readonly sentLabel: string | null;
+}
 
 /** Whether the metric `m` has a void without bounds. */
 export const WAS_DELETED_SQL = `EXISTS (SELECT FROM reading_voids v
   WHERE v.device_id = m.device_id AND v.metric_id = m.metric_id AND v.from_at = '-infinity')`;
 
 /** Selects `MetricSettings` from `metrics m`. */
-export const METRIC_SETTINGS_COLUMNS = `m.label, m.hidden AS "isHidden", m.merged_into AS "mergedInto",
+export const METRIC_SETTINGS_COLUMNS = `${LABEL_SQL} AS label, m.hidden AS "isHidden", m.merged_into AS "mergedInto",
   ${unixMicrosecondsSql('m.merged_at')} AS "mergedAtUs", ${UNIT_CHOICE_COLUMNS}`;
 
 export const CONFIGURED_SERIES_COLUMNS = `m.device_id AS device, m.metric_id AS "metricId", m.name, m.unit,
   m.is_number IS NOT false AS "isNumber", ${WAS_DELETED_SQL} AS "wasDeleted", ${METRIC_SETTINGS_COLUMNS},
+  ${SENT_LABEL_SQL} AS "sentLabel",
   EXISTS (SELECT FROM calibrations c WHERE c.device_id = m.device_id AND c.metric_id = m.metric_id) AS "isCalibrated",
   EXISTS (SELECT FROM reading_voids v WHERE v.device_id = m.device_id AND v.metric_id = m.metric_id) AS "hasVoids"`;
 

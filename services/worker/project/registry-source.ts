@@ -16,6 +16,7 @@ import { queryPrepared } from '../../../platform/postgres/prepared-query.ts';
 import { deviceSiteIdSql, deviceZonesSql } from '../../../control/fleet/zones/device-in-zone.ts';
 import { REMOVED_DEVICES_SQL } from '../../../control/fleet/erasure/erased-devices.ts';
 import { VOIDED_RANGES_SQL } from '../../../control/fleet/voids/list-voids.ts';
+import { loadSensorLabels } from '../../../control/fleet/metrics/metric-labels.ts';
 import { loadValueUnits } from '../../../control/fleet/metrics/value-units.ts';
 import { ignoreMissingMigration } from '../../../platform/postgres/missing-migration.ts';
 
@@ -101,7 +102,7 @@ export async function loadRegistryRows(database: Pool, afterVersion: string): Pr
   );
   const devicesAfter = zones.rows.some((zone) => !zone.is_site) ? '0' : afterVersion;
   const devices = await database.query<{ record: DeviceRecordJson }>(DEVICES, [devicesAfter]);
-  await addUnits(database, new Map(devices.rows.map(({ record }) => [record.id, record])));
+  await addUnitsAndLabels(database, new Map(devices.rows.map(({ record }) => [record.id, record])));
   const apiKeys = await database.query<{ id: string; record: ApiKeyRecord }>(API_KEYS, [afterVersion]);
   const probeDevices = await database.query<ProbeDeviceRow>(PROBE_DEVICES, [afterVersion]);
   // Reads the table instead of `current_rules`, so that rules reach the workers while the migration waits.
@@ -133,12 +134,17 @@ export async function loadRegistryRows(database: Pool, afterVersion: string): Pr
   };
 }
 
-/** A query of its own, so that devices reach ingest and the workers while the migration waits. */
-async function addUnits(database: Pool, records: ReadonlyMap<string, DeviceRecordJson>): Promise<void> {
+/** Queries of their own, so that devices reach ingest and the workers while the migration waits. */
+async function addUnitsAndLabels(database: Pool, records: ReadonlyMap<string, DeviceRecordJson>): Promise<void> {
   if (records.size === 0) return;
-  for (const { device, name, statedUnit, displayUnit } of (await loadValueUnits(database, [...records.keys()]).catch(
-    ignoreMissingMigration,
-  )) ?? []) {
+  const ids = [...records.keys()];
+  const labels = await loadSensorLabels(database, ids).catch(ignoreMissingMigration);
+  for (const { device, metric, label } of labels ?? []) {
+    const record = records.get(device);
+    if (record !== undefined) record.labels = { ...record.labels, [metric]: label };
+  }
+  const units = await loadValueUnits(database, ids).catch(ignoreMissingMigration);
+  for (const { device, name, statedUnit, displayUnit } of units ?? []) {
     const record = records.get(device);
     if (record === undefined) continue;
     record.display_units = { ...record.display_units, [name]: displayUnit };
@@ -160,6 +166,7 @@ const OPTIONAL_FIELDS = `jsonb_strip_nulls(jsonb_build_object(
   'site_id', ${deviceSiteIdSql()},
   'hardware_since_ms', (SELECT ${MS('min(k.created_at)')} FROM device_keys k WHERE k.device_id = d.id AND k.created_at > d.replaced_at),
   'replaced_ms', ${MS('d.replaced_at')},
+  'relayed', (SELECT true FROM gateway_devices a WHERE a.device_id = d.id AND d.replaced_at IS NOT NULL),
   'voided', ${VOIDED_RANGES_SQL},
   'maintenance_until_ms', (SELECT ${MS('max(p.ends_at)')} FROM device_maintenance p WHERE p.device_id = d.id),
   'retired', CASE WHEN d.retired_at IS NOT NULL THEN true END,
