@@ -1,7 +1,12 @@
 import { z } from 'zod';
 import { explainMappedUnit } from '../../core/telemetry/senml/errors/unit-errors.ts';
 import { parseMetricName } from '../../core/telemetry/reading.ts';
-import { namesStateTexts, parseStateTexts, STATE_TEXTS_SYNTAX } from '../../core/telemetry/state-texts.ts';
+import {
+  KEEP_AS_TEXT,
+  namesStateTexts,
+  parseStateTexts,
+  STATE_TEXTS_SYNTAX,
+} from '../../core/telemetry/state-texts.ts';
 import { isKnownUnit } from '../../core/telemetry/unit-conversion.ts';
 import { singleLineSchema } from '../api/common.ts';
 import { fieldMappingSchema, GATEWAY_LIMITS } from '../protocol/gateway.ts';
@@ -48,7 +53,7 @@ const fieldsSchema = fieldMappingSchema.superRefine((fields, context) => {
     metrics.add(metric);
     if (namesStateTexts(unit))
       report(parseStateTexts(unit) && sourceTextSchema.safeParse(unit).success ? undefined : STATE_TEXTS_SYNTAX);
-    else if (unit !== null) report(explainMappedUnit(metric, unit, isKnownUnit(unit)));
+    else if (unit !== null && unit !== KEEP_AS_TEXT) report(explainMappedUnit(metric, unit, isKnownUnit(unit)));
   }
 });
 

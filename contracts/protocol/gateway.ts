@@ -207,7 +207,7 @@ export const droppedValuesSchema = z
 export type DroppedValues = z.output<typeof droppedValuesSchema>;
 
 /**
- * Decoded field to metric and SenML unit (`on=<text>,off=<text>` for a state; null keeps a unit that the message states).
+ * Decoded field to metric and SenML unit (`on=<text>,off=<text>` for a state, `text` for a text; null keeps a unit that the message states).
  * For a sensor with `suggested_names`, also old to new metric name.
  */
 export const fieldMappingSchema = z.record(name, z.tuple([name, name.nullable()]));

@@ -104,8 +104,8 @@ export class MessageRouter {
 
   #changeAfterUs(reading: DecodedReading): number | undefined {
     const { adoptions, binaryStates } = this.#options;
-    const device = typeof reading.value === 'boolean' ? adoptions.deviceOf(reading.device) : undefined;
-    if (device === undefined) return undefined;
+    const device = adoptions.deviceOf(reading.device);
+    if (device === undefined || typeof reading.value !== 'boolean') return undefined;
     const timeUs = Math.round(reading.time * 1e6);
     return binaryStates.changeAfterUs(device, this.#renamed(reading).metric, reading.value, timeUs);
   }

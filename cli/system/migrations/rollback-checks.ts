@@ -7,6 +7,7 @@ import {
 } from '../../../control/system/demo/demo-belongings.ts';
 import { ROLLBACK_TARGETS, type RollbackTarget } from '../../../platform/postgres/rollback-target.ts';
 import { COMMON_UNITS } from '../../../core/telemetry/unit-conversion.ts';
+import { KEEP_AS_TEXT } from '../../../core/telemetry/state-texts.ts';
 
 export interface RollbackCheck {
   /** The migration that `sql` needs, without `.sql`. The check is skipped on a database that lacks it. */
@@ -77,6 +78,12 @@ const BLOCKERS_OF_0_7: readonly RollbackBlocker[] = [
   {
     sql: `SELECT 'channel ' || id || ', which calls' AS object FROM channels c WHERE ${IS_CALL_SQL} ORDER BY id`,
     remedy: 'set "call" to false with "telltale channels set", so that it sends an SMS instead, or remove it',
+  },
+  {
+    sql: `SELECT 'the field ' || entry.key || ' of ' || a.device_id AS object
+          FROM gateway_devices a JOIN devices d ON d.id = a.device_id, jsonb_each(a.fields) entry
+          WHERE d.retired_at IS NULL AND (entry.value->>1 = '${KEEP_AS_TEXT}' OR entry.value->>1 ~* '(^|,)\\s*ignore\\s*=') ORDER BY 1`,
+    remedy: 'adopt its sensor again with a mapping that neither keeps a text nor has "ignore="',
   },
 ];
 

@@ -21,12 +21,14 @@ import {
   type MessageDecoder,
 } from '../sources/decoder.ts';
 import { remapReading } from '../sources/remap-reading.ts';
+import { truncate } from '../sources/source.ts';
 import { clip, clipMessage, clipName } from './clip.ts';
 import { ALL_METRICS, DropLog } from './drop-log.ts';
 import { FieldLog } from './field-log.ts';
 import { MisreadingLog } from './misreading-log.ts';
 import { canRenameMetrics, renameMetric } from './rename-metric.ts';
 import { statedUnitsOf } from '../../../core/telemetry/mapped-units.ts';
+import { KEEP_AS_TEXT } from '../../../core/telemetry/state-texts.ts';
 
 /** Shares of a sync request. The rest is for the status. */
 const SENSORS_BYTES = GATEWAY_LIMITS.syncBytes * 0.55;
@@ -140,7 +142,13 @@ export class Inventory {
       const origin = this.#fields.originOf(sensor, reading.metric);
       return (origin && remapReading(reading, { ...origin, source: device.source }, fields)) ?? [];
     });
-    this.#values.set(sensor, new Map(remapped.map((reading) => [reading.metric, reading])));
+    const texts = this.#fields.notUnderstoodOf(sensor).flatMap(({ field, value }): DecodedReading[] => {
+      const [metric = '', unit] = (Object.hasOwn(fields, field) ? fields[field] : undefined) ?? [];
+      if (unit !== KEEP_AS_TEXT || typeof value !== 'string' || value.trim() === '') return [];
+      const text = truncate(value.trim(), GATEWAY_LIMITS.nameChars);
+      return [{ device: sensor, metric, value: text, unit: null, time: device.lastSeen, timeSource: 'arrival' }];
+    });
+    this.#values.set(sensor, new Map([...remapped, ...texts].map((reading) => [reading.metric, reading])));
   }
 
   /** @param isWatched whether a rule reads the metric */

@@ -16,7 +16,7 @@ const SWITCH_RETRY_MS = 500;
 const REJECTED_METRIC_TTL_MS = 60_000;
 const NONCE_JUMP_US = 60e6;
 /** A pointer to a record, or to its time or value: the metric's other records may be fine. */
-const RECORD_POINTER = /^\/(\d+)(?:\/(?:t|v|vb|dt_|e_|vi_.*))?$/;
+const RECORD_POINTER = /^\/(\d+)(?:\/(?:t|v|vb|vs|dt_|e_|vi_.*))?$/;
 
 export interface DeviceCredential extends PackSigningKey {
   readonly apiKey: string;

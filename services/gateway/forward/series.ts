@@ -77,6 +77,7 @@ export function encodePack(series: readonly Series[]): string {
       const u = each.u ?? undefined;
       const t = each.t / 1e6;
       if ('vi' in each) return { n, u, t, dt_: each.dt / 1e6, e_: each.e, vi_: each.vi };
+      if (typeof each.v === 'string') return { n, t, vs: each.v };
       return typeof each.v === 'boolean' ? { n, u, t, vb: each.v } : { n, u, t, v: each.v };
     }),
   );

@@ -3,7 +3,7 @@ export interface ScalarSeries {
   readonly n: string;
   readonly u: string | null;
   readonly t: number;
-  readonly v: number | boolean;
+  readonly v: number | boolean | string;
   /** See `DecodedReading.raw`. */
   readonly r?: number | undefined;
 }

@@ -57,7 +57,7 @@ export interface SourceMessage {
   readonly from?: string | undefined;
 }
 
-/** Metric name and unit by field path (`a.b`, `a[0]`). The unit is any spelling the gateway knows, state texts, or null. */
+/** Metric name and unit by field path (`a.b`, `a[0]`). The unit is any spelling the gateway knows, state texts, `text`, or null. */
 export type FieldMap = Readonly<Record<string, readonly [metric: string, unit?: string | null | undefined]>>;
 
 /** Reads JSON messages that no built-in source covers. */
@@ -112,7 +112,8 @@ export interface DecoderSettings {
 export interface DecodedReading {
   readonly device: string;
   readonly metric: string;
-  readonly value: number | boolean;
+  /** A text only if a mapping says so. */
+  readonly value: number | boolean | string;
   /** The number before its conversion, if it differs. */
   readonly raw?: number;
   /** Primary SenML unit. */

@@ -27,6 +27,7 @@ const storedMetricSchema = z.object({
   key: z.string(),
   name: z.string().refine((name) => parseMetricName(name) !== undefined),
   unit: z.string().nullable(),
+  /** A text counts as a number, because release 0.7.0 reads no other kind. */
   kind: z.enum(['number', 'boolean']),
   rateHz: z.number().optional(),
   /** The label whose values have this plain name. */

@@ -20,6 +20,8 @@ const DROP_CODES = {
   not_a_reading: { kind: 'ignored' },
   /** A time, an identifier, a unit or a radio detail. */
   metadata: { kind: 'ignored' },
+  /** The mapping says that this text tells nothing about the state. */
+  ignored_text: { kind: 'ignored' },
   /** No usable announcement selects the field. */
   unannounced: { kind: 'ignored' },
   /** Another field of the message has the same measurement. */

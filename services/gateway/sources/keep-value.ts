@@ -54,7 +54,7 @@ function assignMetric(
   { named: { given }, value, unit }: Candidate,
   { device, table }: NormalizeContext,
 ): MetricState | undefined {
-  const metric = table.metricOf(device, given, { unit, kind: typeof value === 'number' ? 'number' : 'boolean' });
+  const metric = table.metricOf(device, given, { unit, kind: typeof value === 'boolean' ? 'boolean' : 'number' });
   const isAnnounced = device.source === 'home-assistant' && Boolean(given.unit) && unit !== null;
   if (metric !== undefined && isAnnounced && metric.sourceUnit !== given.unit) {
     metric.sourceUnit = given.unit ?? undefined;

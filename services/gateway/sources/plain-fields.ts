@@ -1,7 +1,7 @@
 /** Reads the fields of flat JSON and line protocol, whose senders announce nothing: each field is a metric. */
 import { ALARM_METRIC } from '../../../core/alerts/concern.ts';
 import { guessMappedUnit, guessUnit } from '../../../core/telemetry/guessed-unit.ts';
-import { namesStateTexts } from '../../../core/telemetry/state-texts.ts';
+import { KEEP_AS_TEXT, namesStateTexts } from '../../../core/telemetry/state-texts.ts';
 import type { FieldMap } from './decoder.ts';
 import type { DropCode } from './drop-codes.ts';
 import { applyMapping, toMappedValue, type ReadFields } from './field-mapping.ts';
@@ -66,7 +66,8 @@ export function toMappedPlainValue(own: PlainField, target: FieldMap[string], se
   const { field, value, unit, time, family } = own;
   const mapped = toMappedValue({ field, value, unit, time, sender, family }, target);
   const { metric, mappedUnit, isAlarm } = mapped;
-  if (mappedUnit !== null) return { ...mapped, isNumberOnly: !isAlarm && !namesStateTexts(mappedUnit) };
+  if (mappedUnit === KEEP_AS_TEXT || namesStateTexts(mappedUnit)) return mapped;
+  if (mappedUnit !== null) return { ...mapped, isNumberOnly: !isAlarm };
   const guessedUnit = guessMappedUnit(own, metric);
   const isNamedAsQuantity = guessedUnit !== undefined && guessUnit(metric) !== undefined;
   return { ...mapped, guessedUnit, isNumberOnly: !isAlarm && isNamedAsQuantity };

@@ -10,7 +10,7 @@ const STEP_IN_MESSAGE_S = 1e-6;
 
 /** Times are Unix seconds. */
 export interface ReceivedValue {
-  readonly value: number | boolean;
+  readonly value: number | boolean | string;
   readonly sourceTime: number;
   readonly arrival: number;
   /** Fingerprint of the message. */
