@@ -126,7 +126,7 @@ function mappingWarnings(heard: HeardSensor, previous: FieldMapping, fields = pr
   ];
 }
 
-function parseFieldOption(text: string): readonly [string, readonly [string, string | null]] {
+export function parseFieldOption(text: string): readonly [string, readonly [string, string | null]] {
   const [, field, metric, unit = null] = /^([^=]+)=([^:]+)(?::(.+))?$/.exec(text) ?? [];
   if (field === undefined || metric === undefined)
     throw new UsageFailure(`--field ${text} must be field=metric or field=metric:unit, such as TempC=temperature:Cel`);

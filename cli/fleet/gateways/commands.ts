@@ -29,7 +29,8 @@ export function addGatewayAdminCommands(program: Command): void {
       'gateways adopt town-hall ds18b20-0316a2791cff --name "Vaccine fridge"',
       'gateways adopt town-hall esp32-9c04 --site Garden --field temp=temp:degF',
       'gateways adopt town-hall eui-a84041000181c061 --field TempC_SHT=temperature:Cel',
-      'gateways adopt town-hall eui-24e124136b316079 --field "status=water_leak:on=Water Leak,off=Dry"',
+      'gateways adopt town-hall eui-24e124136b316079 --field "status=water_leak:on=Water Leak,off=Dry,ignore=Battery Report|Test"',
+      'gateways adopt town-hall ups-1 --field ups=ups:text',
     ],
   })
     .option('--device <id>', "device id; the sensor's id by default")
@@ -40,7 +41,8 @@ export function addGatewayAdminCommands(program: Command): void {
     .option('--model <model>', 'model of a Raspberry Shake, such as RS4D')
     .option(
       '--field <field=metric[:unit]>',
-      'map a decoded field, correct its guessed unit, or rename a metric; repeat it for each',
+      'map a decoded field, correct its guessed unit, or rename a metric; repeat it for each. ' +
+        'In place of a unit, "text" keeps a text, and "on=…,off=…[,ignore=…]" reads texts as a state',
       collectRepeatedOption,
     )
     .option(

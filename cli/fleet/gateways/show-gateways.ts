@@ -1,8 +1,10 @@
-import { isPlainSender, type Gateway } from '../../../contracts/api/gateways.ts';
+import { isPlainSender, type DiscoveredSensor, type Gateway } from '../../../contracts/api/gateways.ts';
 import type { HeardSensor } from '../../../contracts/protocol/gateway.ts';
 import { listGateways, loadGatewayDetails } from '../../../control/fleet/gateways/list-gateways.ts';
+import { proposeFields } from '../../../contracts/api/proposed-fields.ts';
 import { familiarUnitOf } from '../../../core/telemetry/value-unit.ts';
 import { escapeControlChars } from '../../../core/text/printable.ts';
+import { quoteForShell } from '../../../core/text/quote-for-shell.ts';
 import { localOperator } from '../../operator.ts';
 import { printResult, type OutputOptions } from '../../output/print.ts';
 import { formatTable } from '../../output/table.ts';
@@ -19,7 +21,7 @@ export async function runShowGateway(id: string, options: OutputOptions): Promis
   const gateway = unwrapOutcome(await withGatewayStores((stores) => loadGatewayDetails(stores, localOperator(), id)));
   const devices = new Map(gateway.adopted.map(({ sensor, device }) => [sensor, device]));
   const sensors = gateway.sensors.map(({ sensor, name, source, values, fields = [], station, last_seen: seenS }) => [
-    ...[sensor, name ?? '-', source, devices.get(sensor) ?? '-'],
+    ...[name ?? '-', sensor, source, devices.get(sensor) ?? '-'],
     [
       ...(station && seenS !== null ? [`last_seen=${new Date(seenS * 1000).toISOString()}`] : []),
       ...formatStation(station),
@@ -36,16 +38,26 @@ export async function runShowGateway(id: string, options: OutputOptions): Promis
   const unread = gateway.sensors.flatMap(({ sensor, not_understood: fields = [] }) =>
     fields.map(({ field, reason }) => [sensor, field, reason]),
   );
+  const proposals = gateway.sensors.filter(({ sensor }) => !devices.has(sensor)).flatMap(formatProposal);
   printResult(options, gateway, [
     ...formatGateways([gateway]),
     ...formatStatus(gateway).map((line) => escapeControlChars(line)),
     '',
     ...(sensors.length === 0
       ? ['no sensors heard']
-      : formatTable(['sensor', 'name', 'source', 'adopted as', 'values'], sensors)),
+      : formatTable(['name', 'sensor', 'source', 'adopted as', 'values'], sensors)),
     ...(unread.length === 0 ? [] : ['', ...formatTable(['sensor', 'not understood', 'reason'], unread)]),
+    ...(proposals.length === 0 ? [] : ['', 'units guessed from names; to use them, adopt with:', ...proposals]),
     ...(topics.length === 0 ? [] : ['', ...formatTable(['topic', 'last message became'], topics)]),
   ]);
+}
+
+/** Not a table, which would cut off the options at the terminal's edge. */
+function formatProposal(heard: DiscoveredSensor): string[] {
+  const options = Object.entries(proposeFields(heard)).map(
+    ([field, [metric, unit]]) => `--field ${quoteForShell(`${field}=${metric}:${unit}`)}`,
+  );
+  return options.length === 0 ? [] : [escapeControlChars(`  ${heard.sensor} ${options.join(' ')}`)];
 }
 
 const formatStation = (station: HeardSensor['station']): string[] =>
@@ -54,10 +66,11 @@ const formatStation = (station: HeardSensor['station']): string[] =>
   );
 
 const formatValues = (values: HeardSensor['values']): string[] =>
-  values.map(({ metric, value, unit, stated_unit: stated, unit_source: source }) => {
-    if (typeof value !== 'number' || unit === null) return `${metric}=${value}`;
+  values.map(({ metric, label = metric, value, unit, stated_unit: stated, unit_source: source }) => {
+    const name = label === metric ? metric : `${label} (${metric})`;
+    if (typeof value !== 'number' || unit === null) return `${name}=${value}`;
     const cells = readingCells(value, unit, stated ?? familiarUnitOf(unit, metric, Math.abs(value)));
-    return `${metric}=${cells.join(' ')}${source === 'guess' ? ' (unit guessed)' : ''}`;
+    return `${name}=${cells.join(' ')}${source === 'guess' ? ' (unit guessed)' : ''}`;
   });
 
 /** Inputs and problems. An offline gateway's last report says nothing about its inputs now. */

@@ -85,8 +85,10 @@ export const en = {
   model: 'Model',
   chooseModel: 'Choose a model',
   renameHint: 'Rules find metrics by name. Enter a new name, or leave it empty to keep the sensor’s own.',
-  mappingHint:
-    'Give each field that you want a metric name and a unit, such as temperature and Cel. For a state in unusual words, enter them as the unit: on=Water Leak,off=Dry.',
+  mappingHint: 'Give each field that you want a metric name and a unit, such as temperature and Cel.',
+  textHint:
+    'To store a text as it is, enter “text” as its unit. For a state in unusual words, enter those as its unit, with any to ignore: on=Water Leak,off=Dry,ignore=Battery Report|Test.',
+  keepAsText: 'Keep as text',
   plainHint:
     'Numbers and on/off values are stored without a mapping, and a unit that the message does not state is guessed from the field’s name. To change that, give a field a metric name and a unit, such as temperature and degF. If you give only a name, a unit that the message states still applies.',
   metricOf: (field: string) => `Metric for ${field}`,
@@ -141,6 +143,9 @@ export const en = {
     noUnit: 'No unit',
     guessed: 'Guessed',
     guesses: (count: number) => `${count} ${plural(count, 'unit', 'units')} guessed`,
+    alsoSet: (count: number) => `Also set for ${count} other ${plural(count, 'sensor', 'sensors')} with this field.`,
+    onlyThis: 'Only this sensor',
+    keptAsText: 'Text',
     unread: 'Not understood',
     unreadCount: (count: number) => `${count} ${plural(count, 'field', 'fields')} not understood`,
     notStored: 'Not stored',
@@ -159,6 +164,7 @@ export const en = {
     offline: 'Alert when it goes offline',
     fromSite: 'Site',
     beyond: 'Beyond it now',
+    unitless: 'The limit has no unit: set it again with one',
     otherQuantity: 'Cannot apply to this unit',
     resumes: (device: string) => `Continues the device ${device}, with its history, mapping and limits.`,
     retired: 'A retired device had this sensor. Restore that device, or choose another device ID under Options.',

@@ -89,8 +89,10 @@ export const es: typeof en = {
   chooseModel: 'Elija un modelo',
   renameHint:
     'Las reglas buscan las métricas por su nombre. Escriba otro nombre, o déjelo vacío para conservar el del sensor.',
-  mappingHint:
-    'Asigne a cada campo que quiera una métrica y una unidad SenML, por ejemplo temperature y Cel. Para un estado con palabras poco comunes, escríbalas como unidad: on=Fuga,off=Seco.',
+  mappingHint: 'Asigne a cada campo que quiera una métrica y una unidad SenML, por ejemplo temperature y Cel.',
+  textHint:
+    'Para guardar un texto tal cual, escriba «text» como unidad. Para un estado con palabras poco comunes, escríbalas como unidad, con las que deban ignorarse: on=Fuga,off=Seco,ignore=Batería|Prueba.',
+  keepAsText: 'Guardar como texto',
   plainHint:
     'Los números y los valores de encendido/apagado se guardan sin asignación, y si el mensaje no indica la unidad, se supone por el nombre del campo. Para cambiarlo, dé al campo un nombre de métrica y una unidad, como temperature y degF. Si solo escribe un nombre, se mantiene la unidad que indique el mensaje.',
   metricOf: (field) => `Métrica de ${field}`,
@@ -146,6 +148,9 @@ export const es: typeof en = {
     noUnit: 'Ninguna',
     guessed: 'Supuesta',
     guesses: (count) => `${count} ${plural(count, 'unidad supuesta', 'unidades supuestas')}`,
+    alsoSet: (count) => `También se aplica a ${count} ${plural(count, 'sensor', 'sensores')} más con este campo.`,
+    onlyThis: 'Solo este sensor',
+    keptAsText: 'Texto',
     unread: 'No reconocido',
     unreadCount: (count) => `${count} ${plural(count, 'campo no reconocido', 'campos no reconocidos')}`,
     notStored: 'No se guarda',
@@ -164,6 +169,7 @@ export const es: typeof en = {
     offline: 'Alerta si se queda sin conexión',
     fromSite: 'Sitio',
     beyond: 'Ya está fuera del límite',
+    unitless: 'El límite no tiene unidad: vuelva a fijarlo con una',
     otherQuantity: 'No se aplica a esta unidad',
     resumes: (device) => `Continúa el dispositivo ${device}, con su historial, su asignación y sus límites.`,
     retired: 'Un dispositivo retirado tenía este sensor. Restaure ese dispositivo o elija otro ID en Opciones.',

@@ -71,7 +71,7 @@ export function ValueList({ values }: { readonly values: readonly ListedValue[] 
     <>
       {values.map((heard, index) => (
         <span key={index} class="value">
-          <span class="soft">{heard.metric}</span> {formatHeardValue(heard)}
+          <bdi class="soft">{heard.label ?? heard.metric}</bdi> {formatHeardValue(heard)}
         </span>
       ))}
     </>

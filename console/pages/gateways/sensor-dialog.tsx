@@ -1,6 +1,8 @@
 import { Fragment } from 'preact';
 import { useState } from 'preact/hooks';
 import { isPlainSender, type DiscoveredSensor } from '../../../contracts/api/gateways.ts';
+import type { FieldMapping } from '../../../contracts/protocol/gateway.ts';
+import { KEEP_AS_TEXT } from '../../../core/telemetry/state-texts.ts';
 import { Dialog } from '../../components/dialog.tsx';
 import { Checkbox, SelectField, TextField } from '../../components/form.tsx';
 import { SiteField } from '../../components/site-field.tsx';
@@ -10,6 +12,7 @@ import { gatewayTexts } from '../../i18n/gateways/texts.ts';
 import { texts } from '../../i18n/texts.ts';
 import { formatHeardValue } from './gateway-status.tsx';
 import type { SensorSettings } from './inbox/drafts.ts';
+import { isRenameOnly, metricOfField } from './inbox/sent-values.ts';
 
 interface SensorDialogProps {
   readonly title: string;
@@ -33,8 +36,10 @@ const COMMON_METRICS = [
   'water_leak',
   'co2',
 ];
-export const COMMON_UNITS =
-  'Cel degF K %RH % V mV A W kW kWh Hz Pa hPa bar psi l/min gal/min m cm mm in m/s km/h lx ppm ug/m3 dBm'.split(' ');
+export const COMMON_UNITS = (
+  'Cel degF K %RH % V mV A mA W kW Wh kWh VA Hz Pa hPa kPa bar psi l m3 gal l/min l/h m3/h gal/min ' +
+  'm cm mm in m/s km/h mph kg lx ppm ppb ug/m3 dBm'
+).split(' ');
 
 /** The options of a row in the inbox, and the settings of an adopted sensor. */
 export function SensorDialog({ title, heard, initial, isNew, onSubmit, onClose }: SensorDialogProps) {
@@ -43,9 +48,8 @@ export function SensorDialog({ title, heard, initial, isNew, onSubmit, onClose }
   const [resume, setResume] = useState(initial.resume);
   const mapped = new Map(Object.entries(initial.fields));
   const canRename = heard?.suggested_names !== undefined;
-  // The raw fields of such a sensor have a colon, which a metric name cannot.
-  const isRename = (field: string): boolean => canRename && !field.includes(':');
-  const mappingHint = isPlainSender(heard) ? t.plainHint : t.mappingHint;
+  const isRename = (field: string): boolean => isRenameOnly(heard, field);
+  const mappingHint = `${isPlainSender(heard) ? t.plainHint : t.mappingHint} ${t.textHint}`;
   const suggested = new Map(Object.entries(heard?.suggested_names ?? {}));
   const samples = new Map([
     ...(canRename ? heard.values : []).map((each) => [each.metric, formatHeardValue(each)] as const),
@@ -55,23 +59,22 @@ export function SensorDialog({ title, heard, initial, isNew, onSubmit, onClose }
   const empty = unread.filter(({ code }) => code === 'no_value').map(({ field }) => field);
   // A resumed device keeps its model and mapping.
   const fields = resume ? [] : [...new Set([...mapped.keys(), ...suggested.keys(), ...samples.keys(), ...empty])];
-  /** A unit that is entered alone leaves the name as it is. In line protocol, a field's own name comes last. */
-  const presentMetricOf = (field: string): string =>
-    heard?.values.find((each) => each.field === field)?.metric ?? field.slice(field.lastIndexOf('/') + 1);
   const submit = async (form: FormData): Promise<void> => {
     const text = (field: string): string => getFormText(form, field).trim();
-    const mapping = fields.flatMap((field, index): [string, [string, string | null]][] => {
+    let mapping: FieldMapping = {};
+    for (const [index, field] of fields.entries()) {
       const metric = text(`metric-${index}`);
       const unit = text(`unit-${index}`) || null;
-      return metric === '' && unit === null ? [] : [[field, [metric || presentMetricOf(field), unit]]];
-    });
+      if (metric !== '' || unit !== null)
+        mapping = { ...mapping, [field]: [metric || metricOfField(heard, field, mapping), unit] };
+    }
     await onSubmit({
       name: text('name'),
       site: site.trim(),
       device: text('device'),
       resume,
       model: text('model'),
-      fields: Object.fromEntries(mapping),
+      fields: mapping,
       lat: text('lat'),
       lon: text('lon'),
     });
@@ -111,7 +114,8 @@ export function SensorDialog({ title, heard, initial, isNew, onSubmit, onClose }
             {fields.map((field, index) => (
               <Fragment key={field}>
                 <span>
-                  {field} <span class="soft">{samples.get(field)}</span>
+                  {heard?.values.find(({ metric }) => metric === field)?.label ?? field}{' '}
+                  <span class="soft">{samples.get(field)}</span>
                 </span>
                 <input
                   class="input"
@@ -137,7 +141,7 @@ export function SensorDialog({ title, heard, initial, isNew, onSubmit, onClose }
             ))}
           </div>
           <Suggestions id="gateway-metrics" values={COMMON_METRICS} />
-          <Suggestions id="gateway-units" values={COMMON_UNITS} />
+          <Suggestions id="gateway-units" values={[...COMMON_UNITS, KEEP_AS_TEXT]} />
         </>
       )}
       {isNew && !heard?.station && (

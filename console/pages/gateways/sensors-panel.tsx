@@ -6,14 +6,17 @@ import {
   type DiscoveredSensor,
   type GatewayDetails,
 } from '../../../contracts/api/gateways.ts';
+import type { FieldMapping } from '../../../contracts/protocol/gateway.ts';
 import { callApi } from '../../api/api.ts';
-import { showToast } from '../../app/toast.tsx';
+import { showToast, withErrorToast } from '../../app/toast.tsx';
 import { EmptyState } from '../../components/async-content.tsx';
 import { Panel, Table } from '../../components/layout.tsx';
 import { formatValue } from '../../format/values.ts';
 import { gatewayTexts } from '../../i18n/gateways/texts.ts';
 import { hasOnlyFeeds, TimeAgo, ValueList } from './gateway-status.tsx';
 import { adoptionOf, NO_SETTINGS, type SensorSettings } from './inbox/drafts.ts';
+import { isUnreadText } from './inbox/sent-values.ts';
+import { KeepAsText } from './keep-as-text.tsx';
 import { SensorDialog } from './sensor-dialog.tsx';
 import type { Matcher } from './sensor-filter.tsx';
 import { nameOfSource } from './source-name.ts';
@@ -65,6 +68,8 @@ export function SensorsPanel({ gateway, matches, changed }: SensorsPanelProps) {
     showToast(t.saved(device));
     changed();
   };
+  const saveFields = (row: SensorRow, fields: FieldMapping): void =>
+    void withErrorToast(() => save(row, { ...settingsOf(row.adoption), fields }))();
   if (gateway.adopted.length === 0 && gateway.sensors.length > 0) return null;
   const emptyHint = hasOnlyFeeds(gateway) ? t.noStationsHint : t.noSensorsHint;
   return (
@@ -76,7 +81,7 @@ export function SensorsPanel({ gateway, matches, changed }: SensorsPanelProps) {
         <Table class="cards sensors" columns={[t.sensor, t.values, [t.lastSeen, 'num'], null]}>
           {rows.slice(0, MAX_ROWS).map((row) => (
             <tr key={row.sensor}>
-              <SensorCells {...row} />
+              <SensorCells {...row} onChange={(fields) => saveFields(row, fields)} />
               <td class="buttons">
                 {gateway.state !== 'revoked' && (
                   <button class="btn" aria-label={t.editTitle(row.name)} onClick={() => setEditing(row)}>
@@ -103,11 +108,21 @@ export function SensorsPanel({ gateway, matches, changed }: SensorsPanelProps) {
   );
 }
 
-function SensorCells({ sensor, name, heard, adoption }: SensorRow) {
+function SensorCells({
+  sensor,
+  name,
+  heard,
+  adoption,
+  onChange,
+}: SensorRow & { readonly onChange: (fields: FieldMapping) => void }) {
   const t = gatewayTexts.value;
   const { values = [], last_seen: lastSeen = null } = heard ?? {};
   const isRead = isPlainSender(heard) && values.length > 0;
-  const fields = isRead ? [] : (heard?.fields ?? []);
+  const mapping = adoption.fields ?? {};
+  const fields =
+    heard?.fields?.filter(({ field }) =>
+      isRead ? isUnreadText(heard, field, mapping) : !Object.hasOwn(mapping, field),
+    ) ?? [];
   const details = [
     name !== sensor && sensor,
     adoption.model ?? heard?.product,
@@ -124,7 +139,8 @@ function SensorCells({ sensor, name, heard, adoption }: SensorRow) {
         {heard?.station ? <StationStatus {...heard} station={heard.station} /> : <ValueList values={values} />}
         {fields.map(({ field, value }) => (
           <span key={field} class="value soft">
-            {field} {formatValue(value)} ({t.unmapped})
+            {field} {formatValue(value)} ({t.unmapped}){' '}
+            {heard && <KeepAsText sensor={heard} field={field} fields={mapping} onChange={onChange} />}
           </span>
         ))}
         {heard !== undefined && values.length + fields.length === 0 && <span class="soft">{t.noValues}</span>}

@@ -8,7 +8,6 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { setLimit } from '../../../control/alerting/limits/set-limit.ts';
 import { loadActiveRules } from '../../../control/alerting/rules/active-rules.ts';
 import { loadGatewayDetails } from '../../../control/fleet/gateways/list-gateways.ts';
-import { saveSite } from '../../../control/fleet/zones/save-site.ts';
 import { setDataCentres } from '../../../control/seismic/data-centres/data-centres.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { says } from '../../../testbed/browser/console-browser.ts';
@@ -159,8 +158,23 @@ test('an operator adds a gateway, adopts what it hears, trusts it and revokes it
 const SECRET = 'a-secret-of-20-chars';
 const MARKUP = '<img src=x onerror=alert(1)>';
 const SITES = ['North', 'South', 'Garden'];
+const ROOM = { temperature: 21.5, humidity: 47, water_leak: false };
+/** What each sensor sends, and the units that its adoption must have. */
+const SENSORS: readonly (readonly [message: object, units: Record<string, string>])[] = [
+  [{ temperature: 48.2, humidity: MARKUP }, {}],
+  ...Array.from({ length: 6 }, () => [ROOM, {}] as const),
+  [{ ...ROOM, battery: 87 }, { battery: '%' }],
+  [{ ...ROOM, battery: 3.1 }, { battery: 'V' }],
+  [{ ...ROOM, co2: 640 }, { co2: 'ppm' }],
+  [
+    { power: 1250, voltage: 231, energy_kwh: 5120.4 },
+    { power: 'W', voltage: 'V', energy_kwh: 'kWh' },
+  ],
+  [{ water_m3: 812.337 }, { water_m3: 'm3' }],
+  [{ ups: 'On mains' }, { ups: 'text' }],
+];
 
-test('twelve sensors in three sites are adopted with at most ten clicks', async () => {
+test('thirteen sensors are adopted into three new sites with at most 14 clicks, units included', async () => {
   await using api = await openApi();
   const { stores } = api;
   using folder = temporaryFolderWith({ secret: SECRET });
@@ -172,57 +186,73 @@ test('twelve sensors in three sites are adopted with at most ten clicks', async 
   );
   const send = (sensor: string, body: object) =>
     fetch(`http://127.0.0.1:${port}/sensors/${sensor}?p=${SECRET}`, { method: 'POST', body: JSON.stringify(body) });
-  const ids = Array.from({ length: 12 }, (_, index) => `esp-${10 + index}`);
-  await send('esp-10', { temperature: 48.2, humidity: MARKUP });
-  for (const id of ids.slice(1)) await send(id, { temperature: 21.5, humidity: 47, water_leak: false });
-  for (const name of ['North', 'South']) valueOf(await saveSite(stores, ADMIN, { id: name.toLowerCase(), name }));
+  const ids = SENSORS.map((_, index) => `esp-${10 + index}`);
+  for (const [index, [message]] of SENSORS.entries()) await send(`esp-${10 + index}`, message);
   valueOf(await setLimit(stores, ADMIN, { metric: 'temperature', above: 28, unit: 'Cel' }));
-  valueOf(await setLimit(stores, ADMIN, { metric: 'temperature', site: 'north', below: 5, unit: 'Cel' }));
+  valueOf(await setLimit(stores, ADMIN, { metric: 'co2', above: 1400 }));
   await eventually(async () => assert.equal((await gateway.details()).sensors.length, ids.length));
   await api.signInAs({ handle: 'ana', role: 'admin' });
   await using browser = await openConsoleBrowser(api.url);
   const page = await browser.open(`/#welcome=${await api.createLink('ana')}`);
-  await says(page, '12 new sensors are waiting');
-  // With a mouse, a choice from a list takes two clicks. Enter in a form makes a click without a pointer.
+  await says(page, '13 new sensors are waiting');
+  // With a mouse, a choice from a list takes two clicks. The keyboard only types names.
   await page.evaluate(`globalThis.clicks = 0;
-    addEventListener('click', ({ target }) => (clicks += target.closest('dialog') ? 0 : 1), true);
-    addEventListener('change', ({ target, isTrusted }) => (clicks += target.matches('select') && !isTrusted ? 2 : 0), true);`);
+    addEventListener('click', () => (clicks += 1), true);
+    addEventListener('change', ({ target }) => (clicks += target.matches('select') ? 2 : 0), true);`);
 
-  await click(page, '12 new sensors are waiting');
+  await click(page, '13 new sensors are waiting');
   await shows(page, /Above 28\s°C All devices\s+Beyond it now/, '.inbox .limit');
+  await shows(page, 'The limit has no unit', '.inbox .limit');
   await shows(page, MARKUP, '.inbox .remark');
+  await shows(page, '26 units guessed');
   await page.click('[aria-label="Name of esp-10"]');
   for (const id of ids) {
     await page.keyboard.sendCharacter(`Room ${id}`);
     await page.keyboard.press('Enter');
   }
-  await page.focus('[aria-label="Unit of temperature of esp-10, guessed"]');
-  await page.keyboard.press('ArrowDown');
-  await choose(page, 'Site of esp-14', 'South');
-  await choose(page, 'Site of esp-10', 'North');
-  await choose(page, 'Site of esp-18', '+ New site');
-  await page.waitForSelector('dialog[open]');
-  await page.keyboard.type('Garden\n');
-  await page.waitForSelector('dialog[open]', { hidden: true });
-  await shows(page, /Below 5\s°C \(41\s°F\) Site/, '.inbox .limit');
+  await click(page, 'Keep as text: ups');
+  for (const [index, site] of SITES.entries()) {
+    await choose(page, `Site of esp-${10 + 5 * index}`, '+ New site');
+    await page.waitForSelector('dialog[open]');
+    await page.keyboard.type(site);
+    await clickOn(page, 'dialog[open] .btn.main');
+    await page.waitForSelector('dialog[open]', { hidden: true });
+  }
   await send('neighbour', { temperature: null, humidity: 40 });
-  await says(page, '13 new sensors are waiting');
-  await assertForEverybody(page);
-  await press(page, 'Adopt 12 sensors');
-  await says(page, 'Adopted 12 sensors');
+  await says(page, '14 new sensors are waiting');
+  await press(page, 'Adopt 13 sensors');
+  await says(page, 'Adopted 13 sensors');
   const clicks = Number(await page.evaluate('clicks'));
-  assert.ok(clicks <= 10, `${clicks} clicks`);
+  assert.ok(clicks <= 14, `${clicks} clicks`);
 
-  const { rows } = await stores.database.query(
-    'SELECT id, name, site, fields FROM devices JOIN gateway_devices ON device_id = id ORDER BY id',
-  );
-  const expected = ids.map((id, index) => ({
-    id,
-    name: `Room ${id}`,
-    site: SITES[Math.floor(index / 4)],
-    fields: index === 0 ? { temperature: ['temperature', 'degF'] } : null,
-  }));
-  assert.deepEqual(rows, expected);
+  const adoptions = async (prefix: string) => {
+    const select = 'SELECT id, name, site, fields FROM devices JOIN gateway_devices ON device_id = id';
+    return (await stores.database.query<{ fields: unknown }>(`${select} WHERE id ^@ $1 ORDER BY id`, [prefix])).rows;
+  };
+  const expected = SENSORS.map(([, units], index) => {
+    const fields = Object.entries(units).map(([field, unit]) => [field, [field, unit]] as const);
+    const site = SITES[Math.floor(index / 5)];
+    return {
+      id: ids[index],
+      name: `Room ${ids[index]}`,
+      site,
+      fields: fields.length === 0 ? null : Object.fromEntries(fields),
+    };
+  });
+  assert.deepEqual(await adoptions('esp'), expected);
+
+  valueOf(await setLimit(stores, ADMIN, { metric: 'temperature', site: 'north', below: 5, unit: 'Cel' }));
+  for (const id of ['us-1', 'us-2', 'us-3']) await send(id, { temperature: 48.2, mode: 'Eco' });
+  await says(page, '4 new sensors are waiting');
+  for (const id of ['us-1', 'us-2', 'us-3']) await choose(page, `Site of ${id}`, 'North');
+  await choose(page, 'Unit of temperature of us-1, guessed', '°F');
+  await says(page, 'Also set for 2 other sensors');
+  await shows(page, /Below 5\s°C \(41\s°F\) Site/, '.inbox .limit');
+  await choose(page, 'Unit of temperature of us-3', '°C');
+  await says(page, 'Also set for 1 other sensor');
+  await assertForEverybody(page);
+  await press(page, 'Adopt 3 sensors');
+  await says(page, 'Adopted 3 sensors');
 
   await click(page, 'Select neighbour');
   await press(page, 'Ignore selected');
@@ -236,6 +266,17 @@ test('twelve sensors in three sites are adopted with at most ten clicks', async 
   await page.locator('dialog[open] [aria-label="Unit of temperature"]').fill('degF');
   await press(page, 'Done');
   await says(page, 'Later values are read as temperature (degF).');
+  await press(page, 'Adopt 1 sensor');
+  await says(page, 'Adopted 1 sensor');
+
+  await browser.go(page, '/gateways/home');
+  await click(page, 'Keep as text: mode');
+  await says(page, 'Saved us-1');
+  const fahrenheit = { temperature: ['temperature', 'degF'] };
+  assert.deepEqual(
+    (await adoptions('us')).map(({ fields }) => fields),
+    [{ ...fahrenheit, mode: ['mode', 'text'] }, fahrenheit, null],
+  );
 });
 
 /** The path from the plan, with everything that can interrupt it. `e2e/public-stations` has it with a real gateway. */

@@ -1,8 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { initialDraft } from '../../../console/pages/gateways/inbox/drafts.ts';
+import { initialDraft, type InboxRow } from '../../../console/pages/gateways/inbox/drafts.ts';
 import { findMissedLimit } from '../../../console/pages/gateways/inbox/missed-limit.ts';
-import { sentValuesOf, withUnitChosen } from '../../../console/pages/gateways/inbox/sent-values.ts';
+import {
+  isUnreadText,
+  metricOfField,
+  sentValuesOf,
+  withUnitChosen,
+} from '../../../console/pages/gateways/inbox/sent-values.ts';
+import { shareUnit } from '../../../console/pages/gateways/inbox/share-unit.ts';
+import type { ChangeRows } from '../../../console/pages/gateways/inbox/use-rows.ts';
 import type { NewSensor } from '../../../contracts/api/gateways.ts';
 import type { FieldMapping } from '../../../contracts/protocol/gateway.ts';
 import { Inventory } from '../../../services/gateway/control/inventory.ts';
@@ -104,4 +111,90 @@ test('a value without a limit points to one of its unit that the sensor would mi
 test('the inbox has the word that a state was read from', () => {
   const [status] = sentValuesOf(hear('/sensors/s', '{"status":"ok"}').sensor, {});
   assert.deepEqual([status?.word, status?.value], ['ok', false]);
+});
+
+test('units that names suggest are marked as guesses, and are stored only through the adoption', () => {
+  const message = '{"co2":600,"battery":3.1,"energy_kwh":2,"count":7,"power":5,"power_unit":"kW"}';
+  const { sensor, adopt } = hear('/sensors/s', message);
+  const { fields } = initialDraft(sensor);
+  assert.deepEqual(
+    sentValuesOf(sensor, fields).map(({ value, unit, isGuessed }) => [value, unit, isGuessed]),
+    [
+      [600, 'ppm', true],
+      [3.1, 'V', true],
+      [2, 'kWh', true],
+      [7, null, false],
+      [5, 'kW', false],
+    ],
+  );
+  const stored = ['battery 3.1 V', 'co2 0.0006 /', 'count 7 null', 'energy_kwh 7200000 J', 'power 5000 W'];
+  assert.deepEqual(adopt(fields), { kept: stored, later: stored });
+  const unmapped = ['battery 3.1 null', 'co2 600 null', 'count 7 null', 'energy_kwh 2 null', 'power 5000 W'];
+  assert.deepEqual(hear('/sensors/s', message).adopt({}).later, unmapped);
+  assert.deepEqual(choose(sensor, [null, null, null]), {}, 'a person can refuse them');
+  assert.deepEqual(initialDraft({ ...sensor, resumes: 'old' }).fields, {}, 'a resumed device has its units');
+});
+
+test('a LoRaWAN sensor gets proposals too, but a person must still select it', () => {
+  const uplink = { deviceInfo: { devEui: 'a84041000181c061' }, fPort: 2, object: { co2: 600, leak: 1 } };
+  const { fields, isSelected } = initialDraft(hear('/chirpstack?event=up', JSON.stringify(uplink)).sensor);
+  assert.deepEqual({ fields, isSelected }, { fields: { co2: ['co2', 'ppm'] }, isSelected: false });
+});
+
+test('the first choice of a unit applies to equal fields, and later ones to their own sensor', () => {
+  const messages = ['{"temp":50}', '{"temp":51}', '{"temp":52}', '{"temp":53,"unit":"K"}', '{"temperature":54}'];
+  const sensors = messages.map((text) => hear('/sensors/s', text).sensor);
+  sensors.push({ ...hear('/sensors/s', '{"temp":55}').sensor, resumes: 'old' });
+  const open = () => {
+    let rows = sensors.map((sensor, index): InboxRow => ({ key: String(index), sensor, draft: initialDraft(sensor) }));
+    const change: ChangeRows = ([chosen], added) => {
+      rows = rows.map((row) => (row.key === chosen?.key ? { ...row, draft: { ...row.draft, ...added } } : row));
+    };
+    const valueOf = ({ sensor, draft }: InboxRow) => sentValuesOf(sensor, draft.fields)[0] ?? assert.fail();
+    const at = (index: number, row = rows[index] ?? assert.fail()) => shareUnit(rows, change, row, valueOf(row));
+    return { at, units: () => rows.map((row) => row.draft.fields['temp']?.[1] ?? '-').join(' ') };
+  };
+  const shared = open();
+  shared.at(1).choose('degF');
+  assert.deepEqual([shared.units(), shared.at(1).countFollowers()], ['degF degF degF - - -', 2]);
+  shared.at(2).choose('K');
+  assert.deepEqual([shared.units(), shared.at(1).countFollowers()], ['degF degF K - - -', 1]);
+  shared.at(1).choose('K');
+  shared.at(1).choose('Cel');
+  assert.equal(shared.units(), '- - K - - -');
+
+  const single = open();
+  single.at(0).choose('degF');
+  single.at(0).release();
+  assert.equal(single.units(), 'degF - - - - -');
+  single.at(1).choose('K');
+  assert.equal(single.units(), 'degF K - - - -');
+});
+
+test('a text can be kept under a valid and unused name, unless its field has had a number', () => {
+  const { sensor } = hear('/sensors/s', '{"n":1,"ups":"On mains","état actuel":"Prêt","режим":"Авто"}');
+  const taken: FieldMapping = { other: ['value', 'text'], ups: ['ups', 'text'] };
+  const fields = ['n', 'ups', 'état actuel', 'режим'];
+  assert.deepEqual(
+    fields.map((field) => isUnreadText(sensor, field, {})),
+    [false, true, true, true],
+  );
+  assert.equal(isUnreadText(sensor, 'ups', taken), false);
+  assert.equal(
+    isUnreadText(
+      {
+        ...sensor,
+        fields: [{ field: 'n', value: 'error' }],
+        not_understood: [{ field: 'n', code: 'text', reason: '' }],
+      },
+      'n',
+      {},
+    ),
+    false,
+  );
+  assert.deepEqual(
+    fields.map((field) => metricOfField(sensor, field, {})),
+    ['n', 'ups', 'etat_actuel', 'value'],
+  );
+  assert.equal(metricOfField(sensor, 'режим', taken), 'value_2');
 });

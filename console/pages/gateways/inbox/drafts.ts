@@ -1,6 +1,7 @@
 /** What the user has entered for each new sensor, and the adoption that results from it. */
 import { isUnheard, type NewSensor } from '../../../../contracts/api/gateways.ts';
 import type { FieldMapping } from '../../../../contracts/protocol/gateway.ts';
+import { proposeFields } from '../../../../contracts/api/proposed-fields.ts';
 import { degreesOf } from '../../../format/form-data.ts';
 
 /** Texts as typed. An empty one leaves the choice to the platform. */
@@ -20,6 +21,8 @@ export interface Draft extends SensorSettings {
   readonly isSelected: boolean;
   /** The site was chosen in this row, so it no longer follows the rows above. */
   readonly hasOwnSite: boolean;
+  /** By field, the key of the row in which its unit was chosen. */
+  readonly unitLeaders: ReadonlyMap<string, string>;
   /** The user has changed a setting. */
   readonly isEdited: boolean;
   /** Why its last adoption failed. */
@@ -65,9 +68,12 @@ export function initialDraft(sensor: NewSensor): Draft {
     resume,
     fields: Object.fromEntries(suggested.map(([metric, usual]) => [metric, [usual, null]])),
   };
+  // Proposals make no row ready: the field that matters may be one of the others.
   const isReady = !needsMapping(sensor, settings) && !needsModel(sensor, settings);
   const isWanted = sensor.state === 'waiting' || (sensor.state === 'retired' && resume);
-  return { ...settings, isSelected: isReady && isWanted && !isUnheard(sensor), hasOwnSite: false, isEdited: false };
+  const isSelected = isReady && isWanted && !isUnheard(sensor);
+  const fields = { ...settings.fields, ...proposeFields(sensor) };
+  return { ...settings, fields, isSelected, hasOwnSite: false, unitLeaders: new Map(), isEdited: false };
 }
 
 /** The rows that take the site chosen at `index`: the selected ones below it, up to the next that has its own. */

@@ -8,6 +8,7 @@ import { SensorDialog } from '../sensor-dialog.tsx';
 import { rowsFollowing, takesSite, type InboxRow, type SensorSettings } from './drafts.ts';
 import { SensorRow } from './sensor-row.tsx';
 import { sentValuesOf } from './sent-values.ts';
+import { shareUnit } from './share-unit.ts';
 import { SiteSelect } from './site-select.tsx';
 import { unreadFieldsOf } from './unread-fields.tsx';
 import { useLimits } from './use-limits.ts';
@@ -93,13 +94,14 @@ export function InboxTable({ rows, change, limits }: InboxTableProps) {
             showsGateway={showsGateway}
             onChange={(changed) => change([row], changed)}
             onSite={(site) => chooseSite(row, site)}
+            unitOf={(sent) => shareUnit(rows, change, row, sent)}
             onOptions={() => setEditing(row)}
           />
         ))}
       </table>
       {editing !== undefined && (
         <SensorDialog
-          title={t.optionsFor(editing.sensor.sensor)}
+          title={t.optionsFor(editing.sensor.name ?? editing.sensor.sensor)}
           heard={editing.sensor}
           initial={editing.draft}
           isNew

@@ -36,7 +36,9 @@ function warningOf(limit: Limit, sent: SentValue): string | undefined {
   if (converter === undefined) return t.otherQuantity;
   const isAbove = limit.above !== null && Number(sent.value) > converter.convert(limit.above);
   const isBelow = limit.below !== null && Number(sent.value) < converter.convert(limit.below);
-  return isAbove || isBelow ? t.beyond : undefined;
+  if (isAbove || isBelow) return t.beyond;
+  // Such a limit was probably set for numbers that were stored as they came.
+  return limit.unit === null && sent.proposedUnit !== undefined && converter.convert(1) !== 1 ? t.unitless : undefined;
 }
 
 export function LimitSource({ limit }: { readonly limit: Limit }) {

@@ -10,7 +10,8 @@ import { nameOfSource } from '../source-name.ts';
 import { needsMapping, takesSite, type Draft, type InboxRow } from './drafts.ts';
 import { LimitSource } from './inherited-limit.tsx';
 import { findMissedLimit } from './missed-limit.ts';
-import { sentValuesOf, withUnitChosen } from './sent-values.ts';
+import { sentValuesOf, type SentValue } from './sent-values.ts';
+import type { SharedUnit } from './share-unit.ts';
 import { SiteSelect } from './site-select.tsx';
 import { UnreadFields } from './unread-fields.tsx';
 import { ValueLine } from './value-line.tsx';
@@ -22,6 +23,7 @@ interface SensorRowProps {
   readonly showsGateway: boolean;
   readonly onChange: (change: Partial<Draft>) => void;
   readonly onSite: (name: string) => void;
+  readonly unitOf: (sent: SentValue) => SharedUnit;
   readonly onOptions: () => void;
 }
 
@@ -33,7 +35,7 @@ function focusNextName(event: KeyboardEvent & { readonly currentTarget: HTMLInpu
   next?.select();
 }
 
-export function SensorRow({ row, zones, limits, showsGateway, onChange, onSite, onOptions }: SensorRowProps) {
+export function SensorRow({ row, zones, limits, showsGateway, unitOf, onChange, onSite, onOptions }: SensorRowProps) {
   const t = gatewayTexts.value;
   const { sensor, draft } = row;
   const id = sensor.sensor;
@@ -87,14 +89,14 @@ export function SensorRow({ row, zones, limits, showsGateway, onChange, onSite, 
           </button>
         </td>
         <td>
-          <Values row={row} limits={draft.resume ? undefined : limits} edit={edit} />
+          <Values row={row} limits={draft.resume ? undefined : limits} unitOf={unitOf} edit={edit} />
         </td>
       </tr>
       <tr class="notes">
         <td colSpan={4}>
           {draft.resume && <p class="remark">{t.inbox.resumes(draft.device)}</p>}
           {sensor.state === 'retired' && !draft.resume && <p class="remark">{t.inbox.retired}</p>}
-          <UnreadFields row={row} />
+          <UnreadFields row={row} onChange={(fields) => edit({ fields })} />
           {draft.error !== undefined && (
             <p class="remark failure" role="alert">
               <Icon name="cross" /> <b>{t.inbox.notAdopted}</b> {draft.error}
@@ -106,11 +108,11 @@ export function SensorRow({ row, zones, limits, showsGateway, onChange, onSite, 
   );
 }
 
-interface ValuesProps extends Pick<SensorRowProps, 'row' | 'limits'> {
+interface ValuesProps extends Pick<SensorRowProps, 'row' | 'limits' | 'unitOf'> {
   readonly edit: SensorRowProps['onChange'];
 }
 
-function Values({ row: { sensor, draft }, limits, edit }: ValuesProps) {
+function Values({ row: { sensor, draft }, limits, unitOf, edit }: ValuesProps) {
   const t = gatewayTexts.value;
   if (sensor.station !== undefined) return <p class="plain">{t.notSubscribed}</p>;
   if (sensor.models !== undefined && !draft.resume)
@@ -140,7 +142,7 @@ function Values({ row: { sensor, draft }, limits, edit }: ValuesProps) {
           sent={draft.resume ? { ...sent, unmapped: undefined, isGuessed: false } : sent}
           limits={limits}
           missed={limits && findMissedLimit(sent, values, limits)}
-          onUnit={(unit) => edit({ fields: withUnitChosen(draft.fields, sent, unit) })}
+          shared={unitOf(sent)}
         />
       ))}
       {offline !== undefined && (

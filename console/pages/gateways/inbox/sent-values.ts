@@ -1,21 +1,27 @@
 /** A new sensor's values as it sends them, under the names and units that a mapping would give them. */
-import { isPlainSender, type NewSensor } from '../../../../contracts/api/gateways.ts';
+import { isPlainSender, type DiscoveredSensor, type NewSensor } from '../../../../contracts/api/gateways.ts';
 import type { FieldMapping } from '../../../../contracts/protocol/gateway.ts';
 import { familiarUnitOf } from '../../../../core/telemetry/value-unit.ts';
 import { guessMappedUnit } from '../../../../core/telemetry/guessed-unit.ts';
+import { proposeFields } from '../../../../contracts/api/proposed-fields.ts';
 import { compatibleUnits, converterBetween } from '../../../../core/telemetry/unit-conversion.ts';
 
 type HeardValue = NewSensor['values'][number];
 
-export interface SentValue extends Pick<HeardValue, 'metric' | 'value' | 'unit'> {
+const METRIC_WORD = /[A-Za-z0-9][\w.-]*/g;
+/** Leaves room for a number in a metric's name. */
+const MAX_STEM_LENGTH = 60;
+
+export interface SentValue extends Pick<HeardValue, 'metric' | 'value' | 'unit' | 'label'> {
   /** The sensor's own name for it. */
   readonly field: string;
   readonly isGuessed: boolean;
+  readonly proposedUnit?: string | undefined;
   /** Under its new name, it would get a guessed unit if none is chosen. */
   readonly needsUnit?: boolean;
   /** The text that the gateway has read as on or off, such as `ok`. */
   readonly word?: string | undefined;
-  /** Present if the user can choose its unit: how the gateway reads it without a mapping. */
+  /** Present if the user can choose its unit: how the gateway reads it without a mapping, under no metric if not at all. */
   readonly unmapped?: Pick<HeardValue, 'metric' | 'unit'> | undefined;
 }
 
@@ -35,14 +41,56 @@ export function sentValuesOf(sensor: NewSensor, fields: FieldMapping): readonly 
     const guess = guessOf(sensor, heard, metric);
     const value = heard.raw ?? heard.value;
     const isGuessed = unit === null && guess !== undefined;
-    return { field, metric, unit: unit ?? guess ?? null, value, isGuessed, needsUnit: guess !== undefined, ...choice };
+    return {
+      ...sent,
+      field,
+      metric,
+      unit: unit ?? guess ?? null,
+      value,
+      isGuessed,
+      needsUnit: guess !== undefined,
+      ...choice,
+    };
   });
   const onlyMapped = (sensor.fields ?? []).flatMap(({ field, value }) => {
     const [metric, unit = null] = mapping.get(field) ?? [];
     if (metric === undefined || read.some((each) => each.field === field)) return [];
-    return { field, metric, value, unit, isGuessed: false };
+    const choice = typeof value === 'number' && { unmapped: { metric: '', unit: null } };
+    return { field, metric, value, unit, isGuessed: false, ...choice };
   });
-  return [...read, ...onlyMapped];
+  const proposed = new Map(Object.entries(proposeFields(sensor)));
+  return [...read, ...onlyMapped].map((sent) => {
+    const proposedUnit = proposed.get(sent.field)?.[1] ?? undefined;
+    return { ...sent, proposedUnit, isGuessed: sent.isGuessed || sent.unit === proposedUnit };
+  });
+}
+
+/** The raw fields of a sensor with suggested names have a colon, which its metrics cannot. */
+export const isRenameOnly = (sensor: DiscoveredSensor | undefined, field: string): boolean =>
+  sensor?.suggested_names !== undefined && !field.includes(':');
+
+/** False for a field that has had a number or a state: its text is then more likely an error. */
+export const isUnreadText = (sensor: DiscoveredSensor, field: string, fields: FieldMapping): boolean =>
+  !Object.hasOwn(fields, field) &&
+  !isRenameOnly(sensor, field) &&
+  !sensor.values.some((each) => each.field === field) &&
+  (sensor.not_understood ?? []).some((each) => each.field === field) &&
+  (sensor.fields ?? []).some((each) => each.field === field && typeof each.value === 'string');
+
+/** The metric that a field is read as, or else a valid and unused name. In line protocol, a field's own name comes last. */
+export function metricOfField(sensor: DiscoveredSensor | undefined, field: string, fields: FieldMapping): string {
+  const { values = [] } = sensor ?? {};
+  const read = values.find((each) => each.field === field);
+  if (read !== undefined) return read.metric;
+  const ownName = field
+    .slice(field.lastIndexOf('/') + 1)
+    .normalize('NFKD')
+    .replace(/\p{M}/gu, '');
+  const stem = ownName.match(METRIC_WORD)?.join('_').slice(0, MAX_STEM_LENGTH) ?? 'value';
+  const taken = new Set([...values.map(({ metric }) => metric), ...Object.values(fields).map(([metric]) => metric)]);
+  let metric = stem;
+  for (let number = 2; taken.has(metric); number += 1) metric = `${stem}_${number}`;
+  return metric;
 }
 
 /**

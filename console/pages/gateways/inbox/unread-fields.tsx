@@ -1,6 +1,8 @@
 import { isPlainSender } from '../../../../contracts/api/gateways.ts';
+import type { FieldMapping } from '../../../../contracts/protocol/gateway.ts';
 import { formatValue } from '../../../format/values.ts';
 import { gatewayTexts } from '../../../i18n/gateways/texts.ts';
+import { KeepAsText } from '../keep-as-text.tsx';
 import type { InboxRow } from './drafts.ts';
 
 const MAX_SHOWN = 4;
@@ -29,7 +31,13 @@ const formatField = ({ field, value }: UnreadField): string =>
 
 const isNamedInReason = ({ field, reason }: UnreadField): boolean => reason?.startsWith(`${field} `) === true;
 
-export function UnreadFields({ row }: { readonly row: InboxRow }) {
+export function UnreadFields({
+  row,
+  onChange,
+}: {
+  readonly row: InboxRow;
+  readonly onChange: (fields: FieldMapping) => void;
+}) {
   const t = gatewayTexts.value.inbox;
   const fields = unreadFieldsOf(row);
   const explained = fields.filter(({ reason }) => reason !== undefined).slice(0, MAX_SHOWN);
@@ -40,19 +48,24 @@ export function UnreadFields({ row }: { readonly row: InboxRow }) {
     if (metric === undefined) return '';
     return t.laterStoredAs(unit === null ? metric : `${metric} (${unit})`);
   };
+  const keepAsText = ({ field }: UnreadField) => (
+    <KeepAsText sensor={row.sensor} field={field} fields={row.draft.fields} onChange={onChange} />
+  );
   return (
     <>
       {explained.map((each) => (
         <p key={each.field} class="remark">
           <b>{t.unread}</b> {!isNamedInReason(each) && <code>{formatField(each)}</code>}{' '}
-          <span lang="en">{each.reason}</span> {describeMapping(each)}
+          <span lang="en">{each.reason}</span> {describeMapping(each)} {keepAsText(each)}
         </p>
       ))}
       {others.length > 0 && (
         <p class="remark">
           <b>{t.notStored}</b>
           {others.map((each) => (
-            <code key={each.field}>{formatField(each)}</code>
+            <span key={each.field}>
+              <code>{formatField(each)}</code> {keepAsText(each)}
+            </span>
           ))}
         </p>
       )}

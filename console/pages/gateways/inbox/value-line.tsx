@@ -1,4 +1,5 @@
 import type { Limit } from '../../../../contracts/api/limits.ts';
+import { KEEP_AS_TEXT } from '../../../../core/telemetry/state-texts.ts';
 import { Select, type SelectOption } from '../../../components/form.tsx';
 import { Icon } from '../../../components/icon.tsx';
 import { formatSignificant, unitSymbol } from '../../../format/measures.ts';
@@ -8,13 +9,14 @@ import { userLocale } from '../../../i18n/texts.ts';
 import { COMMON_UNITS } from '../sensor-dialog.tsx';
 import { InheritedLimit } from './inherited-limit.tsx';
 import type { SentValue } from './sent-values.ts';
+import type { SharedUnit } from './share-unit.ts';
 
 interface ValueLineProps {
   readonly sensor: string;
   readonly sent: SentValue;
   readonly limits: readonly Limit[] | undefined;
   readonly missed: string | undefined;
-  readonly onUnit: (unit: string | null) => void;
+  readonly shared: SharedUnit;
 }
 
 /** The gateway's own unit comes first. `%` has two spellings, of which one is enough. */
@@ -27,29 +29,32 @@ function unitOptionsOf({ unit, unmapped, needsUnit = false }: SentValue): readon
   return [...unitsByLabel].map(([label, each]) => [each, label]);
 }
 
-export function ValueLine({ sensor, sent, limits, missed, onUnit }: ValueLineProps) {
+export function ValueLine({ sensor, sent, limits, missed, shared }: ValueLineProps) {
   const t = gatewayTexts.value.inbox;
-  const { metric, field, value, unit, isGuessed, word } = sent;
+  const { metric, label = metric, field, value, unit, isGuessed, word } = sent;
   const isNumber = typeof value === 'number';
   const stored = isNumber ? formatSignificant(value, userLocale.value.locale) : formatValue(value, { metric });
   const isReworded = word !== undefined && word.toLowerCase() !== stored;
+  const followers = shared.countFollowers();
+  const alias = field === label ? metric : field;
   return (
     <div class={`metric${isGuessed ? ' guess' : ''}`}>
       <span>
-        {metric} {field !== metric && <code>{field}</code>}
+        <bdi>{label}</bdi> {alias !== label && <code>{alias}</code>}
       </span>
       <b class={isNumber ? 'number' : undefined}>{isReworded ? word : stored}</b>
       {sent.unmapped === undefined ? (
         <span class="unit">
           {isNumber && unitSymbol(unit)}
+          {unit === KEEP_AS_TEXT && t.keptAsText}
           {isReworded && t.countsAs(stored)}
         </span>
       ) : (
         <Select
-          aria-label={(isGuessed ? t.guessedUnitOf : t.unitOf)(metric, sensor)}
+          aria-label={(isGuessed ? t.guessedUnitOf : t.unitOf)(label, sensor)}
           value={unit ?? ''}
           options={unitOptionsOf(sent)}
-          onValueChange={(chosen) => onUnit(chosen === '' ? null : chosen)}
+          onValueChange={(chosen) => shared.choose(chosen === '' ? null : chosen)}
         />
       )}
       <span class="doubt">
@@ -60,6 +65,14 @@ export function ValueLine({ sensor, sent, limits, missed, onUnit }: ValueLinePro
         )}
       </span>
       <InheritedLimit limits={limits} sent={sent} missed={missed} />
+      {followers > 0 && (
+        <p class="remark" role="status">
+          {t.alsoSet(followers)}
+          <button type="button" class="link" onClick={shared.release}>
+            {t.onlyThis}
+          </button>
+        </p>
+      )}
     </div>
   );
 }
