@@ -11,6 +11,7 @@ import { Adoptions } from './control/adoptions.ts';
 import { ApiClient } from './control/api-client.ts';
 import { clipMessage } from './control/clip.ts';
 import { Inventory } from './control/inventory.ts';
+import { NameReporter } from './control/name-reports.ts';
 import { PlatformSync } from './control/platform-sync.ts';
 import { errorCodeOf, StateFile } from './data-directory.ts';
 import type { StationFeed } from './feed/station-feed.ts';
@@ -131,7 +132,7 @@ class Gateway {
       credentialOf: (device) => adoptions.credentialOf(device),
       isAdopted: (device) => adoptions.mayBeAdopted(device),
       canVote: (metric) => adoptions.canVote(metric),
-      isDeleted: (state) => adoptions.isDeleted(state),
+      isDeleted: (state) => adoptions.isDeleted(state) || adoptions.isOfFormerHardware(state),
       isCatchingUp: () => this.#broker?.isCatchingUp ?? false,
       onSent: (readings) => metrics.sent.inc(readings),
       onDiscard: (reason, readings, message) => {
@@ -151,10 +152,12 @@ class Gateway {
       metrics,
     });
     this.#api = new ApiClient(setup.settings, setup.secret);
+    const names = new NameReporter(decoder);
     this.#sync = new PlatformSync({
       api: this.#api,
       adoptions,
       log,
+      nowUs: () => clock.stampUs(),
       status: () => this.#status(),
       droppedValues: () =>
         inventory
@@ -164,19 +167,17 @@ class Gateway {
       misreadings: () =>
         inventory.misreadings(adoptions.devices, (metric) => adoptions.isWatched(metric), clock.nowUs() / 1e6),
       descriptions: () => inventory.descriptions(adoptions.devices),
+      names: () => names.report(adoptions.devices),
       inventory: () => inventory.report(this.#feed?.sensors()),
       addressOf: (sensor) => decoder.device(sensor)?.address,
       onIngestUrl: (url) => setup.saveIngestUrl(url),
       onRulesChanged: (changed) => binaryStates.restateAlarms(changed),
-      onAdoptions: (added) => {
+      onAdoptions: (changes) => {
         decoder.configure(this.#decoderSettings());
         inventory.forgetRemovedMetrics((sensor) => adoptions.deviceOf(sensor) === undefined);
         forwarder.refreshDevices();
         this.#feed?.update();
-        for (const adopted of added) {
-          this.#router.queueLatestValues(adopted);
-          binaryStates.skipOffValues(adopted.device);
-        }
+        for (const change of changes) this.#router.startSensor(change);
       },
     });
   }

@@ -1,5 +1,5 @@
 import type { GatewayClock } from './clock.ts';
-import type { AdoptedDevice, Adoptions } from './control/adoptions.ts';
+import type { AdoptedDevice, AdoptionChange, Adoptions } from './control/adoptions.ts';
 import type { Inventory } from './control/inventory.ts';
 import { renameMetric } from './control/rename-metric.ts';
 import type { BinaryStates } from './forward/binary-states.ts';
@@ -27,11 +27,19 @@ export interface MessageRouterOptions {
   readonly metrics: GatewayMetrics;
 }
 
+const MAX_TAKEN_OVER_AGE_S = 600;
+
 type EntryFlags = Omit<QueueEntry, 'series'>;
 
 /** A wrong clock must not cost an alarm. The drop reason stays, since it tells the operator about the clock. */
 const withFutureAlarms = (result: DecodeResult): DecodeResult =>
   result.futureAlarms === undefined ? result : { ...result, readings: [...result.readings, ...result.futureAlarms] };
+
+/** A replacement's states and recent values count from when it takes over. Earlier readings are the old hardware's to rules. */
+function asTakenOver(reading: DecodedReading, nowS: number): DecodedReading {
+  const isCurrent = typeof reading.value !== 'number' || nowS - reading.time <= MAX_TAKEN_OVER_AGE_S;
+  return isCurrent ? { ...reading, time: nowS, timeSource: 'arrival' } : reading;
+}
 
 /** Decodes each message, records it for the console, and queues the readings of adopted sensors. */
 export class MessageRouter {
@@ -63,21 +71,38 @@ export class MessageRouter {
     return () => Promise.all(records.map((record) => queue.whenSafe(record)));
   };
 
-  /** Queues a newly adopted sensor's last values with their own times: it may send only changes, or sleep for a day. */
-  queueLatestValues({ sensor, fields, metrics = {} }: AdoptedDevice): void {
-    const { decoder, inventory } = this.#options;
-    const source = decoder.device(sensor)?.source;
-    if (source === 'raspberry-shake') return;
-    if (fields !== null) inventory.remapLatestValues(sensor, fields);
-    const latest = inventory.latestValues(sensor);
-    // These were named before the gateway knew under which names the device that they continue is stored.
-    const isContinued = isPlainSource(source) && Object.keys(metrics).length > 0;
-    if (isContinued && latest.some(({ metric }) => !Object.hasOwn(metrics, metric))) return;
-    this.#queue({ isBacklog: true }, latest);
+  startSensor({ adopted, isNewSensor, isReplacement }: AdoptionChange): void {
+    const { decoder, inventory, binaryStates } = this.#options;
+    if (isReplacement) binaryStates.retainDevices((device) => device !== adopted.device);
+    if (isNewSensor) {
+      this.#queue({ isBacklog: true }, this.#latestValuesOf(adopted, isReplacement));
+      binaryStates.skipOffValues(adopted.device);
+      return;
+    }
+    // Under the same id, nothing tells the new hardware's last values from the old one's.
+    decoder.forgetMetrics(adopted.sensor);
+    inventory.forget(adopted.sensor);
   }
 
   flush(): void {
     this.#joiner.flushAll();
+  }
+
+  /** A newly adopted sensor's last values. It may send only changes, or sleep for a day. */
+  #latestValuesOf(adopted: AdoptedDevice, isReplacement: boolean): DecodedReading[] {
+    const { sensor, fields, metrics = {}, metric_origins: origins = {} } = adopted;
+    const { decoder, inventory, clock } = this.#options;
+    const source = decoder.device(sensor)?.source;
+    if (source === 'raspberry-shake') return [];
+    if (fields !== null) inventory.remapLatestValues(sensor, fields);
+    const latest = inventory.latestValues(sensor);
+    // The replaced sensor may have been another gateway's.
+    if (isReplacement || latest.some(({ time }) => time < (adopted.replaced_at ?? 0)))
+      return latest.map((reading) => asTakenOver(reading, clock.stampUs() / 1e6));
+    if (!isPlainSource(source) || Object.keys(metrics).length === 0) return latest;
+    // These were named before the gateway knew under which names the device that they continue is stored.
+    const stored = latest.filter(({ metric }) => Object.hasOwn(metrics, metric));
+    return stored.length === latest.length || Object.keys(origins).length > 0 ? stored : [];
   }
 
   #queueChannel(samples: readonly DecodedReading[]): QueueRecord[] {

@@ -97,6 +97,10 @@ const LOSSES_OF_0_7: readonly RollbackLoss[] = [
     migration: '0095_value_units',
     sql: `SELECT 'the units that were chosen for showing values' AS object WHERE EXISTS (SELECT FROM metrics WHERE display_unit IS NOT NULL)`,
   },
+  {
+    migration: '0101_sent_labels',
+    sql: `SELECT 'the labels that sensors gave their values' AS object WHERE EXISTS (SELECT FROM sent_labels)`,
+  },
 ];
 
 const BLOCKERS_OF_0_6: readonly RollbackBlocker[] = [

@@ -24,8 +24,20 @@ const keySchema = z.object({
 });
 type DeviceKey = z.output<typeof keySchema>;
 
-const deviceSchema = syncedAdoptionSchema.extend({ address: z.string().optional(), key: keySchema });
+const deviceSchema = syncedAdoptionSchema.extend({
+  address: z.string().optional(),
+  key: keySchema,
+  /** When this gateway learned that the device has other hardware. */
+  hardwareSinceUs: z.number().optional(),
+});
 export type AdoptedDevice = z.output<typeof deviceSchema>;
+
+/** A sensor that was not adopted before, or new hardware under an adopted sensor's id. */
+export interface AdoptionChange {
+  readonly adopted: AdoptedDevice;
+  readonly isNewSensor: boolean;
+  readonly isReplacement: boolean;
+}
 
 const fileSchema = z.object({
   devices: z.array(deviceSchema),
@@ -60,6 +72,10 @@ function keyFor({ key_id: registeredId }: Adoption, known: DeviceKey | undefined
   if (known?.keyId === registeredId) return Object.assign(known, { isRegistered: true });
   return known === undefined || known.isRegistered ? generateKey() : known;
 }
+
+/** A gateway of release 0.7.0 saved no `replaced_at`. */
+const isReplaced = (known: AdoptedDevice, { sensor, replaced_at: replacedAt }: SyncedAdoption): boolean =>
+  known.sensor !== sensor || (known.replaced_at !== undefined && (replacedAt ?? 0) > (known.replaced_at ?? 0));
 
 /** The adopted devices and their keys. Saved, so that the gateway forwards while the API is down. */
 export class Adoptions {
@@ -124,6 +140,12 @@ export class Adoptions {
     return isVoided(voided, metric, timeUs) || isVoided(voided, metric, Math.max(timeUs, restatedUs));
   }
 
+  /** Whether the state comes from hardware that has been replaced. Its queued readings can still bring it back. */
+  isOfFormerHardware({ device, timeUs }: BinaryState): boolean {
+    const { hardwareSinceUs = 0, replaced_at: replacedAt } = this.#byDevice.get(device) ?? {};
+    return timeUs < Math.max(hardwareSinceUs, (replacedAt ?? 0) * 1e6);
+  }
+
   canVote(metric: string): boolean {
     return this.#votingMetrics?.includes(metric) ?? true;
   }
@@ -143,16 +165,23 @@ export class Adoptions {
     return isChanged;
   }
 
-  /** @returns the newly adopted devices */
-  replace(adopted: readonly SyncedAdoption[], addressOf: (sensor: string) => string | undefined): AdoptedDevice[] {
-    const [bySensor, byDevice] = [this.#bySensor, this.#byDevice];
-    const devices = adopted.map((adoption) => ({
-      ...adoption,
-      address: addressOf(adoption.sensor) ?? bySensor.get(adoption.sensor)?.address,
-      key: keyFor(adoption, byDevice.get(adoption.device)?.key),
-    }));
-    this.#index(devices);
-    return devices.filter(({ sensor }) => !bySensor.has(sensor));
+  replace(
+    adopted: readonly SyncedAdoption[],
+    addressOf: (sensor: string) => string | undefined,
+    nowUs: number,
+  ): AdoptionChange[] {
+    const changes = adopted.map((adoption): AdoptionChange => {
+      const known = this.#byDevice.get(adoption.device);
+      const isReplacement = known !== undefined && isReplaced(known, adoption);
+      const own = {
+        address: addressOf(adoption.sensor) ?? this.#bySensor.get(adoption.sensor)?.address,
+        key: keyFor(adoption, known?.key),
+        hardwareSinceUs: isReplacement ? nowUs : known?.hardwareSinceUs,
+      };
+      return { adopted: { ...adoption, ...own }, isNewSensor: !this.#bySensor.has(adoption.sensor), isReplacement };
+    });
+    this.#index(changes.map((change) => change.adopted));
+    return changes.filter(({ isNewSensor, isReplacement }) => isNewSensor || isReplacement);
   }
 
   /** Learns the addresses of adopted seismometers, such as after the loss of the data directory. Returns whether it did. */
@@ -186,6 +215,9 @@ export class Adoptions {
       ),
       fields: Object.fromEntries(devices.flatMap(({ sensor, fields }) => (fields === null ? [] : [[sensor, fields]]))),
       storedMetrics: Object.fromEntries(devices.flatMap(({ sensor, metrics }) => (metrics ? [[sensor, metrics]] : []))),
+      origins: Object.fromEntries(
+        devices.map(({ sensor, origin = null, metric_origins: metrics = {} }) => [sensor, { sensor: origin, metrics }]),
+      ),
     };
   }
 

@@ -69,9 +69,19 @@ export class FieldLog {
     for (const sensor of this.#sensors.keys()) if (!isKnown(sensor)) this.#sensors.delete(sensor);
   }
 
-  retainMetrics(sensor: string, metrics: ReadonlySet<string>): void {
+  move(from: string, to: string): void {
+    this.#sensors.set(to, this.#fieldsOf(from));
+  }
+
+  /** Forgets a metric without a new name. */
+  renameMetrics(sensor: string, nameOf: (metric: string) => string | undefined): void {
     const { origins } = this.#fieldsOf(sensor);
-    for (const metric of origins.keys()) if (!metrics.has(metric)) origins.delete(metric);
+    const before = [...origins];
+    origins.clear();
+    for (const [metric, origin] of before) {
+      const name = nameOf(metric);
+      if (name !== undefined) origins.set(name, origin);
+    }
   }
 
   #fieldsOf(sensor: string): SensorFields {

@@ -19,8 +19,10 @@ import {
   type DiscoveredDevice,
   type DropReason,
   type MessageDecoder,
+  type NameObserver,
 } from '../sources/decoder.ts';
 import { remapReading } from '../sources/remap-reading.ts';
+import { plainIdOf } from '../sources/sensor-ids.ts';
 import { truncate } from '../sources/source.ts';
 import { clip, clipMessage, clipName } from './clip.ts';
 import { ALL_METRICS, DropLog } from './drop-log.ts';
@@ -54,7 +56,7 @@ function takeWithin<Item>(items: Iterable<Item>, count: number, bytes: number): 
 }
 
 /** What the gateway hears: the latest values of each sensor, and the last message of each topic with its outcome. */
-export class Inventory {
+export class Inventory implements NameObserver {
   /** Advice from the latest message that showed discovery to be off, or possibly incomplete. */
   discoveryNote: { readonly text: string; readonly atS: number } | undefined;
   readonly #decoder: MessageDecoder;
@@ -69,6 +71,28 @@ export class Inventory {
   constructor(decoder: MessageDecoder) {
     this.#decoder = decoder;
     this.#misreadings = new MisreadingLog(decoder);
+    decoder.observer = this;
+  }
+
+  sensorMoved(from: string, to: string): void {
+    const values = this.latestValues(from).map((reading) => ({ ...reading, device: to }));
+    this.#fields.move(from, to);
+    this.forget(from);
+    this.#setLatestValues(to, values);
+  }
+
+  metricsRenamed(sensor: string, names: ReadonlyMap<string, string | undefined>): void {
+    const nameOf = (metric: string) => (names.has(metric) ? names.get(metric) : metric);
+    const values = this.latestValues(sensor).flatMap((reading) => {
+      const metric = nameOf(reading.metric);
+      return metric === undefined ? [] : { ...reading, metric };
+    });
+    this.#setLatestValues(sensor, values);
+    this.#fields.renameMetrics(sensor, nameOf);
+  }
+
+  forget(sensor: string): void {
+    this.#retain((each) => each !== sensor);
   }
 
   record(message: InputMessage, atS: number, result: DecodeResult): void {
@@ -85,7 +109,8 @@ export class Inventory {
     const { trimmed } = result;
     if (trimmed !== undefined) this.forgetRemovedMetrics((sensor) => trimmed.includes(sensor));
     const sensors = Math.max(this.#values.size, this.#drops.size, this.#fields.size);
-    if (sensors > 2 * MAX_DISCOVERED_DEVICES + GATEWAY_LIMITS.adoptedSensors) this.#forgetEvicted();
+    if (sensors > 2 * MAX_DISCOVERED_DEVICES + GATEWAY_LIMITS.adoptedSensors)
+      this.#retain((sensor) => this.#decoder.device(sensor) !== undefined);
     const off = dropped.find(({ code }) => code === 'discovery_off');
     if (off !== undefined) this.discoveryNote = { text: off.message, atS };
     if (message.retained === true && message.topic?.endsWith('/config') === true) this.#countAnnouncement(atS);
@@ -130,7 +155,7 @@ export class Inventory {
       if (!isAffected(sensor)) continue;
       const names = new Set(this.#decoder.device(sensor)?.metrics.map(({ name }) => name));
       for (const metric of values.keys()) if (!names.has(metric)) values.delete(metric);
-      this.#fields.retainMetrics(sensor, names);
+      this.#fields.renameMetrics(sensor, (metric) => (names.has(metric) ? metric : undefined));
     }
   }
 
@@ -148,7 +173,7 @@ export class Inventory {
       const text = truncate(value.trim(), GATEWAY_LIMITS.nameChars);
       return [{ device: sensor, metric, value: text, unit: null, time: device.lastSeen, timeSource: 'arrival' }];
     });
-    this.#values.set(sensor, new Map([...remapped, ...texts].map((reading) => [reading.metric, reading])));
+    this.#setLatestValues(sensor, [...remapped, ...texts]);
   }
 
   /** @param isWatched whether a rule reads the metric */
@@ -264,8 +289,13 @@ export class Inventory {
     const fields = device.unmapped.filter(({ field }) => field.length <= GATEWAY_LIMITS.nameChars);
     const hasUnreadFields = this.#fields.notUnderstoodOf(device.id).length > 0;
     const hasSent = values.length > 0 || fields.length > 0 || hasUnreadFields || device.needs !== undefined;
+    const origin = this.#decoder.originsOf(device.id)?.origin;
+    const plainId = origin === undefined ? undefined : plainIdOf(device.id, origin);
+    const titles = new Map(device.metrics.map(({ name, title }) => [name, title]));
     return {
       sensor: device.id,
+      ...(origin !== undefined && { origin }),
+      ...(plainId !== undefined && { plain_id: plainId }),
       // The format is Home Assistant's, but its users need not run Home Assistant.
       source: device.source === 'home-assistant' ? 'mqtt-discovery' : device.source,
       name: device.name === undefined ? null : clipName(device.name),
@@ -276,6 +306,7 @@ export class Inventory {
         value,
         unit,
         ...(raw !== undefined && { raw }),
+        ...(titles.get(metric) !== undefined && { label: titles.get(metric) }),
       })),
       ...(device.source === 'raspberry-shake' && { models: [...SHAKE_MODELS] }),
       ...(canRenameMetrics(device) && { suggested_names: device.suggestedNames }),
@@ -285,10 +316,13 @@ export class Inventory {
     };
   }
 
-  #forgetEvicted(): void {
-    this.#fields.retain((sensor) => this.#decoder.device(sensor) !== undefined);
-    this.#drops.retain((sensor) => this.#decoder.device(sensor) !== undefined);
-    for (const sensor of this.#values.keys())
-      if (this.#decoder.device(sensor) === undefined) this.#values.delete(sensor);
+  #setLatestValues(sensor: string, readings: readonly DecodedReading[]): void {
+    this.#values.set(sensor, new Map(readings.map((reading) => [reading.metric, reading])));
+  }
+
+  #retain(isKept: (sensor: string) => boolean): void {
+    this.#fields.retain(isKept);
+    this.#drops.retain(isKept);
+    for (const sensor of this.#values.keys()) if (!isKept(sensor)) this.#values.delete(sensor);
   }
 }

@@ -15,7 +15,7 @@ import {
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import { errorCodeOf } from '../data-directory.ts';
-import type { AdoptedDevice, Adoptions } from './adoptions.ts';
+import type { AdoptionChange, Adoptions } from './adoptions.ts';
 import { CredentialRefused, type ApiClient } from './api-client.ts';
 
 const REJECTED_KEY_RETRY_MS = 30_000;
@@ -23,13 +23,15 @@ const REJECTED_KEY_RETRY_MS = 30_000;
 export interface PlatformSyncOptions {
   readonly api: ApiClient;
   readonly adoptions: Adoptions;
+  readonly nowUs: () => number;
   readonly status: () => GatewayStatus;
   readonly inventory: () => GatewayInventory;
   readonly droppedValues: () => DroppedValues;
   readonly misreadings: () => GatewaySyncRequest['misreadings'];
   readonly descriptions: () => GatewaySyncRequest['descriptions'];
+  readonly names: () => Pick<GatewaySyncRequest, 'labels' | 'origins'>;
   readonly addressOf: (sensor: string) => string | undefined;
-  readonly onAdoptions: (added: readonly AdoptedDevice[]) => void;
+  readonly onAdoptions: (changes: readonly AdoptionChange[]) => void;
   /** Called with the metrics on which a rule was saved or enabled. */
   readonly onRulesChanged: (metrics: readonly string[]) => void;
   readonly onIngestUrl: (url: string) => Promise<void>;
@@ -80,6 +82,7 @@ export class PlatformSync {
       dropped_values: this.#options.droppedValues(),
       misreadings: this.#options.misreadings(),
       descriptions: this.#options.descriptions(),
+      ...this.#options.names(),
       ...(this.#sendsInventory && { inventory: inventory() }),
     };
     // If the inventory is what fails, such as at a proxy's size limit, the next request still gets through.
@@ -89,7 +92,9 @@ export class PlatformSync {
     this.#revision = reply.revision;
     if (adoptions.setVotingMetrics(reply.voting_metrics)) this.#isUnsaved = true;
     if (reply.adopted !== undefined || adoptions.learnAddresses(addressOf)) {
-      onAdoptions(reply.adopted === undefined ? [] : adoptions.replace(reply.adopted, addressOf));
+      onAdoptions(
+        reply.adopted === undefined ? [] : adoptions.replace(reply.adopted, addressOf, this.#options.nowUs()),
+      );
       this.#isUnsaved = true;
       this.#keysRetryAtMs = 0;
     }

@@ -92,6 +92,11 @@ export const SHAKE_MODELS = [
   'RS&BOOM',
 ] as const;
 
+interface AdoptedOrigins {
+  readonly sensor: string | null;
+  readonly metrics: Readonly<Record<string, string>>;
+}
+
 export interface DecoderSettings {
   /** By sender address. A datagram from any other address yields a device that needs a model, and no readings. */
   readonly shakes?: Readonly<Record<string, ShakeSettings>> | undefined;
@@ -104,6 +109,8 @@ export interface DecoderSettings {
   readonly adopted?: readonly string[] | undefined;
   /** By adopted device: the unit of each metric that the platform has stored. A platform of release 0.6.0 gives none. */
   readonly storedMetrics?: Readonly<Record<string, Readonly<Record<string, string | null>>>> | undefined;
+  /** By adopted device: the origins that the platform knows of its sensor, and of each metric's name. */
+  readonly origins?: Readonly<Record<string, AdoptedOrigins>> | undefined;
   /** Home Assistant's discovery prefix; `homeassistant` by default. */
   readonly discoveryPrefix?: string | undefined;
 }
@@ -157,6 +164,8 @@ export interface DeviceMisreading extends Omit<Misreading, 'device'> {
 
 export interface DiscoveredMetric {
   readonly name: string;
+  /** What the sensor calls it, if its name cannot spell that. */
+  readonly title?: string | undefined;
   /** Primary SenML unit. */
   readonly unit: string | null;
   readonly kind: 'number' | 'boolean';
@@ -213,13 +222,31 @@ export interface DecoderSnapshot {
   readonly [part: string]: unknown;
 }
 
+/** Follows the ids and names of sensors that were not adopted when they got them. */
+export interface NameObserver {
+  sensorMoved(from: string, to: string): void;
+  /** A metric without a new name is forgotten. */
+  metricsRenamed(sensor: string, names: ReadonlyMap<string, string | undefined>): void;
+}
+
+/** Fingerprints of the texts that a sensor's id and metric names were made from. */
+export interface SensorOrigins {
+  readonly origin: string;
+  readonly metrics: [name: string, origin: string][];
+}
+
 export interface MessageDecoder {
+  observer: NameObserver | undefined;
   /** Never throws. */
   decode(message: SourceMessage): DecodeResult;
   /** Replaces all settings, from the next message on. */
   configure(settings: DecoderSettings): void;
   device(id: string): DiscoveredDevice | undefined;
   devices(): DiscoveredDevice[];
+  /** Undefined for a seismometer, which is known by its address. */
+  originsOf(id: string): SensorOrigins | undefined;
+  /** Lets new hardware that reports under this id name its metrics anew. */
+  forgetMetrics(id: string): void;
   /** What its messages since the start have shown to be wrong with an adopted device's ids, names and units. */
   misreadingsOf(id: string): DeviceMisreading[];
   /** MQTT topic filters that cover all built-in sources, mappings and announced state topics. They may overlap. */

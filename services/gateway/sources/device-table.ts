@@ -9,12 +9,23 @@ import {
   type DecoderSettings,
   type DeviceMisreading,
   type DiscoveredDevice,
+  type NameObserver,
   type SourceMessage,
   type SourceName,
 } from './decoder.ts';
-import { fingerprint, toDeviceId, toMetricName } from './names.ts';
+import {
+  chooseName,
+  findAdoptedName,
+  findRenames,
+  isReserved,
+  NOT_ADOPTED,
+  withFormerName,
+  type AdoptedMetrics,
+} from './metric-names.ts';
+import { fingerprint, isOutsideAscii, toMetricName, toPlainMetricName } from './names.ts';
 import type { TemperatureTrend } from './plausibility.ts';
 import { dateKeptValue, findClockOffset, type TimeFieldState } from './sensor-clock.ts';
+import { SensorIds } from './sensor-ids.ts';
 import { truncate, withLabelInName, type DeviceReport, type SourceValue } from './source.ts';
 import { ValueHistory } from './value-history.ts';
 
@@ -32,6 +43,8 @@ const storedMetricSchema = z.object({
   rateHz: z.number().optional(),
   /** The label whose values have this plain name. */
   label: z.string().optional(),
+  /** What the sensor calls it, if its name cannot spell that. */
+  title: z.string().optional(),
   /** The last announced unit. */
   sourceUnit: z.string().optional(),
   /** Fingerprint of `SourceValue.family`. */
@@ -90,6 +103,10 @@ export interface DeviceState extends Omit<StoredDevice, 'metrics'> {
   previous?: { readonly values: string; readonly time: number } | undefined;
 }
 
+export interface TableObserver extends NameObserver {
+  sensorRemoved(id: string): void;
+}
+
 export class DeviceTable {
   /** Increases with every change that a snapshot must retain. */
   revision = 0;
@@ -97,16 +114,18 @@ export class DeviceTable {
   promptAt = 0;
   /** Least recently seen first. */
   readonly #devices = new Map<string, DeviceState>();
-  readonly #onRemoved: (id: string) => void;
+  readonly #ids = new SensorIds((from, to, origin) => this.#move(from, to, origin));
+  readonly #observer: TableObserver;
   /** By device, and then by what each is about. */
   readonly #misreadings = new WeakMap<DeviceState, Map<string, DeviceMisreading>>();
   /** Undefined until the first settings. */
   #adopted: ReadonlySet<string> | undefined;
   #stored: ReadonlyMap<string, ReadonlyMap<string, string | null>> = new Map();
+  #adoptedMetrics: ReadonlyMap<string, AdoptedMetrics> = new Map();
 
   /** @param isFormer whether release 0.6.0 or an earlier one wrote `stored` */
-  constructor(stored: readonly unknown[], isFormer: boolean, onRemoved: (id: string) => void) {
-    this.#onRemoved = onRemoved;
+  constructor(stored: readonly unknown[], isFormer: boolean, observer: TableObserver) {
+    this.#observer = observer;
     for (const entry of stored) {
       const device = storedDeviceSchema.safeParse(entry).data;
       if (device === undefined) continue;
@@ -116,6 +135,7 @@ export class DeviceTable {
         for (const metric of metrics.values()) metric.formerUnit = metric.unit;
       }
       this.#devices.set(device.id, { ...device, metrics, unmapped: [] });
+      this.#ids.add(device.id, sensorOriginOf(device));
       this.promptAt = Math.max(this.promptAt, device.promptAt ?? 0);
     }
   }
@@ -124,12 +144,24 @@ export class DeviceTable {
     return this.#adopted ?? new Set();
   }
 
-  setAdopted(adopted: ReadonlySet<string>, storedMetrics: DecoderSettings['storedMetrics'] = {}): void {
+  setAdopted(adopted: ReadonlySet<string>, { storedMetrics = {}, origins = {}, fields = {} }: DecoderSettings): void {
+    const isFirst = this.#adopted === undefined;
     const before = this.#adopted ?? adopted;
     const storedBefore = this.#stored;
     this.#adopted = adopted;
     this.#stored = new Map(Object.entries(storedMetrics).map(([id, units]) => [id, new Map(Object.entries(units))]));
+    const known = new Map(Object.entries(origins));
+    this.#ids.setAdopted(new Map([...adopted].map((id) => [id, known.get(id)?.sensor ?? undefined])));
+    this.#adoptedMetrics = new Map(
+      [...adopted].map((id) => {
+        const mapped = Object.hasOwn(fields, id) ? Object.keys(fields[id] ?? {}) : [];
+        const listed = new Set([...(this.#stored.get(id)?.keys() ?? []), ...mapped]);
+        return [id, { listed, origins: new Map(Object.entries(known.get(id)?.metrics ?? {})) }];
+      }),
+    );
     for (const device of this.all()) {
+      // After a crash, the snapshot may be older than the adoption.
+      if (adopted.has(device.id) && (isFirst || !before.has(device.id))) this.#restoreNames(device);
       if (!isPlainSource(device.source)) continue;
       const storedCount = this.#stored.get(device.id)?.size;
       if (!adopted.has(device.id)) {
@@ -155,7 +187,14 @@ export class DeviceTable {
     const stored = this.#stored.get(id);
     const own = device?.hasFormerNames === true ? device.metrics : undefined;
     if (device?.hasFormerNames === false || (own === undefined && !stored?.size)) return undefined;
-    return (name) => own?.has(metricKeyOf({ key: name })) === true || stored?.has(toMetricName(name)) === true;
+    return (name) => own?.has(metricKeyOf({ key: name })) === true || stored?.has(toPlainMetricName(name)) === true;
+  }
+
+  /** The names that an adopted device's metrics have, here or on the platform. */
+  metricNamesOf(id: string): string[] {
+    if (!this.adopted.has(id)) return [];
+    const own = [...(this.#devices.get(id)?.metrics.values() ?? [])].map(({ name }) => name);
+    return [...own, ...(this.#stored.get(id)?.keys() ?? [])];
   }
 
   /** Undefined if the metric may still take any unit. Until the platform says otherwise, a former metric has its last unit. */
@@ -194,13 +233,17 @@ export class DeviceTable {
     return [...this.#devices.values()];
   }
 
-  /** Two identifiers that differ only in forbidden characters get different ids. */
   idOf(hardwareId: string): string {
-    const id = toDeviceId(hardwareId);
-    const known = this.#devices.get(id);
-    if (known !== undefined && known.origin === originOf(id, hardwareId)) return id;
-    const distinct = toDeviceId(hardwareId, true);
-    return known !== undefined || this.#devices.has(distinct) ? distinct : id;
+    const known = this.#devices.get(hardwareId);
+    return known !== undefined && known.origin === undefined ? hardwareId : this.#ids.idOf(hardwareId);
+  }
+
+  /** Settles the ids of a message's sensors, so that none changes after its values have been read. */
+  admit(reports: readonly DeviceReport[]): void {
+    for (const { hardwareId } of reports) {
+      const id = this.idOf(hardwareId);
+      if (!this.#devices.has(id)) this.#ids.add(id, fingerprint(hardwareId));
+    }
   }
 
   /** Adds or updates a device. Returns undefined if the table is full of adopted devices. */
@@ -208,7 +251,10 @@ export class DeviceTable {
     const { at, topic } = message;
     const id = this.idOf(report.hardwareId);
     const device = this.#devices.get(id) ?? this.#create(id, source, report);
-    if (device === undefined) return undefined;
+    if (device === undefined) {
+      this.#ids.remove(id);
+      return undefined;
+    }
     this.#devices.delete(id);
     this.#devices.set(id, device);
     device.lastSeen = at;
@@ -220,6 +266,8 @@ export class DeviceTable {
       if (text !== device[label]) this.revision += 1;
       device[label] = text;
     }
+    if (device.name === undefined && device.origin !== undefined && isOutsideAscii(report.hardwareId))
+      device.name = truncate(report.hardwareId, MAX_LABEL_LENGTH);
     if (report.needs !== undefined || report.waveform !== undefined || (report.values?.length ?? 0) > 0)
       device.needs = report.needs;
     for (const misreading of report.misreadings ?? []) this.noteMisreading(device, misreading);
@@ -234,8 +282,9 @@ export class DeviceTable {
 
   remove(id: string): void {
     if (!this.#devices.delete(id)) return;
+    this.#ids.remove(id);
     this.revision += 1;
-    this.#onRemoved(id);
+    this.#observer.sensorRemoved(id);
   }
 
   removeMetrics(device: DeviceState, metrics: readonly MetricState[]): void {
@@ -256,7 +305,7 @@ export class DeviceTable {
   /** Finds a value's metric, or fixes a name for it. Returns undefined if the device has no room for another. */
   metricOf(
     device: DeviceState,
-    value: Pick<SourceValue, 'key' | 'metric' | 'fallbackMetric' | 'label' | 'family'>,
+    value: Pick<SourceValue, 'key' | 'metric' | 'fallbackMetric' | 'label' | 'family' | 'title' | 'mappedUnit'>,
     type: Pick<MetricState, 'unit' | 'kind' | 'rateHz'>,
   ): MetricState | undefined {
     const key = metricKeyOf(value);
@@ -264,15 +313,18 @@ export class DeviceTable {
     const { label, family } = value;
     const stored = this.#stored.get(device.id);
     if (label !== undefined) {
-      const labelled = { ...withLabelInName(value, label.text), family };
+      const labelled = { ...withLabelInName(value, label.text), family, title: value.title };
       const isStored = metric?.label === undefined && stored?.has(toMetricName(labelled.metric)) === true;
       // A metric that an earlier release stored has no label, and continues with the first one.
-      const isPlain = metric === undefined ? label.mayHavePlainName : (metric.label ?? label.text) === label.text;
+      const isPlain =
+        metric === undefined
+          ? label.mayHavePlainName && !this.#isOfOtherSeries(device, key, label.text)
+          : (metric.label ?? label.text) === label.text;
       if (!isPlain || isStored || device.metrics.has(labelled.key)) return this.metricOf(device, labelled, type);
     }
     if (metric === undefined) {
       if (device.metrics.size >= MAX_METRICS_PER_DEVICE) return undefined;
-      device.metrics.set(key, (metric = toMetricState({ key, name: freeName(device, value, stored), ...type })));
+      device.metrics.set(key, (metric = toMetricState({ key, name: this.#newName(device, value), ...type })));
       this.revision += 1;
     } else if (metric.unit !== type.unit || metric.kind !== type.kind || metric.rateHz !== type.rateHz) {
       Object.assign(metric, type);
@@ -282,6 +334,7 @@ export class DeviceTable {
       metric.label = label.text;
       this.revision += 1;
     }
+    if (metric.title === undefined) this.#noteTitle(metric, value);
     if (family !== undefined) metric.family ??= fingerprint(family);
     return metric;
   }
@@ -290,8 +343,10 @@ export class DeviceTable {
   proposeName(device: DeviceState, value: Pick<SourceValue, 'key' | 'metric' | 'label'>): string {
     const labelled = value.label && toMetricName(withLabelInName(value, value.label.text).metric);
     const isTaken = device.metrics.has(metricKeyOf(value));
-    if (labelled === undefined) return toMetricName(value.metric);
-    return isTaken || this.#stored.get(device.id)?.has(labelled) === true ? labelled : toMetricName(value.metric);
+    if (labelled !== undefined && (isTaken || this.#stored.get(device.id)?.has(labelled) === true)) return labelled;
+    const adopted = this.#adoptedMetricsOf(device);
+    const name = withFormerName(toMetricName(value.metric), toPlainMetricName(value.metric), adopted);
+    return findAdoptedName({ key: metricKeyOf(value), label: value.label?.text }, adopted) ?? name;
   }
 
   snapshot(): StoredDevice[] {
@@ -299,17 +354,8 @@ export class DeviceTable {
       ({ metrics, unmapped: _unmapped, previous: _previous, timeField: _timeField, ...device }) => ({
         ...device,
         metrics: [...metrics.values()].map(
-          ({ key, name, unit, kind, rateHz, label, sourceUnit, family, formerUnit }) => ({
-            key,
-            name,
-            unit,
-            kind,
-            rateHz,
-            label,
-            sourceUnit,
-            family,
-            formerUnit,
-          }),
+          ({ recent: _recent, history: _history, trend: _trend, activity: _activity, sender: _sender, ...metric }) =>
+            metric,
         ),
       }),
     );
@@ -320,6 +366,55 @@ export class DeviceTable {
     const offsetS = this.find(this.idOf(hardwareId))?.clockOffsetS;
     if (sensorTime === undefined || offsetS === undefined) return false;
     return dateKeptValue(sensorTime, offsetS, { after: this.promptAt, arrival }) !== undefined;
+  }
+
+  #adoptedMetricsOf({ id }: DeviceState): AdoptedMetrics {
+    return this.#adoptedMetrics.get(id) ?? NOT_ADOPTED;
+  }
+
+  /** Whether the platform knows the plain name of this key to belong to a series with another label. */
+  #isOfOtherSeries(device: DeviceState, key: string, label: string): boolean {
+    const adopted = this.#adoptedMetricsOf(device);
+    const identity = { key, label };
+    return findAdoptedName(identity, adopted) === undefined && isReserved(toMetricName(key), identity, adopted);
+  }
+
+  #newName(device: DeviceState, value: Parameters<DeviceTable['metricOf']>[1]): string {
+    const adopted = this.#adoptedMetricsOf(device);
+    const identity = { key: metricKeyOf(value), label: value.label?.text };
+    const taken = new Set([...device.metrics.values()].map(({ name }) => name));
+    // A person has chosen a mapped name.
+    const mayClaim = value.mappedUnit !== undefined || !hasFixedKeys(device);
+    const isTaken = (name: string) => taken.has(name) || (!mayClaim && isReserved(name, identity, adopted));
+    const known = findAdoptedName(identity, adopted);
+    return known === undefined || taken.has(known) ? chooseName(value, adopted, isTaken) : known;
+  }
+
+  #noteTitle(metric: MetricState, { metric: proposed, title = proposed }: Pick<SourceValue, 'metric' | 'title'>): void {
+    if (!isOutsideAscii(title)) return;
+    metric.title = truncate(title, MAX_LABEL_LENGTH);
+    this.revision += 1;
+  }
+
+  /** Gives a sensor that continues a device the names that it had on its former gateway. */
+  #restoreNames(device: DeviceState): void {
+    const metrics = [...device.metrics.values()];
+    const renames = findRenames(metrics, this.#adoptedMetricsOf(device), hasFixedKeys(device));
+    for (const metric of metrics.filter(({ name }) => renames.has(name))) {
+      const name = renames.get(metric.name);
+      if (name === undefined) device.metrics.delete(metric.key);
+      else metric.name = name;
+    }
+    if (renames.size > 0) this.#observer.metricsRenamed(device.id, renames);
+  }
+
+  #move(from: string, to: string, origin: string): void {
+    const device = this.#devices.get(from);
+    this.#devices.delete(from);
+    if (device !== undefined)
+      this.#devices.set(to, Object.assign(device, { id: to, origin: origin === fingerprint(to) ? undefined : origin }));
+    this.revision += 1;
+    this.#observer.sensorMoved(from, to);
   }
 
   #startAfresh(device: DeviceState): void {
@@ -343,7 +438,8 @@ export class DeviceTable {
     const relatives = family === undefined ? [] : this.all().filter((other) => other.family === family);
     const predecessor = relatives.findLast((other) => this.adopted.has(other.id)) ?? relatives.at(-1);
     this.revision += 1;
-    const origin = originOf(id, report.hardwareId);
+    const origin = id === report.hardwareId ? undefined : fingerprint(report.hardwareId);
+    this.#ids.add(id, sensorOriginOf({ id, origin }));
     const hasFormerNames = this.#stored.get(id)?.size === 0 ? false : undefined;
     return {
       id,
@@ -371,24 +467,11 @@ export class DeviceTable {
 export const metricKeyOf = ({ key }: Pick<SourceValue, 'key'>): string =>
   key.length > MAX_KEY_LENGTH ? fingerprint(key) : key;
 
+export const sensorOriginOf = ({ id, origin }: Pick<DeviceState, 'id' | 'origin'>): string => origin ?? fingerprint(id);
+
+/** An announced entity gets another key when its unique id changes, and must still get its name. */
+const hasFixedKeys = ({ source }: DeviceState): boolean => source !== 'home-assistant';
+
 function toMetricState(stored: z.infer<typeof storedMetricSchema>): MetricState {
   return { ...stored, recent: [], history: new ValueHistory(), trend: {}, activity: {} };
-}
-
-function originOf(id: string, hardwareId: string): string | undefined {
-  return id === hardwareId ? undefined : fingerprint(hardwareId);
-}
-
-function freeName(
-  device: DeviceState,
-  { metric, fallbackMetric = metric }: Pick<SourceValue, 'metric' | 'fallbackMetric'>,
-  stored: ReadonlyMap<string, unknown> | undefined,
-): string {
-  const taken = new Set([...device.metrics.values()].map(({ name }) => name));
-  const [proposed, fallback] = [toMetricName(metric), toMetricName(fallbackMetric)];
-  const isStoredAsFallback = stored?.has(fallback) === true && !stored.has(proposed) && !taken.has(fallback);
-  let name = isStoredAsFallback ? fallback : proposed;
-  for (let attempt = 1; taken.has(name); attempt += 1)
-    name = toMetricName(attempt === 1 ? fallbackMetric : `${fallbackMetric}_${attempt}`);
-  return name;
 }

@@ -9,7 +9,7 @@ import { unitOfEntity } from './home-assistant-lines.ts';
 import type { Point } from './line-protocol.ts';
 import { describeField, nameFields, type FieldMeaning, type NamedPoint, type TagRole } from './line-series.ts';
 import { toMappingEntry } from './mapping-entry.ts';
-import { toMetricName } from './names.ts';
+import { toMetricName, toPlainMetricName } from './names.ts';
 import { USUAL_METRIC, type PlainField } from './plain-fields.ts';
 import type { SourceContext } from './source.ts';
 import { findStatedUnits } from './stated-units.ts';
@@ -49,7 +49,7 @@ export function chooseNames(
   if (context.isAdopted(current.hardwareId)) return [former, current];
   const metric = fields.find(({ ignoredAs }) => ignoredAs === undefined)?.metric ?? '';
   const detail = context.idOf(current.hardwareId);
-  return [{ ...former, misreading: { kind: 'sensor', metric: toMetricName(metric), detail } }];
+  return [{ ...former, misreading: { kind: 'sensor', metric: toPlainMetricName(metric), detail } }];
 }
 
 const readName = ({ metric, ignoredAs }: PlainField): string[] => (ignoredAs === undefined ? [metric] : []);
@@ -95,7 +95,7 @@ function findWrongNames(
   if (main === undefined) return undefined;
   return {
     kind: 'name',
-    metric: toMetricName(main.before.metric),
+    metric: toPlainMetricName(main.before.metric),
     detail: toMetricName(main.now.metric),
     fields: Object.fromEntries(renames.map(({ entry }) => entry)),
   };

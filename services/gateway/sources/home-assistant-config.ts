@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { CONTROL_VALUES, guessControlUnit } from './home-assistant-controls.ts';
 import { fieldAt, isObject, listOf, textAt, type JsonObject } from './json-fields.ts';
-import { fingerprint } from './names.ts';
+import { fingerprint, isOutsideAscii } from './names.ts';
 import { parseScalar, parseStateWord } from './scalar.ts';
 import { quote, truncate } from './source.ts';
 import { isTopicFilter } from './topic-filter.ts';
@@ -17,6 +17,8 @@ export const entitySchema = z.object({
   /** Identifies the entity within its device. */
   key: z.string(),
   objectId: z.string(),
+  /** Its name, if an object id cannot spell that. */
+  title: z.string().optional(),
   stateTopic: z.string().refine(isTopicFilter),
   template: z.string().optional(),
   unit: z.string().optional(),
@@ -155,11 +157,13 @@ function parseEntity(
     return skip('not_understood', `Its template ${quote(template ?? '')} ${fault}, and templates are never executed.`);
   }
   const uniqueId = textAt(option(config, 'unique_id', 'uniq_id'));
+  const name = textAt(config, 'name') ?? '';
   const payloads = { on: text('payload_on', 'pl_on') ?? 'ON', off: text('payload_off', 'pl_off') ?? 'OFF' };
   return {
     // The unique id survives a move to another discovery topic.
     key: fingerprint(uniqueId === undefined ? address : `${component}:${uniqueId}`),
     objectId,
+    title: isOutsideAscii(name) ? truncate(name, MAX_TEXT_LENGTH) : undefined,
     stateTopic,
     template,
     unit: text('unit_of_measurement', 'unit_of_meas'),

@@ -119,6 +119,13 @@ export class HomeAssistantSource {
     for (const { topic } of this.#byDevice.get(device) ?? []) this.#withdraw(topic);
   }
 
+  moveDevice(from: string, to: string): void {
+    for (const announcement of this.#byDevice.get(from) ?? []) {
+      this.#withdraw(announcement.topic);
+      this.#add({ ...announcement, device: to });
+    }
+  }
+
   snapshot(): Announcement[] {
     return [...this.#announcements.values()];
   }
@@ -246,10 +253,12 @@ export class HomeAssistantSource {
     const isHumidity = deviceClass === '' ? /humidity$/i.test(objectId) : deviceClass === 'humidity';
     // Zigbee2MQTT repeats cached values without the retained flag.
     const time = announcement.isZigbee2Mqtt ? parseTime(fieldAt(message.json(), 'last_seen')) : undefined;
+    const metric = this.#proposeControlName(subscriber, context) ?? this.#proposeName(announcement.device, entity);
     return {
       field: formatFieldPath(template.path ?? []) || BARE_FIELD,
       key,
-      metric: this.#proposeControlName(subscriber, context) ?? this.#proposeName(announcement.device, entity),
+      metric,
+      title: metric === objectId ? entity.title : undefined,
       fallbackMetric: objectId,
       value,
       unit: isHumidity && entity.unit === '%' ? '%RH' : entity.unit,

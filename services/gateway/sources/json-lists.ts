@@ -10,7 +10,7 @@ import {
   type JsonObject,
 } from './json-fields.ts';
 import { toMappingEntry } from './mapping-entry.ts';
-import { toMetricName } from './names.ts';
+import { isOutsideAscii, toMetricName, toPlainMetricName } from './names.ts';
 import { suggestMetric, type PlainField } from './plain-fields.ts';
 import { parseScalar } from './scalar.ts';
 import { followTimeField } from './sensor-clock.ts';
@@ -30,6 +30,8 @@ interface ListOptions {
   readonly json: JsonObject;
   readonly at: number;
   readonly mapping: FieldMap | undefined;
+  /** The metrics of an adopted sender. */
+  readonly metricNames?: () => readonly string[];
   /** Set for an adopted sender that may have metrics which are named by position. */
   readonly hasFormerMetric: ((name: string) => boolean) | undefined;
 }
@@ -59,7 +61,7 @@ export function readLists(leaves: readonly Leaf[], options: ListOptions): ReadLi
     const [before, now] = [positional[index], current[index]];
     if (before === undefined || now === undefined) continue;
     const entry = toMappingEntry(now.field, now.metric, now.unit ?? now.guessedUnit);
-    const names = { metric: toMetricName(before.metric), detail: toMetricName(now.metric) };
+    const names = { metric: toPlainMetricName(before.metric), detail: toMetricName(now.metric) };
     read.misreadings.push({ kind: 'position', ...names, fields: Object.fromEntries([entry]) });
   }
   read.fields.sort((one, other) => (one.time ?? options.at) - (other.time ?? options.at));
@@ -84,8 +86,10 @@ function keepsPositions(list: string, fields: readonly PlainField[], options: Li
 }
 
 /** Returns a field for each leaf, in their order. */
-function readEntries(list: string, leaves: readonly Leaf[], { json, at }: ListOptions, warnings: DropReason[]) {
+function readEntries(list: string, leaves: readonly Leaf[], options: ListOptions, warnings: DropReason[]) {
+  const { json, at } = options;
   const takenIds = new Set<string>();
+  const textsById = new Map<string, string>();
   const entries = groupBy(leaves, ({ path }) => String(path[depthOfList(path)]));
   return [...entries.values()].flatMap((members): PlainField[] => {
     const path = members[0]?.path ?? [];
@@ -94,7 +98,8 @@ function readEntries(list: string, leaves: readonly Leaf[], { json, at }: ListOp
     if (!isObject(entry)) return members.map(byPosition);
     const idField = ID_FIELDS.find((name) => textAt(entry, name) !== undefined);
     const timeField = Object.keys(entry).find((name) => TIME_FIELD.test(name));
-    const id = idField === undefined ? undefined : toMetricName(textAt(entry, idField) ?? '');
+    const text = idField === undefined ? '' : (textAt(entry, idField) ?? '');
+    const id = idField === undefined ? undefined : toEntryId(text, textsById, options);
     if (timeField === undefined && (id === undefined || takenIds.has(id))) return members.map(byPosition);
     if (id !== undefined) takenIds.add(id);
     const time = timeField === undefined ? undefined : readTime(entry[timeField], at);
@@ -103,10 +108,22 @@ function readEntries(list: string, leaves: readonly Leaf[], { json, at }: ListOp
       const name = formatFieldPath(whole.slice(depth));
       const field = `${list}[${id === undefined ? '' : `id:${id}`}].${name}`;
       if (name === idField || name === timeField) return { field, value, metric: name, ignoredAs: 'metadata' };
-      return { field, value, time, series: toMetricName(list), ...nameEntryField(name, id) };
+      const title = isOutsideAscii(text) ? nameEntryField(name, text).metric : undefined;
+      return { field, value, time, title, series: toPlainMetricName(list), ...nameEntryField(name, id) };
     });
     return withEntryUnits(fields);
   });
+}
+
+/** An adopted sender keeps an id without a hash, as release 0.7.0 made it. Two texts of one message never share an id. */
+function toEntryId(text: string, textsById: Map<string, string>, { mapping = {}, metricNames }: ListOptions): string {
+  const plain = toPlainMetricName(text);
+  const isInUse = (): boolean =>
+    Object.keys(mapping).some((field) => field.includes(`[id:${plain}]`)) ||
+    (metricNames?.() ?? []).some((name) => name === plain || name.endsWith(`_${plain}`));
+  const id = isOutsideAscii(text) && !isInUse() ? toMetricName(text) : plain;
+  if (!textsById.has(id)) textsById.set(id, text);
+  return textsById.get(id) === text ? id : toMetricName(text, true);
 }
 
 function readTime(value: unknown, at: number): number | undefined {

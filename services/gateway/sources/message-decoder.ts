@@ -14,9 +14,11 @@ import {
   type DiscoveredDevice,
   type DropReason,
   type MessageDecoder,
+  type NameObserver,
+  type SensorOrigins,
   type SourceMessage,
 } from './decoder.ts';
-import { DeviceTable, type DeviceState } from './device-table.ts';
+import { DeviceTable, sensorOriginOf, type DeviceState } from './device-table.ts';
 import { traitsOf, type DropCode } from './drop-codes.ts';
 import { decodeFlatJson, FLAT_JSON_TOPICS } from './flat-json.ts';
 import { CONTROL_VALUES } from './home-assistant-controls.ts';
@@ -24,6 +26,7 @@ import { DEFAULT_DISCOVERY_PREFIX, HomeAssistantSource } from './home-assistant.
 import { decodeInfluxWrite } from './influx-write.ts';
 import { fieldAt, listOf, parseJson } from './json-fields.ts';
 import { decodeMappedJson } from './mapped-json.ts';
+import { metricOriginOf } from './metric-names.ts';
 import { followSeries } from './moved-series.ts';
 import { fingerprint } from './names.ts';
 import { decodeRaspberryShake, offeredShakeId } from './raspberry-shake.ts';
@@ -53,6 +56,7 @@ export function createMessageDecoder(settings: DecoderSettings = {}, snapshot?: 
 }
 
 class SourceRouter implements MessageDecoder {
+  observer: NameObserver | undefined;
   readonly #table: DeviceTable;
   readonly #abandoned: AbandonedMetrics;
   readonly #homeAssistant: HomeAssistantSource;
@@ -64,15 +68,21 @@ class SourceRouter implements MessageDecoder {
     this.#homeAssistant = new HomeAssistantSource(listOf(fieldAt(snapshot, 'homeAssistant')));
     this.#tasmota = new TasmotaSource(listOf(fieldAt(snapshot, 'tasmota')));
     const isFormer = fieldAt(snapshot, 'version') === FORMER_SNAPSHOT_VERSION;
-    this.#table = new DeviceTable(listOf(fieldAt(snapshot, 'devices')), isFormer, (id) =>
-      this.#removeAnnouncements(id),
-    );
+    this.#table = new DeviceTable(listOf(fieldAt(snapshot, 'devices')), isFormer, {
+      sensorRemoved: (id) => this.#removeAnnouncements(id),
+      sensorMoved: (from, to) => {
+        this.#homeAssistant.moveDevice(from, to);
+        this.observer?.sensorMoved(from, to);
+      },
+      metricsRenamed: (sensor, names) => this.observer?.metricsRenamed(sensor, names),
+    });
     this.#abandoned = new AbandonedMetrics(this.#table);
     this.#context = {
       settings,
       idOf: (hardwareId) => this.#table.idOf(hardwareId),
       isKnown: (hardwareId) => this.#table.find(this.#table.idOf(hardwareId)) !== undefined,
       isAdopted: (hardwareId) => this.#table.adopted.has(this.#table.idOf(hardwareId)),
+      metricNamesOf: (hardwareId) => this.#table.metricNamesOf(this.#table.idOf(hardwareId)),
       formerMetricsOf: (hardwareId) => this.#table.formerMetricsOf(this.#table.idOf(hardwareId)),
     };
     this.configure(settings);
@@ -86,7 +96,7 @@ class SourceRouter implements MessageDecoder {
     this.#context = { ...this.#context, settings };
     const shakes = Object.entries(settings.shakes ?? {});
     const adopted = new Set([...(settings.adopted ?? []), ...shakes.map(([, { device }]) => device)]);
-    this.#table.setAdopted(adopted, settings.storedMetrics);
+    this.#table.setAdopted(adopted, settings);
     for (const [address] of shakes) {
       const offered = this.#table.idOf(offeredShakeId(address));
       if (!this.#table.adopted.has(offered)) this.#table.remove(offered);
@@ -125,6 +135,18 @@ class SourceRouter implements MessageDecoder {
 
   devices(): DiscoveredDevice[] {
     return this.#table.all().map((device) => this.#describe(device));
+  }
+
+  originsOf(id: string): SensorOrigins | undefined {
+    const device = this.#table.find(id);
+    if (device === undefined || device.source === 'raspberry-shake') return undefined;
+    const metrics = [...device.metrics.values()];
+    return { origin: sensorOriginOf(device), metrics: metrics.map((metric) => [metric.name, metricOriginOf(metric)]) };
+  }
+
+  forgetMetrics(id: string): void {
+    const device = this.#table.find(id);
+    if (device !== undefined) this.#table.removeMetrics(device, [...device.metrics.values()]);
   }
 
   misreadingsOf(id: string): DeviceMisreading[] {
@@ -243,6 +265,7 @@ class SourceRouter implements MessageDecoder {
     const isBatch = source === 'line-protocol';
     // The payload is hashed for each device, and a batch can have thousands.
     const hashed = isBatch ? { ...message, payload: fingerprint(message.payload) } : message;
+    if (reports.length > 1) table.admit(reports);
     for (const report of reports) {
       const device = table.record(source, report, message);
       if (device === undefined) {
@@ -305,6 +328,7 @@ class SourceRouter implements MessageDecoder {
       name: metric.name,
       unit: metric.unit,
       kind: metric.kind,
+      ...(metric.title !== undefined && { title: metric.title }),
       ...(metric.rateHz !== undefined && { rateHz: metric.rateHz }),
     }));
     const notUnderstood = this.#homeAssistant.notUnderstood(id);

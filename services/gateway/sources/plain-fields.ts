@@ -19,7 +19,7 @@ export const USUAL_METRIC =
 
 export interface PlainField extends Pick<
   SourceValue,
-  'field' | 'metric' | 'unit' | 'guessedUnit' | 'value' | 'time' | 'family'
+  'field' | 'metric' | 'title' | 'unit' | 'guessedUnit' | 'value' | 'time' | 'family'
 > {
   /** Why it is not read, unless it is mapped. */
   readonly ignoredAs?: DropCode | undefined;
@@ -96,6 +96,7 @@ export function readPlainFields(given: readonly PlainField[], options: PlainFiel
         field,
         key: metric,
         metric,
+        title: each.title,
         unit,
         guessedUnit,
         label,

@@ -38,6 +38,8 @@ export interface SourceValue extends SourceField {
   readonly key: string;
   /** Proposed metric name. */
   readonly metric: string;
+  /** What people call the value, if that is not `metric`. */
+  readonly title?: string | undefined;
   /** Proposed if another key already has `metric`. */
   readonly fallbackMetric?: string | undefined;
   /** Tells apart the values of one key, such as a location. All labels but one get their own metric. */
@@ -110,6 +112,8 @@ export interface SourceContext {
   idOf(hardwareId: string): string;
   isKnown(hardwareId: string): boolean;
   isAdopted(hardwareId: string): boolean;
+  /** The metrics of an adopted device. */
+  metricNamesOf(hardwareId: string): readonly string[];
   /** Tells whether an adopted device has a metric. Undefined unless release 0.6.0 or an earlier one may have named its metrics. */
   formerMetricsOf(hardwareId: string): ((name: string) => boolean) | undefined;
 }
