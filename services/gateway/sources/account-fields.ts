@@ -69,7 +69,7 @@ export class FieldAccount {
       const verdict = normalizeWaveform(report.waveform, context);
       this.#record({ device: device.id, field: report.waveform.metric, value: undefined, ...verdict });
     }
-    const skipped = [...(report.skipped ?? []), ...this.#takeUnclaimed()];
+    const skipped = this.#takeSkipped(report);
     const values = this.#nameValues(withUsableTimes(report, context), skipped, context);
     const unread = skipped.map((field) => this.#skip(device.id, field));
     const reasons = explainSkipped(unread, device.id);
@@ -89,13 +89,14 @@ export class FieldAccount {
   }
 
   /** Accounts for a report whose device the gateway has no room for. */
-  refuse({ values = [], skipped = [] }: DeviceReport, device: string, reason: string): void {
-    for (const { field, value } of values) this.#record({ device, field, value, code: 'limit', reason });
-    for (const field of [...skipped, ...this.#takeUnclaimed()]) this.#skip(device, field);
+  refuse(report: DeviceReport, device: string, reason: string): void {
+    for (const { field, value } of report.values ?? []) this.#record({ device, field, value, code: 'limit', reason });
+    for (const field of this.#takeSkipped(report)) this.#skip(device, field);
   }
 
-  #takeUnclaimed(): readonly SkippedField[] {
-    const fields = this.#unclaimed;
+  #takeSkipped({ skipped = [], unclaimed = [] }: DeviceReport): SkippedField[] {
+    const own = unclaimed.map((field) => judgeUnclaimed(field, this.#result.ignores?.(field)));
+    const fields = [...skipped, ...own, ...this.#unclaimed];
     this.#unclaimed = [];
     return fields;
   }

@@ -260,14 +260,14 @@ class SourceRouter implements MessageDecoder {
     const dropped: DropReason[] = [...early];
     const retainedStates: DecodedReading[] = [];
     const futureAlarms: DecodedReading[] = [];
-    const devices: string[] = [];
+    const devices = new Set<string>();
     const trimmed: string[] = [];
     const isBatch = source === 'line-protocol';
     // The payload is hashed for each device, and a batch can have thousands.
     const hashed = isBatch ? { ...message, payload: fingerprint(message.payload) } : message;
     if (reports.length > 1) table.admit(reports);
     for (const report of reports) {
-      const device = table.record(source, report, message);
+      const device = table.record(report.source ?? source, report, message);
       if (device === undefined) {
         const id = table.idOf(report.hardwareId);
         const reason = `The gateway already has ${MAX_DISCOVERED_DEVICES} adopted devices.`;
@@ -276,11 +276,11 @@ class SourceRouter implements MessageDecoder {
         dropped.push({ code: 'limit', message: reason });
         continue;
       }
-      devices.push(device.id);
+      devices.add(device.id);
       const { sensorTime, values = [] } = report;
       const context = { message: hashed, table, device, sensorTime, readings, dropped, retainedStates, futureAlarms };
       // Equal values in quick succession are a radio's repeats, but in a batch they are measurements.
-      if (isBatch) device.previous = undefined;
+      if (isBatch && report.source === undefined) device.previous = undefined;
       // Nothing depends on the names of a sensor that is not adopted.
       const mayTrim = isPlainSource(device.source) && !table.adopted.has(device.id);
       const abandoned = mayTrim ? this.#abandoned.find(device, values) : [];
@@ -300,7 +300,7 @@ class SourceRouter implements MessageDecoder {
     const reasons = limitReasons(dropped).map((reason) => ({
       ...reason,
       message: truncate(reason.message, MAX_REASON_LENGTH),
-      device: reason.device ?? (devices.length === 1 ? devices[0] : undefined),
+      device: reason.device ?? (devices.size === 1 ? [...devices][0] : undefined),
     }));
     return {
       source,
@@ -308,7 +308,7 @@ class SourceRouter implements MessageDecoder {
       dropped: reasons,
       fields: account.outcomes,
       losses: account.losses,
-      devices,
+      devices: [...devices],
       ...(trimmed.length > 0 && { trimmed }),
       ...(retainedStates.length > 0 && { retainedStates }),
       ...(futureAlarms.length > 0 && { futureAlarms }),

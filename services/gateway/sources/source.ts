@@ -84,10 +84,14 @@ export interface SourceWaveform {
 export interface DeviceReport extends Partial<Pick<DiscoveredDevice, 'name' | 'model' | 'address' | 'needs'>> {
   /** The source's identifier, which may contain characters that a device id cannot. */
   readonly hardwareId: string;
+  /** The sensor's own format, if the message only relays it. */
+  readonly source?: SourceName | undefined;
   /** Devices of one family may be the same sensor under a new identifier. */
   readonly family?: string | undefined;
   readonly values?: readonly SourceValue[] | undefined;
   readonly skipped?: readonly SkippedField[] | undefined;
+  /** The device's other fields, in a message that has no `SourceResult.fields`. */
+  readonly unclaimed?: readonly SourceField[] | undefined;
   readonly misreadings?: readonly DeviceMisreading[] | undefined;
   readonly waveform?: SourceWaveform | undefined;
   /** The field that dates the values, if a sender may have put anything into it. `seconds` is their `time`. */
