@@ -14,6 +14,7 @@ import { formatMaxDuration } from '../../core/time/format-duration.ts';
 import { isOpening } from '../../core/text/boolean-words.ts';
 import { wordState } from '../../core/text/state-words.ts';
 import { showExcursion } from '../../core/text/shown-numbers.ts';
+import { findLabel } from '../../core/text/metric-title.ts';
 
 /** A formula's result has this many significant digits. */
 const FORMULA_DIGITS = 12;
@@ -30,6 +31,9 @@ export function formatExcursionValue(excursion: Excursion, value: number, t: Tex
   const { unit, show } = showExcursion(excursion, excursion.display_unit);
   return formatUnrounded(show(value), unit, locale);
 }
+
+export const metricTitleIn = ({ metric, labels }: Excursion, t: Texts): string =>
+  findLabel(labels, metric ?? '') ?? t.excursion.metricTitle(metric ?? '');
 
 /** `above 8 °C`; undefined if the rule has no numeric threshold. */
 export function describeThreshold(excursion: Excursion, t: Texts, locale: string): string | undefined {
@@ -142,7 +146,8 @@ function describeOffline(
   nowMs: number | undefined,
 ): string | undefined {
   const { offline_since: since, silent_metrics: metrics = [], still_reporting: isReporting } = excursion;
-  if (isReporting === true) return t.excursion.stopped(metrics.map(t.excursion.metricPhrase).join(', '));
+  const names = metrics.map((metric) => findLabel(excursion.labels, metric) ?? t.excursion.metricPhrase(metric));
+  if (isReporting === true) return t.excursion.stopped(names.join(', '));
   if (since === undefined) return undefined;
   return isActive ? t.excursion.offline(timeSince(since, nowMs)) : t.excursion.wentOffline;
 }
@@ -159,7 +164,7 @@ function describeCondition(excursion: Excursion, isActive: boolean, t: Texts, lo
   if (measure === 'boolean') {
     if (metric === 'battery_low' && shown !== 0) return words.batteryLow;
     const state = describeBooleanState(shown !== 0, metric ?? '', t);
-    return state === undefined ? words.measured(words.metricTitle(metric ?? ''), text) : `${state}.`;
+    return state === undefined ? words.measured(metricTitleIn(excursion, t), text) : `${state}.`;
   }
   const noteWith = (label: string) => threshold && `${label.toLowerCase()}: ${threshold}`;
   if (peak === null) return words.measured(words.whenRaised[measure], text, noteWith(words.threshold));

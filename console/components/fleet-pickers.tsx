@@ -93,9 +93,9 @@ interface MetricPickerProps extends Omit<FleetPickerProps, 'onChange'> {
 /** Chooses among the metrics that the devices in `scope`, or all devices, have sent. */
 export function MetricPicker({ scope, allowsNew = false, onChange, ...props }: MetricPickerProps) {
   const { summary, hasFailed } = useDeviceScope({ ...scope, metrics: undefined });
-  const options = summary?.metrics.map(({ name, unit, devices }) => ({
+  const options = summary?.metrics.map(({ name, label, unit, devices }) => ({
     value: name,
-    label: name,
+    label: label ?? name,
     detail: [unitSymbol(unit), pickerTexts.value.devices(devices)].filter((part) => part !== '').join(' · '),
   }));
   const findMetric = (name: string | undefined) => summary?.metrics.find((each) => each.name === name);

@@ -13,6 +13,7 @@ import { isCauseOpen } from '../live/active-alerts.ts';
 import { Dialog } from './dialog.tsx';
 import { SelectField } from './form.tsx';
 import { Icon } from './icon.tsx';
+import { metricTitleIn } from './excursion-text.ts';
 
 const LENGTHS_H = [1, 8, 24];
 const HOUR_S = 3600;
@@ -27,8 +28,8 @@ export function MuteDialog({ alert, onClose }: { readonly alert: Alert; readonly
   const t = texts.value;
   const { device, rule, headline, excursion } = alert;
   const stored = useApi(rulesApi.get, { params: { id: rule.id } }).current();
-  const metric = stored?.kind === 'threshold' && 'limit_for' in stored.definition ? excursion?.metric : undefined;
-  const covered = metric ? t.causes.mutesLimit(t.excursion.metricTitle(metric)) : t.causes.mutesRule;
+  const isLimit = stored?.kind === 'threshold' && 'limit_for' in stored.definition;
+  const covered = isLimit && excursion?.metric ? t.causes.mutesLimit(metricTitleIn(excursion, t)) : t.causes.mutesRule;
   const hint = `${t.causes.muteHint} ${covered}`;
   if (device === null) return null;
   const mute = async (form: FormData): Promise<void> => {

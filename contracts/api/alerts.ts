@@ -19,7 +19,7 @@ import {
   tokenNameField,
 } from './common.ts';
 import { causeFields, concernField } from './alert-causes.ts';
-import { displayUnitField } from './metrics.ts';
+import { displayUnitField, labelsSchema } from './metrics.ts';
 
 /** `/v1/alerts` */
 
@@ -111,6 +111,8 @@ export const excursionSchema = z.object({
   unit: z.string().nullable(),
   /** Never in a webhook's body. */
   ...displayUnitField,
+  /** Of the device's metrics, if any has one. Never in a webhook's body. */
+  labels: labelsSchema.optional(),
   /** The side of the threshold, or of the zone, that raised the alert; null if unknown. */
   condition: z.enum(['above', 'below', 'beyond', 'inside', 'outside']).nullable(),
   /** The threshold that was crossed, as it was when the alert was raised. */

@@ -18,6 +18,8 @@ export const deviceScopeSummarySchema = z.object({
   metrics: z.array(
     z.object({
       name: z.string(),
+      /** What most sensors call it, if its name cannot spell that. */
+      label: z.string().optional(),
       /** The most common primary SenML unit. */
       unit: z.string().nullable(),
       ...displayUnitField,

@@ -13,6 +13,8 @@ export const displayUnitField = {
     .describe('The unit in which people read the value. Its numbers here are in `unit`.'),
 };
 
+export const labelsSchema = z.record(z.string(), z.string()).describe('What people see instead of these metric names.');
+
 /** Accompany a metric's name in replies. */
 export const metricDisplayFields = {
   label: z.string().optional().describe('What people see instead of the name. Omitted if there is none.'),

@@ -7,7 +7,7 @@ import { calibrationSchema } from './calibrations.ts';
 import { repeatableQueryParam, singleLineSchema, timestampSchema } from './common.ts';
 import { deviceIdSchema } from './devices.ts';
 import { maintenanceSchema } from './maintenance.ts';
-import { displayUnitField } from './metrics.ts';
+import { displayUnitField, labelsSchema } from './metrics.ts';
 import { voidSchema } from './voids.ts';
 import { erasedDeviceSchema } from './erasure.ts';
 
@@ -235,6 +235,8 @@ const reportDeviceSchema = z.object({
   /** The period ended before the device was added, and before its first reading. */
   before_service: z.boolean(),
   metrics: z.array(reportMetricSchema),
+  /** Only of the metrics whose names cannot spell what their sensor calls them. */
+  labels: labelsSchema.optional(),
   /** Every excursion that overlaps the period, oldest first, once however many alerts covered it. */
   excursions: z.array(reportExcursionSchema),
   /** Periods in which the device raised no alerts, oldest first. */

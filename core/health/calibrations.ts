@@ -10,13 +10,18 @@ const probes = new WeakMap<RegistrySnapshot, (ProbeOffset & { id: string; name: 
 export const calibratedProbes = (registry: RegistrySnapshot) =>
   memoise(probes, registry, () => {
     const index = new RuleIndex(registry.rules);
-    return registry.devices.flatMap(({ id, name = id, zones, tags, metrics, calibrations = [] }) =>
+    return registry.devices.flatMap(({ id, name = id, zones, tags, metrics, labels, calibrations = [] }) =>
       calibrations
         .filter((each) => each.ended_at === null)
         .map((each) => {
           const unit = metrics.get(each.metric) ?? null;
           const band = allowedBand(selectBandRules(index.rulesFor(each.metric, { device: id, zones, tags })), unit);
-          return { ...each, id, name: `${name} (${each.metric})`, isLarge: isLargeOffset(each.offset, unit, band) };
+          return {
+            ...each,
+            id,
+            name: `${name} (${labels?.get(each.metric) ?? each.metric})`,
+            isLarge: isLargeOffset(each.offset, unit, band),
+          };
         }),
     );
   });

@@ -376,6 +376,7 @@ export interface FleetDevice {
   /** By metric name: the unit in which people read it, and the one that its sensor states. */
   readonly display_units?: ReadonlyMap<string, string> | undefined;
   readonly stated_units?: ReadonlyMap<string, string> | undefined;
+  readonly labels?: ReadonlyMap<string, string> | undefined;
   /** Metrics without a unit that are known to be numbers. */
   readonly numbers?: readonly string[] | undefined;
   readonly calibrations?: readonly ProbeOffset[] | undefined;
@@ -395,3 +396,9 @@ export const warnOfDevices = (
   code: { [Code in FindingCode]: TruncatedDeviceList extends FindingParamsByCode[Code] ? Code : never }[FindingCode],
   devices: Parameters<typeof truncateDeviceList>[0],
 ) => (devices.length > 0 ? [{ code, level: 'warning', facts: truncateDeviceList(devices) } as Finding] : []);
+
+/** A metric's name, after its label if all of these devices have the same one. */
+export function describeMetric(metric: string, devices: readonly Pick<FleetDevice, 'labels'>[]): string {
+  const [label, ...others] = new Set(devices.map(({ labels }) => labels?.get(metric)));
+  return label === undefined || others.length > 0 ? metric : `${label} (${metric})`;
+}

@@ -8,7 +8,14 @@ import { findImpliedUnit } from '../detection/rules/rule-warnings.ts';
 import type { DeviceRule, Rule } from '../detection/rules/rule.ts';
 import { isKeyValidAt } from '../identity/key-validity.ts';
 import type { DeviceStates } from './device-states.ts';
-import { truncateDeviceList, warnOfDevices, type Finding, type FleetDevice, type ReadingGap } from './finding.ts';
+import {
+  describeMetric,
+  truncateDeviceList,
+  warnOfDevices,
+  type Finding,
+  type FleetDevice,
+  type ReadingGap,
+} from './finding.ts';
 import { checkBooleanThreshold, checkOverdueMetrics } from './unmonitored-devices.ts';
 import { isLimit } from '../detection/rules/exceptions.ts';
 
@@ -108,7 +115,10 @@ export function checkImpliedUnit(rule: DeviceRule, devices: readonly FleetDevice
   const code = rule.kind === 'deviation' ? 'unit-unspecified-floor' : 'unit-unspecified';
   for (const metric of namedMetricsOf(rule)) {
     const implied = findImpliedUnit(rule, metric, statedSeriesOf(devices, metric));
-    if (implied) return [{ code, level: 'warning', facts: { ...implied, rule: rule.id } }];
+    if (implied)
+      return [
+        { code, level: 'warning', facts: { ...implied, metric: describeMetric(metric, devices), rule: rule.id } },
+      ];
   }
   return [];
 }

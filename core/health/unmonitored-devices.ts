@@ -4,7 +4,7 @@ import { namedMetricsOf } from '../detection/rules/rule-metrics.ts';
 import { hiddenProbeWarnings } from '../detection/rules/rule-warnings.ts';
 import type { DeviceRule, ThresholdRule } from '../detection/rules/rule.ts';
 import type { DeviceStates } from './device-states.ts';
-import { truncateDeviceList, warnOfDevices, type Finding, type FleetDevice } from './finding.ts';
+import { describeMetric, truncateDeviceList, warnOfDevices, type Finding, type FleetDevice } from './finding.ts';
 
 export const metricsOfRule = (rule: DeviceRule): readonly string[] =>
   rule.kind === 'geofence' ? ['lat', 'lon'] : namedMetricsOf(rule);
@@ -25,13 +25,14 @@ export function checkUnmonitoredDevices(
   { lacking, mistagged, inTest, disabled }: UnmonitoredDevices,
 ): readonly Finding[] {
   const findings: Finding[] = [];
+  const metrics = metricsOfRule(rule).map((metric) => describeMetric(metric, lacking));
   if (areAllUnreported(lacking)) {
-    const facts = { ...truncateDeviceList(lacking), metrics: metricsOfRule(rule), isWaiting: true };
+    const facts = { ...truncateDeviceList(lacking), metrics, isWaiting: true };
     findings.push({ code: 'metric-missing', level: 'info', isTotal: false, facts });
   } else if (lacking.length > 0) {
     // Otherwise only a warning: a tag may cover other kinds of device.
     const isCertain = rule.scope.devices !== undefined;
-    const facts = { ...truncateDeviceList(lacking), metrics: metricsOfRule(rule) };
+    const facts = { ...truncateDeviceList(lacking), metrics };
     findings.push({ code: 'metric-missing', level: isCertain ? 'problem' : 'warning', isTotal: false, facts });
   }
   if (mistagged.length > 0) {
@@ -81,7 +82,10 @@ export function checkOverdueMetrics(
       code: 'metric-overdue',
       level: overdue.some(({ isPeriodic }) => isPeriodic) ? 'problem' : 'warning',
       isTotal: devices.every((device) => isDead(device) || !isSending(device)),
-      facts: { ...truncateDeviceList(affected), metrics: [...new Set(overdue.map(({ metric }) => metric))] },
+      facts: {
+        ...truncateDeviceList(affected),
+        metrics: [...new Set(overdue.map(({ metric }) => metric))].map((metric) => describeMetric(metric, affected)),
+      },
     },
   ];
 }

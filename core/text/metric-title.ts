@@ -31,3 +31,7 @@ const CAPITALISED_WORD = /^\p{Lu}(?=\p{Ll})/u;
 /** The title as it is written inside a sentence: `soil moisture`, `CO2`. */
 export const metricPhraseOf = (metric: string, language: string): string =>
   metricTitleOf(metric, language).replace(CAPITALISED_WORD, (initial) => initial.toLowerCase());
+
+/** A metric may be named like a property of every object, such as `constructor`. */
+export const findLabel = (labels: Readonly<Record<string, string>> | undefined, metric: string): string | undefined =>
+  labels !== undefined && Object.hasOwn(labels, metric) ? labels[metric] : undefined;

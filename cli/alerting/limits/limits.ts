@@ -3,6 +3,7 @@ import { listLimits as listPage } from '../../../control/alerting/limits/list-li
 import type { LimitTarget } from '../../../control/alerting/limits/load-limits.ts';
 import { setLimit as set } from '../../../control/alerting/limits/set-limit.ts';
 import { deleteRule } from '../../../control/alerting/rules/delete-rule.ts';
+import { findLabelledMetrics } from '../../../control/fleet/metrics/metric-labels.ts';
 import { parseInput } from '../../../control/outcome.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
 import { levelOf } from '../../../core/detection/rules/plan-limits.ts';
@@ -20,6 +21,7 @@ import { toShownLimits } from './shown-limits.ts';
 
 const OPTION_NAMES = { metric: 'the metric', duration_s: '--for' };
 const DECIMAL_NUMBER = /^[-+]?(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?$/i;
+const NON_ASCII = /\P{ASCII}/u;
 const OFFLINE_SWITCH = 'offline switch';
 const PAGE_SIZE = 2000;
 
@@ -42,10 +44,17 @@ function parseNumber(option: string, text: string | undefined): number | undefin
   throw new UsageFailure(`${option} must be a number such as 70 or -2.5, not ${text}. A unit goes into --unit`);
 }
 
+async function refuseLabel(metric: string | undefined): Promise<void> {
+  if (metric === undefined || !NON_ASCII.test(metric)) return;
+  const names = await withCommandStores(({ database }) => findLabelledMetrics(database, metric));
+  if (names.length > 0) throw new UsageFailure(`${metric} is a label: give the metric's name, ${names.join(' or ')}`);
+}
+
 export async function setLimit(metric: string | undefined, options: SetOptions): Promise<void> {
   const { site, device, offline, state, exempt, unit, severity, headline } = options;
   if (metric === 'offline' && (state ?? options.above ?? options.below ?? exempt) === undefined)
     throw new UsageFailure('write --offline, with two hyphens, for the offline switch');
+  await refuseLabel(metric);
   const given = {
     metric,
     site,
@@ -88,6 +97,7 @@ export async function unsetLimit(metric: string | undefined, options: TargetOpti
   if ((metric === undefined) === (offline === undefined))
     throw new UsageFailure('name a metric, such as humidity, or use --offline, but not both');
   requireOneTarget(options);
+  await refuseLabel(metric);
   const subject = `${metric ?? OFFLINE_SWITCH}, ${describeTarget(options)}`;
   const query = { metric: metric ?? ANY_METRIC, site, device };
   await withDatabaseAndOptionalRedis(async ({ database, redis }, redisUrl) => {

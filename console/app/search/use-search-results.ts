@@ -114,7 +114,7 @@ function useMetricResults(text: string): SearchResults {
   const scope = useApi(devicesApi.getScope, { query: {} });
   const metrics = (scope.data.value?.metrics ?? [])
     .filter(({ numeric }) => numeric)
-    .map(({ name }) => ({ metric: name, name: metricTitleOf(name, language.value), synonyms: name }));
+    .map(({ name, label }) => ({ metric: name, name: label ?? metricTitleOf(name, language.value), synonyms: name }));
   const [match] = matchNames(metrics, text);
   const query = { metric: [match?.metric ?? ''], limit: MAX_DEVICES };
   const latest = useApi(latestReadingsApi.list, { query, enabled: match !== undefined });

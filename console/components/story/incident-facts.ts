@@ -14,6 +14,7 @@ import {
   formatExcursionValue,
   peakLabelOf,
   qualifyDuration,
+  metricTitleIn,
 } from '../excursion-text.ts';
 import type { Incident, Wording } from './story-model.ts';
 
@@ -54,7 +55,7 @@ export function describeCause({ excursion, formula }: Alert, { t, words, setting
   const limit = describeThreshold(excursion, t, locale);
   const isNumeric = measure === 'value' || measure === 'rate' || measure === 'score';
   if (isNumeric && metric !== null && condition !== null && limit !== undefined) {
-    return words.beyondLimit[measure](t.excursion.metricTitle(metric), limit);
+    return words.beyondLimit[measure](metricTitleIn(excursion, t), limit);
   }
   return describeExcursion({ ...excursion, ...UNFINISHED, peak: null }, false, t, locale);
 }

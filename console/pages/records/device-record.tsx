@@ -6,6 +6,7 @@ import { language, texts, userLocale } from '../../i18n/texts.ts';
 import { MetricRecord } from './metric-record.tsx';
 import {
   createMetricFormat,
+  nameMetric,
   formatExactDuration,
   formatExcursionValue,
   splitSilences,
@@ -150,7 +151,7 @@ function ExcursionRecord({ excursion, device, clock, isColdStore }: ExcursionPro
   const labels = [
     texts.value.severity[excursion.severity],
     status !== 'Actual' && texts.value.status[status],
-    (measure === 'silence' ? excursion.silent_metrics : probes)?.join(', '),
+    (measure === 'silence' ? excursion.silent_metrics : probes)?.map((each) => nameMetric(device, each)).join(', '),
     excursion.formula?.text,
   ];
   const [startMs, endMs] = [Date.parse(excursion.started_at), Date.parse(excursion.ended_at ?? '')];

@@ -8,6 +8,7 @@ import { userLocale } from '../../i18n/texts.ts';
 import { ReportChart } from './report-chart.tsx';
 import {
   createMetricFormat,
+  nameMetric,
   formatExactDuration,
   formatTimeOutside,
   splitSilences,
@@ -39,7 +40,7 @@ interface MetricRecordProps {
 export function MetricRecord({ metric, device, report, clock, isColdStore }: MetricRecordProps) {
   const t = reportTextsFor(isColdStore);
   const { locale } = userLocale.value;
-  const format = createMetricFormat(metric, locale);
+  const format = createMetricFormat(metric, locale, nameMetric(device, metric.metric));
   const deviceName = device.name ?? device.id;
   const title = `${deviceName}: ${format.label}`;
   const { limits, calibrations, later_calibration: later, out_of_range_without_alert_s: unalertedS } = metric;
@@ -88,7 +89,7 @@ export function MetricRecord({ metric, device, report, clock, isColdStore }: Met
   );
   return (
     <>
-      <ReportChart metric={metric} report={report} />
+      <ReportChart metric={metric} label={format.label} report={report} />
       <ul>
         {successor && <li class="flagged">{t.continuedAs[successor.after](successor.metric)}</li>}
         <VoidRecords metric={metric} clock={clock} />

@@ -8,12 +8,18 @@ import { recordTexts } from '../../i18n/records.ts';
 import { userLocale } from '../../i18n/texts.ts';
 import { createMetricFormat } from './report-format.ts';
 
+interface ReportChartProps {
+  readonly metric: ReportMetric;
+  readonly label: string;
+  readonly report: Report;
+}
+
 /** Unlike `TimeChart`, it uses the report's time zone, and scales to paper without a new layout. */
-export function ReportChart({ metric, report }: { readonly metric: ReportMetric; readonly report: Report }) {
+export function ReportChart({ metric, label, report }: ReportChartProps) {
   const { locale } = userLocale.value;
   const { chart, min, max } = metric;
   if (chart === undefined || min === null || max === null) return null;
-  const { convert, label, limit: formatLimit } = createMetricFormat(metric, locale);
+  const { convert, limit: formatLimit } = createMetricFormat(metric, locale);
   const limits = metric.limits.flatMap((each) =>
     [each.min ?? [], each.max ?? []].flat().map((at) => ({ ...each, at })),
   );

@@ -12,7 +12,13 @@ import { siteTexts } from '../../i18n/sites.ts';
 import { userLocale } from '../../i18n/texts.ts';
 import { DeviceRecord } from './device-record.tsx';
 import { ScrollingTable } from './metric-record.tsx';
-import { createMetricFormat, createReportClock, formatTimeOutside, splitSilences } from './report-format.ts';
+import {
+  createMetricFormat,
+  createReportClock,
+  formatTimeOutside,
+  nameMetric,
+  splitSilences,
+} from './report-format.ts';
 import { UnbrokenDates } from './unbroken-dates.tsx';
 
 interface ReportDocumentProps {
@@ -199,7 +205,7 @@ function SummaryRows({ device, end, isColdStore }: SummaryRowsProps) {
   return (
     <>
       {metrics.map((metric) => {
-        const format = createMetricFormat(metric, userLocale.value.locale);
+        const format = createMetricFormat(metric, userLocale.value.locale, nameMetric(device, metric.metric));
         return (
           <tr key={metric.metric}>
             <td>{name}</td>
@@ -222,7 +228,7 @@ function SummaryRows({ device, end, isColdStore }: SummaryRowsProps) {
       {[...unlisted].map((subject) => (
         <tr key={subject}>
           <td>{name}</td>
-          <td>{subject}</td>
+          <td>{nameMetric(device, subject)}</td>
           {countOf(subject)}
           <td colSpan={columnsAfterCount} />
         </tr>

@@ -1,4 +1,4 @@
-import type { ReportExcursion, ReportMetric } from '../../../contracts/api/records.ts';
+import type { ReportDevice, ReportExcursion, ReportMetric } from '../../../contracts/api/records.ts';
 import { displayIn } from '../../../core/telemetry/value-unit.ts';
 import { HOUR_MS } from '../../../core/time/units.ts';
 import { createUtcOffsetLookup, formatUtcOffset } from '../../../core/time/utc-offset.ts';
@@ -6,6 +6,7 @@ import { formatExcursionValue as formatAlertValue } from '../../components/excur
 import { formatBoolean } from '../../format/booleans.ts';
 import { formatInUnit, formatNumber, formatSignificant, NBSP, unitSymbol, withUnit } from '../../format/measures.ts';
 import type { Texts } from '../../i18n/en.ts';
+import { findLabel } from '../../../core/text/metric-title.ts';
 
 export type ReportClock = ReturnType<typeof createReportClock>;
 
@@ -46,8 +47,14 @@ export function formatTimeOutside({ out_of_range_s: seconds }: Pick<ReportMetric
   return seconds === 0 ? '0' : formatExactDuration(seconds);
 }
 
+export const nameMetric = ({ labels }: ReportDevice, metric: string): string => findLabel(labels, metric) ?? metric;
+
 /** Formats all values of a metric in one unit, with the decimals that its extremes need, up to four significant digits. */
-export function createMetricFormat({ metric, unit, display_unit: displayUnit, days }: ReportMetric, locale: string) {
+export function createMetricFormat(
+  { metric, unit, display_unit: displayUnit, days }: ReportMetric,
+  locale: string,
+  name = metric,
+) {
   const display = displayIn(unit, displayUnit);
   const extremes = days.flatMap((day) => [day.min ?? [], day.max ?? []].flat()).map((value) => display.convert(value));
   const largest = Math.max(0, ...extremes.map(Math.abs));
@@ -63,7 +70,7 @@ export function createMetricFormat({ metric, unit, display_unit: displayUnit, da
   const formatValue = (value: number | null): string =>
     value === null ? '–' : formatNumber(display.convert(value), locale, digits);
   return {
-    label: symbol === '' ? metric : `${metric} (${symbol})`,
+    label: symbol === '' ? name : `${name} (${symbol})`,
     convert: display.convert,
     offset: (change: number): string =>
       withUnit(display.scale(change).toLocaleString(locale, { signDisplay: 'exceptZero' }), display.unit),

@@ -55,6 +55,7 @@ export function toApiAlert(
   const excursion = device && toApiExcursion(stored, device.units);
   const series = excursion?.unit ? device?.unitChoices?.find(({ name }) => name === excursion.metric) : undefined;
   if (excursion && series?.unit) excursion.display_unit = displayUnitOf(series) ?? series.unit;
+  if (excursion && device.labels) excursion.labels = device.labels;
   const formula = device && toApiFormula(stored, device.switches);
   return {
     // V8 is many times slower to add properties after a leading spread.

@@ -8,7 +8,7 @@ import {
   type LimitLike,
   type LimitRule,
 } from '../../../core/detection/rules/exceptions.ts';
-import type { HeadlineLanguage } from '../../../core/detection/rules/limit-headline.ts';
+import type { HeadlineLanguage, SentLabels } from '../../../core/detection/rules/limit-headline.ts';
 import {
   firstWatching,
   isReplacedBy,
@@ -22,7 +22,7 @@ import type { Finding } from '../../../core/health/finding.ts';
 import { successResult } from '../../../core/result.ts';
 import { slugifyName } from '../../../core/text/slugify-name.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import type { Actor } from '../../actor.ts';
+import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { errorOutcome, fieldErrorOutcome, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { parseRuleInput } from '../rules/parse-rules.ts';
@@ -108,6 +108,7 @@ export async function loadLimitPlan(
       own,
       replaced,
       language,
+      labels: await loadSentLabels(database, actor, request),
       overrides: [...new Set([...(own?.overrides ?? []), ...overridden.map(({ id }) => id)])],
     },
   );
@@ -171,6 +172,22 @@ async function checkSharedRules(
       return fieldErrorOutcome('metric', `shares the rule ${id} with ${rows[0].name}: give each its own rule first`);
   }
   return successResult(undefined);
+}
+
+async function loadSentLabels(
+  database: Queryable,
+  { zones }: Actor,
+  { metric, site, device }: LimitRequest,
+): Promise<SentLabels> {
+  const { rows } = await database.query<{ label: string | null; isCovered: boolean }>(
+    `SELECT m.shown AS label,
+       bool_or(d.retired_at IS NULL AND ($3::text IS NULL OR d.id = $3) AND ${deviceVisibleSql('$4')}) AS "isCovered"
+     FROM (metrics FULL JOIN sent_labels USING (device_id, name)) m JOIN devices d ON d.id = m.device_id
+     WHERE EXISTS (SELECT FROM sent_labels WHERE name = $2) AND m.name = $2 AND ${deviceVisibleSql('$1')} GROUP BY 1`,
+    [zones, metric, device ?? null, site === undefined ? null : [site]],
+  );
+  const [shared, ...others] = rows.filter(({ isCovered }) => isCovered).map(({ label }) => label ?? undefined);
+  return { shared: others.length === 0 ? shared : undefined, all: rows.flatMap(({ label }) => label ?? []) };
 }
 
 async function findFreeId(database: Queryable, { metric, site, device }: LimitRequest): Promise<string> {

@@ -93,3 +93,12 @@ export async function saveSentLabels(database: Pool, labels: readonly MetricLabe
     await writeLabels(client, labels, await bumpRegistryVersion(client));
   });
 }
+
+/** The names of the metrics that have this label, or whose sensor calls them so, on any device. */
+export async function findLabelledMetrics(database: Queryable, label: string): Promise<string[]> {
+  const { rows } = await database.query<{ name: string }>(
+    'SELECT name FROM sent_labels WHERE shown = $1 UNION SELECT name FROM metrics WHERE label = $1 ORDER BY 1',
+    [label],
+  );
+  return rows.map(({ name }) => name);
+}

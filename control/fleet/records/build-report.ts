@@ -35,6 +35,7 @@ import { limitAfter, loadRetentionLimits } from './retention-limits.ts';
 import { digestFigures, listReviews } from './reviews.ts';
 import { checkSelection, narrowToZone, pageSelectedDevices } from './select-series.ts';
 import { loadSeriesAs } from '../readings/series-views.ts';
+import { loadSensorLabels } from '../metrics/metric-labels.ts';
 
 /** Bounds the duration of a request and the size of its response. */
 const MAX_SERIES_DAYS = 40_000;
@@ -113,8 +114,10 @@ export async function buildReport(
       const names = stored.map((each) => each.name);
       const ruleIds = (await rules.applicableTo(target, names)).rules.map((rule) => rule.id);
       const figures = { id, name, site, metrics, excursions: excursions.value };
+      const labels = (await loadSensorLabels(database, [id])).map(({ metric, label }) => [metric, label] as const);
       devices.push({
         ...figures,
+        ...(labels.length > 0 && { labels: Object.fromEntries(labels) }),
         maintenance: maintenance.value,
         digest: digestFigures(figures),
         reviews: await listReviews(database, figures, query),

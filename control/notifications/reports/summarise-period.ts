@@ -22,6 +22,7 @@ import { findSite } from '../../fleet/zones/find-site.ts';
 import { errorOutcome, fieldErrorOutcome, type Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
 import { findAuthor, type StoredSchedule } from './stored-schedule.ts';
+import { findLabel } from '../../../core/text/metric-title.ts';
 
 const MAX_LISTED_VOIDS = 10;
 
@@ -152,7 +153,7 @@ function summariseDevice(
   const isBeforeService = device.before_service;
   const probes = (isBeforeService ? [] : metrics).map(
     ({ metric, unit, readings, min, max, mean, mkt, limits, gaps, calibrations, ...rest }) => ({
-      metric,
+      metric: findLabel(device.labels, metric) ?? metric,
       unit,
       displayUnit: rest.display_unit,
       readings,

@@ -25,8 +25,15 @@ const HEADLINES = {
 export type HeadlineLanguage = keyof typeof HEADLINES;
 const LANGUAGES = Object.keys(HEADLINES) as HeadlineLanguage[];
 
-/** A state's title names the pump of `pump_running`, because "Pump running alarm" misleads if it has stopped. */
-function headlinesOf(metric: string, language: HeadlineLanguage) {
+/** The end of a name that stands for a text in another script. */
+const NAME_HASH = /(?:^|-)[0-9a-f]{8}$/;
+
+/**
+ * A state's title names the pump of `pump_running`, because "Pump running alarm" misleads if it has stopped.
+ * @param label is used as it is, in every language
+ */
+function headlinesOf(metric: string, language: HeadlineLanguage, label?: string) {
+  if (label !== undefined) return HEADLINES[language](label, label);
   const thing = wordState(true, metric, STATE_WORDS.en)?.thing ?? '';
   return HEADLINES[language](metricTitleOf(metric, language), metricTitleOf(thing === '' ? metric : thing, language));
 }
@@ -45,25 +52,47 @@ function kindOf({ metric, above, below, exempt }: Condition): keyof ReturnType<t
   return below === undefined ? 'high' : 'range';
 }
 
+/** What sensors call a metric whose name cannot spell that. A person's label can change, so no title has it. */
+export interface SentLabels {
+  /** Set if all of the limit's devices that have the metric agree. */
+  readonly shared?: string | undefined;
+  /** Those of any device, which an inherited title may have. */
+  readonly all: readonly string[];
+}
+
 /** A title that somebody chose is inherited. One that was made here may name the wrong side, so only its language is. */
 export function limitHeadlineOf(
   condition: Condition,
   inherited: string | undefined,
   language: HeadlineLanguage,
+  { shared, all }: SentLabels = { all: [] },
 ): string {
+  const { metric, exempt } = condition;
   const kind = kindOf(condition);
-  if (inherited === undefined || condition.exempt === true) return headlinesOf(condition.metric, language)[kind];
-  const made = LANGUAGES.map((each) => headlinesOf(condition.metric, each));
-  return made.find((each) => Object.values(each).includes(inherited))?.[kind] ?? inherited;
+  if (inherited === undefined || exempt === true) return headlinesOf(metric, language, shared)[kind];
+  for (const label of [undefined, ...all]) {
+    const madeIn = LANGUAGES.find((each) => Object.values(headlinesOf(metric, each, label)).includes(inherited));
+    if (madeIn !== undefined) return headlinesOf(metric, madeIn, shared ?? label)[kind];
+  }
+  return inherited;
 }
 
 /** Whether a title is the one that is made here, in any language, for an on/off value or for the offline switch. */
-export const isGeneratedHeadline = (headline: string, kind: 'state' | 'offline', metric: string): boolean =>
-  LANGUAGES.some((language) => headlinesOf(metric, language)[kind] === headline);
+export const isGeneratedHeadline = (
+  headline: string,
+  kind: 'state' | 'offline',
+  metric: string,
+  label?: string,
+): boolean =>
+  LANGUAGES.some((language) =>
+    [undefined, label].some((each) => headlinesOf(metric, language, each)[kind] === headline),
+  );
 
 /** The Spanish for a title that was made here in English; undefined for any other title. */
 export function spanishLimitHeadlineOf(headline: string, metric: string): string | undefined {
-  const english = headlinesOf(metric, 'en');
+  const ending = Object.values(HEADLINES.en('', '')).find((each) => headline.endsWith(each));
+  const label = ending !== undefined && NAME_HASH.test(metric) ? headline.slice(0, -ending.length) : undefined;
+  const english = headlinesOf(metric, 'en', label);
   const kind = (Object.keys(english) as (keyof typeof english)[]).find((each) => english[each] === headline);
-  return kind && headlinesOf(metric, 'es')[kind];
+  return kind && headlinesOf(metric, 'es', label)[kind];
 }

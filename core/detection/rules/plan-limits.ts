@@ -3,7 +3,7 @@ import type { Severity } from '../../alerts/alert.ts';
 import { converterBetween } from '../../telemetry/unit-conversion.ts';
 import { allowedBand } from './allowed-band.ts';
 import { isExemption, type LimitLevel, type LimitLike, type LimitRule } from './exceptions.ts';
-import { limitHeadlineOf, type HeadlineLanguage } from './limit-headline.ts';
+import { limitHeadlineOf, type HeadlineLanguage, type SentLabels } from './limit-headline.ts';
 import { ANY_METRIC } from './rule-parts.ts';
 import type { AbsenceRule, ThresholdRule } from './rule.ts';
 
@@ -74,10 +74,11 @@ interface LimitContext {
   readonly replaced: LimitLike | undefined;
   readonly overrides: readonly string[];
   readonly language: HeadlineLanguage;
+  readonly labels?: SentLabels;
 }
 
 /** Returns a rule definition, which is not validated yet. */
-export function planLimit(request: LimitRequest, { id, own, replaced, overrides, language }: LimitContext) {
+export function planLimit(request: LimitRequest, { id, own, replaced, overrides, language, labels }: LimitContext) {
   const { metric, site, device, exempt } = request;
   return {
     id,
@@ -89,7 +90,7 @@ export function planLimit(request: LimitRequest, { id, own, replaced, overrides,
     },
     ...(exempt === true && { exempt }),
     ...(overrides.length > 0 && { overrides }),
-    headline: request.headline ?? limitHeadlineOf(request, replaced?.headline, language),
+    headline: request.headline ?? limitHeadlineOf(request, replaced?.headline, language, labels),
     severity: request.severity ?? replaced?.severity ?? 'Severe',
     repeat_every_s: replaced === undefined ? DEFAULT_REPEAT_S : replaced.repeat_every_s,
     cap: withInstruction(replaced?.cap, request.instruction),

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import type { SavedLimit } from '../../../contracts/api/limits.ts';
 import { gatewaySyncReplySchema } from '../../../contracts/protocol/gateway.ts';
 import { correctMetricUnit } from '../../../control/fleet/devices/correct-unit.ts';
 import { writeSentLabels } from '../../../control/fleet/metrics/metric-labels.ts';
@@ -8,6 +9,7 @@ import { loadRegistryRows, loadRegistryVersions } from '../../../services/worker
 import { numberReading } from '../../../testbed/readings/packs.ts';
 import { ADMIN, resultOf } from '../../../testbed/registry/control.ts';
 import { packOf } from '../../support/admitted-packs.ts';
+import { runTelltale } from '../../support/command-line.ts';
 import { GatewayClient, heardSensor } from '../../support/gateway-client.ts';
 import { createReadingsStore } from '../../support/persisting.ts';
 import { openApi, type RunningApi } from '../../support/running-api.ts';
@@ -114,4 +116,41 @@ test('an adoption labels the values that keep their names', async () => {
   const { version } = await loadRegistryVersions(database);
   await writeSentLabels(database, 'mapped', values, { [TEXT]: [METRIC, 'Cel'], 湿度: ['humidity', '%RH'] }, version);
   assert.deepEqual(await projectedLabels('mapped'), { [METRIC]: TEXT, '4e5f6a7b': '电压' });
+});
+
+const headlineOf = async (limit: object) =>
+  ((await ask('PUT', '/v1/limits', { unit: 'Cel', ...limit })).body as SavedLimit).limit.headline;
+
+test('a title has the sent label before the first reading, and follows the side of its limit', async () => {
+  const metric = '1a2b3c4d';
+  await adopt('cellar');
+  const target = { metric, device: 'cellar' };
+  assert.equal(await headlineOf({ ...target, above: 8 }), '1a2b3c4d too high');
+  await report('cellar', { [metric]: '温度' });
+  assert.equal(await headlineOf({ ...target, above: 8 }), '温度 too high');
+  await store('cellar', metric);
+  assert.equal((await ask('PATCH', `/v1/devices/cellar/metrics/${metric}`, { label: 'Wine' })).status, 200);
+  assert.equal(await headlineOf({ ...target, below: 2 }), '温度 too low');
+  await headlineOf({ ...target, below: 2, headline: '温度 por debajo del límite' });
+  assert.equal(await headlineOf({ ...target, below: 2, above: 8 }), '温度 fuera de rango');
+  await headlineOf({ ...target, above: 8, headline: 'Cellar too high' });
+  assert.equal(await headlineOf({ ...target, below: 2 }), 'Cellar too high');
+
+  const typed = ['limits', 'set', '温度', '--above', '8'];
+  const { stderr } = await runTelltale(typed, { DATABASE_URL: api.stores.databaseUrl });
+  assert.match(stderr, /温度 is a label: give the metric's name, 1a2b3c4d/);
+});
+
+test('a title for several devices has a label only if they agree on it', async () => {
+  await ask('PUT', '/v1/sites/shop', { name: 'Shop' });
+  for (const device of ['left', 'right']) {
+    await adopt(device, 'Shop');
+    await report(device, { '5e6f7a8b': 'тепло', ...(device === 'left' && { oven: 'печь' }) });
+    await store(device, 'oven');
+  }
+  assert.equal(await headlineOf({ metric: '5e6f7a8b', site: 'shop', above: 8 }), 'тепло too high');
+  assert.equal(await headlineOf({ metric: '5e6f7a8b', device: 'left', below: 2 }), 'тепло too low');
+  assert.equal((await ask('PATCH', '/v1/devices/right/metrics/oven', { label: 'Pizza' })).status, 200);
+  for (const target of [{ device: 'right' }, { site: 'shop' }, {}])
+    assert.equal(await headlineOf({ metric: 'oven', ...target, above: 300 }), 'Oven too high');
 });

@@ -18,16 +18,20 @@ interface Labelled extends Pick<AlertDraft, 'title'> {
 }
 
 /** `Leak alarm` and `Sensor silent` say no more than `leak since 06:21` and `offline since 06:21`. */
-export function hasRedundantHeadline({ headline, excursion, rule }: Alert): boolean {
+export function hasRedundantHeadline(
+  { headline, excursion, rule }: Alert,
+  labels?: ReadonlyMap<string, string>,
+): boolean {
   if (rule.kind === 'absence') return isGeneratedHeadline(headline, 'offline', '');
   if (excursion === undefined || !isBooleanExcursion(excursion)) return false;
-  return isGeneratedHeadline(headline, 'state', excursion.metric ?? '');
+  const metric = excursion.metric ?? '';
+  return isGeneratedHeadline(headline, 'state', metric, labels?.get(metric));
 }
 
 /** `Alert: Too warm (severe).` The rule's title is left out if it adds nothing to the message's title. */
 export function labelAlert(
   { alert, title, headline, saysResolved }: Labelled,
-  { end }: NotificationDetails,
+  { end, measurement }: NotificationDetails,
   { language }: AlertContentContext,
 ): string | undefined {
   if (end?.reason === 'false_alarm') return undefined;
@@ -37,7 +41,7 @@ export function labelAlert(
   if (headline === undefined) return end ? undefined : texts.severity(severity);
   const name = stripControlCharacters(headline);
   const labelled = (label: string): string => `${label}: ${name} (${severity.toLowerCase()}).`;
-  const isRedundant = hasRedundantHeadline(alert);
+  const isRedundant = hasRedundantHeadline(alert, measurement?.metrics.labels);
   if (saysResolved) return isRedundant ? `${outcomes.recovered}. ${peak(severity)}` : labelled(outcomes.recovered);
   const isNamed = isRedundant || title.toLowerCase().includes(name.toLowerCase());
   if (end === undefined) return isNamed ? texts.severity(severity) : labelled(texts.alert);
