@@ -111,6 +111,16 @@ test('a dead probe is a problem, and the only one keeps its rule from firing', (
   assert.deepEqual(assess([], [rule()], overdue('battery')), ['yes']);
 });
 
+test('a finding gives the label of a metric beside its name', () => {
+  const labelled = device('cellar', ['7783226f'], { labels: new Map([['7783226f', 'температура']]) });
+  const watching = rule({ scope: { devices: ['cellar'], metrics: ['7783226f'] } });
+  const overdue = new Map([['cellar', [{ metric: '7783226f', isPeriodic: true }]]]);
+  assert.deepEqual(assess([labelled], [watching], { overdue }), [
+    'no',
+    'problem: cellar is online but stopped sending температура (7783226f)',
+  ]);
+});
+
 test('a limit that no boolean passes cannot fire', () => {
   const [devices, states] = [[device('door-1', ['door'])], { switches: new Map([['door-1', ['door']]]) }];
   assert.deepEqual(assess(devices, [door(1)], states), [
