@@ -21,6 +21,7 @@ import { Uplink } from './forward/uplink.ts';
 import { BrokerInput } from './inputs/broker-input.ts';
 import { describeDisconnection, isConnecting, type Input, type InputStatus } from './inputs/input.ts';
 import { Receipts } from './inputs/receipts.ts';
+import { RetainedCopies, retainedCopiesSchema, type SavedCopies } from './inputs/retained-copies.ts';
 import { openUdpInput } from './inputs/udp-input.ts';
 import { openWebhookInput } from './inputs/webhook-input.ts';
 import { MessageRouter } from './message-router.ts';
@@ -55,6 +56,8 @@ interface SavedState {
   readonly checkpoint: Checkpoint | undefined;
   readonly snapshotFile: StateFile<unknown>;
   readonly snapshot: unknown;
+  readonly copiesFile: StateFile<SavedCopies>;
+  readonly copies: RetainedCopies;
   readonly damagedFiles: readonly string[];
 }
 
@@ -67,7 +70,9 @@ export async function runGateway(setup: GatewaySetup, log: Logger, signal: Abort
   const checkpointFile = new StateFile(setup.directory, 'checkpoint.json', checkpointSchema);
   const snapshotFile = new StateFile(setup.directory, 'sensors.json', z.unknown());
   const [checkpoint, snapshot] = [await checkpointFile.read(onDamaged), await snapshotFile.read(onDamaged)];
-  const saved = { adoptions, checkpointFile, checkpoint, snapshotFile, snapshot, damagedFiles };
+  const copiesFile = new StateFile(setup.directory, 'retained.json', retainedCopiesSchema);
+  const copies = new RetainedCopies(await copiesFile.read(onDamaged));
+  const saved = { adoptions, checkpointFile, checkpoint, snapshotFile, snapshot, copiesFile, copies, damagedFiles };
   await new Gateway(setup, saved, log).run(signal);
 }
 
@@ -78,6 +83,8 @@ class Gateway {
   readonly #adoptions: Adoptions;
   readonly #checkpointFile: StateFile<Checkpoint>;
   readonly #snapshotFile: StateFile<unknown>;
+  readonly #copiesFile: StateFile<SavedCopies>;
+  readonly #copies: RetainedCopies;
   readonly #registry = createMetricsRegistry('gateway');
   readonly #metrics = new GatewayMetrics(this.#registry, () => this.#gauges());
   readonly #receipts = new Receipts();
@@ -107,6 +114,8 @@ class Gateway {
     this.#adoptions = adoptions;
     this.#checkpointFile = saved.checkpointFile;
     this.#snapshotFile = saved.snapshotFile;
+    this.#copiesFile = saved.copiesFile;
+    this.#copies = saved.copies;
     for (const receipt of checkpoint?.receipts ?? []) receipts.add(receipt);
     const clock = (this.#clock = new GatewayClock(checkpoint?.clockCorrectionsUs));
     const reporter = (this.#reporter = new StatusReporter(clock, log, checkpoint?.queue));
@@ -149,6 +158,7 @@ class Gateway {
       binaryStates,
       queue,
       receipts,
+      copies: saved.copies,
       metrics,
     });
     this.#api = new ApiClient(setup.settings, setup.secret);
@@ -206,7 +216,12 @@ class Gateway {
       this.#api.close();
       await this.#forwarder.close();
       await this.#queue.close();
-      await Promise.all([this.#saveCheckpoint().catch(this.#onSaveError), this.#saveSnapshot(), admin?.close()]);
+      await Promise.all([
+        this.#saveCheckpoint().catch(this.#onSaveError),
+        this.#saveSnapshot(),
+        this.#saveCopies(),
+        admin?.close(),
+      ]);
     }
   }
 
@@ -282,6 +297,7 @@ class Gateway {
       onMessage,
       ca: settings.brokerCa,
       receipts: this.#receipts,
+      copies: this.#copies,
       log: this.#log,
       login: { clientId, user: settings.brokerUser, password: settings.brokerPassword },
       onRedelivery: () => this.#metrics.redeliveries.inc(),
@@ -322,6 +338,7 @@ class Gateway {
     this.#ticks += 1;
     if (this.#ticks % TICKS_PER_MAINTENANCE !== 0) return;
     this.#queue.maintain();
+    void this.#saveCopies();
     const isChanged = this.#decoder.revision !== this.#snapshot.revision;
     const intervalMs = isChanged ? SNAPSHOT_INTERVAL_MS : SNAPSHOT_MAX_AGE_MS;
     if (performance.now() - this.#snapshot.atMs >= intervalMs) void this.#saveSnapshot();
@@ -355,6 +372,11 @@ class Gateway {
       this.#snapshot.revision = -1;
       this.#onSaveError(error);
     });
+  }
+
+  async #saveCopies(): Promise<void> {
+    const copies = this.#copies.takeUnsaved();
+    if (copies !== undefined) await this.#copiesFile.write(copies).catch(this.#onSaveError);
   }
 
   readonly #onSaveError = (error: unknown): void => {

@@ -8,10 +8,17 @@ import type { Forwarder } from './forward/forwarder.ts';
 import { splitSeries, toScalarSeries, toWaveformSeries } from './forward/series.ts';
 import type { InputMessage, MessageHandler } from './inputs/input.ts';
 import type { Receipts } from './inputs/receipts.ts';
+import type { RetainedCopies } from './inputs/retained-copies.ts';
 import type { GatewayMetrics } from './metrics.ts';
 import type { DiskQueue, QueueRecord } from './queue/disk-queue.ts';
 import type { QueueEntry } from './queue/entry.ts';
-import { isPlainSource, type DecodedReading, type DecodeResult, type MessageDecoder } from './sources/decoder.ts';
+import {
+  isPlainSource,
+  type DecodedReading,
+  type DecodeResult,
+  type MessageDecoder,
+  type SourceMessage,
+} from './sources/decoder.ts';
 import { traitsOf } from './sources/drop-codes.ts';
 import { tooLarge } from './sources/size-limits.ts';
 
@@ -24,16 +31,13 @@ export interface MessageRouterOptions {
   readonly binaryStates: BinaryStates;
   readonly queue: DiskQueue;
   readonly receipts: Receipts;
+  readonly copies: RetainedCopies;
   readonly metrics: GatewayMetrics;
 }
 
 const MAX_TAKEN_OVER_AGE_S = 600;
 
 type EntryFlags = Omit<QueueEntry, 'series'>;
-
-/** A wrong clock must not cost an alarm. The drop reason stays, since it tells the operator about the clock. */
-const withFutureAlarms = (result: DecodeResult): DecodeResult =>
-  result.futureAlarms === undefined ? result : { ...result, readings: [...result.readings, ...result.futureAlarms] };
 
 /** A replacement's states and recent values count from when it takes over. Earlier readings are the old hardware's to rules. */
 function asTakenOver(reading: DecodedReading, nowS: number): DecodedReading {
@@ -54,12 +58,15 @@ export class MessageRouter {
   }
 
   readonly handle: MessageHandler = (message) => {
-    const { decoder, clock, inventory, metrics, queue, adoptions } = this.#options;
+    const { clock, inventory, metrics, queue, adoptions, copies } = this.#options;
+    const copy = copies.inspect(message);
+    if (copy === 'superseded') return () => Promise.resolve();
     const at = clock.stampUs() / 1e6;
     const result =
       message.isTruncated === true
         ? tooLarge(message.path)
-        : this.#withMissedChanges(withFutureAlarms(decoder.decode({ ...message, at })));
+        : this.#decode({ ...message, at, isNewCopy: copy === 'new' });
+    copies.record(message, result);
     inventory.record(message, at, result);
     message.onDecoded?.(result, (sensor) => adoptions.deviceOf(sensor) !== undefined);
     metrics.messages.labels(result.source ?? 'unknown').inc();
@@ -72,7 +79,7 @@ export class MessageRouter {
   };
 
   startSensor({ adopted, isNewSensor, isReplacement }: AdoptionChange): void {
-    const { decoder, inventory, binaryStates } = this.#options;
+    const { decoder, inventory, binaryStates, copies } = this.#options;
     if (isReplacement) binaryStates.retainDevices((device) => device !== adopted.device);
     if (isNewSensor) {
       this.#queue({ isBacklog: true }, this.#latestValuesOf(adopted, isReplacement));
@@ -80,6 +87,7 @@ export class MessageRouter {
       return;
     }
     // Under the same id, nothing tells the new hardware's last values from the old one's.
+    copies.supersede(decoder.topicsOf(adopted.sensor));
     decoder.forgetMetrics(adopted.sensor);
     inventory.forget(adopted.sensor);
   }
@@ -114,41 +122,41 @@ export class MessageRouter {
     return [];
   }
 
-  /**
-   * Compares on/off values with the saved states, because the decoder forgets values at a restart. Takes the retained ones that
-   * changed meanwhile, and dates a change that has the time of the saved state after it.
-   */
-  #withMissedChanges(result: DecodeResult): DecodeResult {
-    const changes = result.retainedStates?.filter((state) => (this.#changeAfterUs(state) ?? -1) >= 0) ?? [];
-    const readings = [...result.readings, ...changes].map((reading) =>
-      this.#changeAfterUs(reading) === 0 ? { ...reading, time: reading.time + 0.001 } : reading,
-    );
-    const dropped = result.dropped.filter(({ code }) => code !== 'retained' || changes.length === 0);
-    return { ...result, readings, dropped };
+  #decode(message: SourceMessage): DecodeResult {
+    const result = this.#options.decoder.decode({ ...message, storedStateOf: this.#storedStateOf });
+    // A wrong clock must not cost an alarm. The drop reason stays, since it tells the operator about the clock.
+    const readings = [...result.readings, ...(result.futureAlarms ?? [])];
+    return { ...result, readings: readings.map((reading) => this.#afterStoredState(reading)) };
   }
 
-  #changeAfterUs(reading: DecodedReading): number | undefined {
+  /** The decoder forgets values at a restart, so it cannot date a change after a stored state that has the same time. */
+  #afterStoredState(reading: DecodedReading): DecodedReading {
+    const { device, metric, value, time } = reading;
+    const stored = typeof value === 'boolean' ? this.#storedStateOf(device, metric) : undefined;
+    return stored?.time === time && stored.value !== value ? { ...reading, time: time + 0.001 } : reading;
+  }
+
+  readonly #storedStateOf = (sensor: string, metric: string) => {
     const { adoptions, binaryStates } = this.#options;
-    const device = adoptions.deviceOf(reading.device);
-    if (device === undefined || typeof reading.value !== 'boolean') return undefined;
-    const timeUs = Math.round(reading.time * 1e6);
-    return binaryStates.changeAfterUs(device, this.#renamed(reading).metric, reading.value, timeUs);
-  }
+    const device = adoptions.deviceOf(sensor);
+    const state = device === undefined ? undefined : binaryStates.find(device, this.#storedNameOf(sensor, metric));
+    if (state === undefined || adoptions.isOfFormerHardware(state)) return undefined;
+    return { value: state.value, time: state.timeUs / 1e6 };
+  };
 
-  #renamed(reading: DecodedReading): DecodedReading {
+  #storedNameOf(sensor: string, metric: string): string {
     const { adoptions, decoder } = this.#options;
-    const fields = adoptions.fieldsOf(reading.device);
-    const device = fields === null ? undefined : decoder.device(reading.device);
-    return fields === null || device === undefined
-      ? reading
-      : { ...reading, metric: renameMetric(device, fields, reading.metric) };
+    const fields = adoptions.fieldsOf(sensor);
+    const device = fields === null ? undefined : decoder.device(sensor);
+    return fields === null || device === undefined ? metric : renameMetric(device, fields, metric);
   }
 
   #queue(message: Omit<InputMessage, 'payload'>, readings: readonly DecodedReading[]): QueueRecord[] {
     const { adoptions, clock, forwarder, receipts } = this.#options;
     const isOfUnknownAge = message.isBacklog === true || message.retained === true;
     const groups = new Map<string, { readonly flags: EntryFlags; readonly readings: DecodedReading[] }>();
-    for (const reading of readings.map((each) => this.#renamed(each))) {
+    for (const each of readings) {
+      const reading = { ...each, metric: this.#storedNameOf(each.device, each.metric) };
       const isStamped = reading.timeSource === 'arrival';
       const flags: EntryFlags = {
         device: adoptions.deviceOf(reading.device) ?? reading.device,

@@ -92,10 +92,8 @@ export class BinaryStates {
       if (state.value && metrics.includes(state.metric)) state.delivery = 'missed';
   }
 
-  /** Microseconds by which a value follows the last known one. Undefined unless it differs from that. */
-  changeAfterUs(device: string, metric: string, value: number | boolean, timeUs: number): number | undefined {
-    const known = this.#states.get(`${device} ${metric}`);
-    return known === undefined || known.value === value ? undefined : timeUs - known.timeUs;
+  find(device: string, metric: string): BinaryState | undefined {
+    return this.#states.get(`${device} ${metric}`);
   }
 
   /** Exempts the known off values of one device, or of all, from restating: a new all-clear needs a new message. */

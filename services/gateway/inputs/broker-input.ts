@@ -5,7 +5,8 @@ import type { Logger } from '../../../platform/log/logger.ts';
 import { explainNetworkError } from '../http-client.ts';
 import { BrokerRefusal, BrokerSession, type BrokerSessionOptions } from './broker-session.ts';
 import type { Input, InputStatus } from './input.ts';
-import { harmfulRefusals, minimalFilters } from './topic-filters.ts';
+import type { RetainedCopies } from './retained-copies.ts';
+import { harmfulRefusals, isValidFilter, minimalFilters } from './topic-filters.ts';
 
 const RECONNECT_MS = 500;
 /** Brokers may ban a client that repeats a wrong login quickly. */
@@ -19,6 +20,7 @@ export interface BrokerInputOptions extends Omit<BrokerSessionOptions, 'onConnec
   readonly ca: string | undefined;
   /** The topics without which adopted sensors are not heard. */
   readonly neededTopics: () => readonly string[];
+  readonly copies: RetainedCopies;
   readonly log: Logger;
 }
 
@@ -48,6 +50,8 @@ export class BrokerInput implements Input {
   tick(): void {
     if (this.#session !== undefined) this.#session.tick();
     else if (performance.now() >= this.#reconnectAtMs) this.#connect();
+    if (this.#session?.isConnected !== true || this.#session.isCatchingUp) return;
+    for (const topic of this.#options.copies.takeUnchecked().filter(isValidFilter)) this.#session.fetchRetained(topic);
   }
 
   status(): InputStatus {
@@ -80,6 +84,7 @@ export class BrokerInput implements Input {
       ...this.#options,
       onConnect: () => {
         this.#error = undefined;
+        this.#options.copies.reconnect();
         log.info(`connected to the broker at ${url}`);
         session.setFilters(this.#filters);
       },

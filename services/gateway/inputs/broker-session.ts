@@ -102,6 +102,13 @@ export class BrokerSession {
     if (sessionFilters.size > size) onSessionFilters();
   }
 
+  /** Makes the broker send the retained message of a topic that the subscriptions cover. */
+  fetchRetained(topic: string): void {
+    const subscribe = encodeSubscribe(this.#request(topic), topic, 1);
+    const unsubscribe = this.#filters.has(topic) ? [] : [encodeUnsubscribe(this.#request(topic), topic)];
+    this.#socket.write(Buffer.concat([subscribe, ...unsubscribe]));
+  }
+
   /** Call several times a second. */
   tick(): void {
     const nowMs = performance.now();

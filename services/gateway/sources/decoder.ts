@@ -49,6 +49,10 @@ export interface SourceMessage {
   readonly path?: string | undefined;
   readonly payload: Uint8Array | string;
   readonly retained?: boolean | undefined;
+  /** The retained message differs from the one that the broker had at the last connection. */
+  readonly isNewCopy?: boolean | undefined;
+  /** The last on/off value that was sent to the platform, with its time in Unix seconds. */
+  readonly storedStateOf?: (sensor: string, metric: string) => { value: boolean; time: number } | undefined;
   /** The message may have waited in a broker, so its arrival says nothing about its age. */
   readonly isBacklog?: boolean | undefined;
   /** For a capture that does not say so: the message is a backlog if its sensor's trusted clock shows it. */
@@ -206,8 +210,8 @@ export interface DecodeResult {
   readonly fields?: readonly FieldOutcome[];
   /** One for each metric whose last value in the message was lost. Unlike `dropped`, the list is never shortened. */
   readonly losses?: readonly DropReason[];
-  /** On/off values that were dropped as retained. One that differs from the last value sent is a missed change. */
-  readonly retainedStates?: readonly DecodedReading[];
+  /** The on/off metrics of a retained message, whether or not their values were taken. */
+  readonly retainedStates?: readonly string[];
   /** Alarm states that were dropped because the source's clock is ahead, with their arrival time. */
   readonly futureAlarms?: readonly DecodedReading[];
   /** Ids of the devices that have given up metrics which they no longer send, to make room for this message. */
@@ -253,6 +257,7 @@ export interface MessageDecoder {
   subscriptions(): string[];
   /** The topics and filters that adopted devices and mappings depend on. */
   neededTopics(): string[];
+  topicsOf(id: string): readonly string[];
   /** Increases when `snapshot()` or `subscriptions()` may have changed; a new value alone does not increase it. */
   readonly revision: number;
   /** Pass it to `createMessageDecoder` after a restart, so that metric names stay fixed. */

@@ -265,8 +265,6 @@ export class HomeAssistantSource {
       guessedUnit: entity.control?.guessedUnit,
       isNumberOnly: entity.control !== undefined,
       time,
-      // Zigbee2MQTT does not retain by default, so its retained copy may date from an earlier setting.
-      isRetainedState: payloads !== undefined && (!announcement.isZigbee2Mqtt || time !== undefined),
       isAlarm: payloads !== undefined && ALARM_CLASSES.has(deviceClass),
       mayTimeOut: announcement.isZigbee2Mqtt && !ALARM_CLASSES.has(deviceClass) && !CONTACT_CLASSES.has(deviceClass),
     };

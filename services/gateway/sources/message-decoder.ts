@@ -190,11 +190,13 @@ class SourceRouter implements MessageDecoder {
   }
 
   neededTopics(): string[] {
-    const ofDevices = [...this.#table.adopted].flatMap((id) => {
-      const announced = [...this.#homeAssistant.stateTopicsOf(id), ...this.#tasmota.stateTopicsOf(id)];
-      return announced.length > 0 ? announced : (this.#table.find(id)?.topics ?? []);
-    });
+    const ofDevices = [...this.#table.adopted].flatMap((id) => this.topicsOf(id));
     return [...new Set([...ofDevices, ...this.#mappedTopics()])];
+  }
+
+  topicsOf(id: string): readonly string[] {
+    const announced = [...this.#homeAssistant.stateTopicsOf(id), ...this.#tasmota.stateTopicsOf(id)];
+    return announced.length > 0 ? announced : (this.#table.find(id)?.topics ?? []);
   }
 
   snapshot(): DecoderSnapshot {
@@ -258,7 +260,7 @@ class SourceRouter implements MessageDecoder {
     const table = this.#table;
     const readings: DecodedReading[] = [];
     const dropped: DropReason[] = [...early];
-    const retainedStates: DecodedReading[] = [];
+    const retainedStates: string[] = [];
     const futureAlarms: DecodedReading[] = [];
     const devices = new Set<string>();
     const trimmed: string[] = [];

@@ -1,5 +1,6 @@
 /** The rules for every source's values, as stages. Each passes a value on, or ends its way with a verdict. */
 import { dateValue } from './date-value.ts';
+import { judgeRetained } from './judge-retained.ts';
 import { keepValue, type Batch } from './keep-value.ts';
 import { fingerprint } from './names.ts';
 import { readValue } from './read-value.ts';
@@ -12,7 +13,7 @@ type Step = Candidate | Verdict;
 /** Returns a verdict for each value, in their order. */
 export function normalizeValues(values: readonly NamedValue[], context: NormalizeContext): Verdict[] {
   const dated = values.map((named) => readAndDate(named, context));
-  const current = screenRetained(dated, context);
+  const current = judgeRetained(dated, context);
   const fresh = screenRepeat(current, context);
   return keepValues(fresh, context);
 }
@@ -20,24 +21,6 @@ export function normalizeValues(values: readonly NamedValue[], context: Normaliz
 function readAndDate(named: NamedValue, context: NormalizeContext): Step {
   const read = readValue(named, context);
   return isPassed(read) ? dateValue(named, read, context) : read;
-}
-
-function screenRetained(steps: readonly Step[], context: NormalizeContext): readonly Step[] {
-  if (context.message.retained !== true) return steps;
-  const isLeftOut = (step: Step): step is Candidate =>
-    isPassed(step) && !(step.named.given.isAlarm === true && step.value === true);
-  const leftOut = steps.filter(isLeftOut);
-  for (const candidate of leftOut) noteRetainedState(candidate, context);
-  if (leftOut.length > 0)
-    drop(context, 'retained', 'The message is retained, so its age is unknown. Only alarms that are on are taken.');
-  return steps.map((step) => (isLeftOut(step) ? { code: 'retained' } : step));
-}
-
-function noteRetainedState(candidate: Candidate, { device, retainedStates }: NormalizeContext): void {
-  const { named, value, time, timeSource } = candidate;
-  const metric = device.metrics.get(named.given.key)?.name;
-  if (named.given.isRetainedState !== true || metric === undefined) return;
-  retainedStates.push({ device: device.id, metric, value, unit: null, time, timeSource });
 }
 
 /** Radio sensors send each message several times. */

@@ -64,8 +64,6 @@ export interface SourceValue extends SourceField {
   readonly isNumberOnly?: boolean | undefined;
   /** An alarm is reported even from a retained message, if it is on. */
   readonly isAlarm?: boolean | undefined;
-  /** An on/off value whose retained copy is the sensor's latest, or has a time that tells. */
-  readonly isRetainedState?: boolean | undefined;
   /** The source may turn this state off from a timer, without a new time. */
   readonly mayTimeOut?: boolean | undefined;
 }

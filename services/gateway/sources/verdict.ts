@@ -14,7 +14,7 @@ export interface NormalizeContext {
   /** Receives the results. */
   readonly readings: DecodedReading[];
   readonly dropped: DropReason[];
-  readonly retainedStates: DecodedReading[];
+  readonly retainedStates: string[];
   readonly futureAlarms: DecodedReading[];
 }
 

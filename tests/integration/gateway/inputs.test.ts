@@ -15,6 +15,7 @@ import { findMosquitto } from '../../../runtime/servers/start-mosquitto.ts';
 import { BrokerInput, type BrokerInputOptions } from '../../../services/gateway/inputs/broker-input.ts';
 import type { InputMessage, MessageHandler } from '../../../services/gateway/inputs/input.ts';
 import { Receipts } from '../../../services/gateway/inputs/receipts.ts';
+import { RetainedCopies } from '../../../services/gateway/inputs/retained-copies.ts';
 import { openWebhookInput } from '../../../services/gateway/inputs/webhook-input.ts';
 import { createMessageDecoder } from '../../../services/gateway/sources/message-decoder.ts';
 import { openCertificates } from '../../support/certificates.ts';
@@ -35,6 +36,7 @@ function openBrokerInput(url: string, options: Partial<BrokerInputOptions> = {})
     ca: undefined,
     login: { clientId: 'gateway' },
     receipts: new Receipts(),
+    copies: new RetainedCopies(),
     onMessage,
     onRedelivery: () => undefined,
     log: createLogger('test', 'silent'),
