@@ -21,7 +21,7 @@ export async function runShowGateway(id: string, options: OutputOptions): Promis
   const gateway = unwrapOutcome(await withGatewayStores((stores) => loadGatewayDetails(stores, localOperator(), id)));
   const devices = new Map(gateway.adopted.map(({ sensor, device }) => [sensor, device]));
   const sensors = gateway.sensors.map(({ sensor, name, source, values, fields = [], station, last_seen: seenS }) => [
-    ...[name ?? '-', sensor, source, devices.get(sensor) ?? '-'],
+    ...[sensor, name ?? '-', source, devices.get(sensor) ?? '-'],
     [
       ...(station && seenS !== null ? [`last_seen=${new Date(seenS * 1000).toISOString()}`] : []),
       ...formatStation(station),
@@ -45,7 +45,7 @@ export async function runShowGateway(id: string, options: OutputOptions): Promis
     '',
     ...(sensors.length === 0
       ? ['no sensors heard']
-      : formatTable(['name', 'sensor', 'source', 'adopted as', 'values'], sensors)),
+      : formatTable(['sensor', 'name', 'source', 'adopted as', 'values'], sensors)),
     ...(unread.length === 0 ? [] : ['', ...formatTable(['sensor', 'not understood', 'reason'], unread)]),
     ...(proposals.length === 0 ? [] : ['', 'units guessed from names; to use them, adopt with:', ...proposals]),
     ...(topics.length === 0 ? [] : ['', ...formatTable(['topic', 'last message became'], topics)]),

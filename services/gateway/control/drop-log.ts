@@ -74,6 +74,12 @@ export class DropLog {
     return nowS - lost.atS <= Math.max(MIN_SILENCE_S, MISSED_MESSAGES * lost.gapS) ? lost.reason : undefined;
   }
 
+  /** A mapping has replaced the reason. A field that it does not cover is reported again with its next value. */
+  forgetUnmapped(sensor: string): void {
+    const drops = this.#drops.get(sensor);
+    for (const [key, { code }] of drops ?? []) if (code === 'unmapped') drops?.delete(key);
+  }
+
   retain(isKnown: (sensor: string) => boolean): void {
     for (const sensor of this.#drops.keys()) if (!isKnown(sensor)) this.#drops.delete(sensor);
     for (const sensor of this.#latest.keys()) if (!isKnown(sensor)) this.#latest.delete(sensor);

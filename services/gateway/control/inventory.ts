@@ -162,6 +162,7 @@ export class Inventory implements NameObserver {
   /** The last values have the names and guessed units that a new mapping may just have corrected. */
   remapLatestValues(sensor: string, fields: FieldMapping): void {
     const device = this.#decoder.device(sensor);
+    this.#drops.forgetUnmapped(sensor);
     if (device === undefined || canRenameMetrics(device)) return;
     const remapped = this.latestValues(sensor).flatMap((reading) => {
       const origin = this.#fields.originOf(sensor, reading.metric);

@@ -1,6 +1,8 @@
 /** What the platform lacks of the names that adopted sensors give themselves and their values. */
 import { GATEWAY_LIMITS, type GatewaySyncRequest, type SyncedAdoption } from '../../../contracts/protocol/gateway.ts';
+import { KEEP_AS_TEXT } from '../../../core/telemetry/state-texts.ts';
 import type { MessageDecoder, SensorOrigins } from '../sources/decoder.ts';
+import { isOutsideAscii } from '../sources/names.ts';
 import { renameMetric } from './rename-metric.ts';
 
 type NameReport = Required<Pick<GatewaySyncRequest, 'labels' | 'origins'>>;
@@ -28,10 +30,13 @@ export class NameReporter {
   #missingLabels({ sensor, device, fields, labels }: SyncedAdoption): NonNullable<NameReport['labels']> {
     const heard = this.#decoder.device(sensor);
     if (heard === undefined || labels === undefined) return [];
-    return heard.metrics.flatMap(({ name, title }) => {
-      const isRenamed = renameMetric(heard, fields ?? {}, name) !== name;
-      return title === undefined || isRenamed || labels[name] === title ? [] : { device, metric: name, label: title };
-    });
+    const titles = new Map<string, string>();
+    for (const { name, title } of heard.metrics)
+      if (title !== undefined && renameMetric(heard, fields ?? {}, name) === name) titles.set(name, title);
+    // The console makes up the name of a text that it keeps.
+    for (const [field, [metric, unit]] of Object.entries(fields ?? {}))
+      if (unit === KEEP_AS_TEXT && isOutsideAscii(field) && !titles.has(metric)) titles.set(metric, field);
+    return [...titles].flatMap(([metric, label]) => (labels[metric] === label ? [] : { device, metric, label }));
   }
 }
 

@@ -294,8 +294,11 @@ export class DeviceTable {
   }
 
   /** The metric that `metricOf` would find, without creating one. */
-  findMetric(device: DeviceState, value: Pick<SourceValue, 'key' | 'metric' | 'label'>): MetricState | undefined {
-    const metric = device.metrics.get(metricKeyOf(value));
+  findMetric(
+    device: DeviceState,
+    value: Pick<SourceValue, 'key' | 'metric' | 'label' | 'ownKey'>,
+  ): MetricState | undefined {
+    const metric = findByKey(device, value);
     const { label } = value;
     if (label === undefined) return metric;
     const labelled = device.metrics.get(metricKeyOf(withLabelInName(value, label.text)));
@@ -305,11 +308,14 @@ export class DeviceTable {
   /** Finds a value's metric, or fixes a name for it. Returns undefined if the device has no room for another. */
   metricOf(
     device: DeviceState,
-    value: Pick<SourceValue, 'key' | 'metric' | 'fallbackMetric' | 'label' | 'family' | 'title' | 'mappedUnit'>,
+    value: Pick<
+      SourceValue,
+      'key' | 'metric' | 'fallbackMetric' | 'label' | 'family' | 'title' | 'mappedUnit' | 'ownKey'
+    >,
     type: Pick<MetricState, 'unit' | 'kind' | 'rateHz'>,
   ): MetricState | undefined {
     const key = metricKeyOf(value);
-    let metric = device.metrics.get(key);
+    let metric = findByKey(device, value);
     const { label, family } = value;
     const stored = this.#stored.get(device.id);
     if (label !== undefined) {
@@ -468,6 +474,14 @@ export const metricKeyOf = ({ key }: Pick<SourceValue, 'key'>): string =>
   key.length > MAX_KEY_LENGTH ? fingerprint(key) : key;
 
 export const sensorOriginOf = ({ id, origin }: Pick<DeviceState, 'id' | 'origin'>): string => origin ?? fingerprint(id);
+
+/** A field that is mapped to the name that it already has keeps its metric. */
+function findByKey({ metrics }: DeviceState, value: Pick<SourceValue, 'key' | 'ownKey'>): MetricState | undefined {
+  const metric = metrics.get(metricKeyOf(value));
+  if (metric !== undefined || value.ownKey === undefined) return metric;
+  const own = metrics.get(metricKeyOf({ key: value.ownKey }));
+  return own?.name === value.key ? own : undefined;
+}
 
 /** An announced entity gets another key when its unique id changes, and must still get its name. */
 const hasFixedKeys = ({ source }: DeviceState): boolean => source !== 'home-assistant';

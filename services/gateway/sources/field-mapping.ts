@@ -2,6 +2,7 @@
 import { ALARM_METRIC } from '../../../core/alerts/concern.ts';
 import type { FieldMap } from './decoder.ts';
 import { fieldByName } from './json-fields.ts';
+import { isOutsideAscii, toMetricName, toPlainMetricName } from './names.ts';
 import { quote, withLabelInName, type SkippedField, type SourceContext, type SourceValue } from './source.ts';
 
 export interface MappingInput {
@@ -35,12 +36,22 @@ export function mapFields({ payload, fields = {}, time, preset = [], sender, uni
 }
 
 export function toMappedValue(
-  given: Pick<SourceValue, 'field' | 'value' | 'unit' | 'time' | 'sender' | 'family'>,
+  given: Pick<SourceValue, 'field' | 'value' | 'unit' | 'time' | 'sender' | 'family' | 'ownKey' | 'title'>,
   [metric, unit = null]: FieldMap[string],
 ): SourceValue {
   const mappedUnit = unit === '%' && /humidity/i.test(metric) ? '%RH' : unit;
+  const { field, ownKey = field, title = ownKey } = given;
+  // A mapping that only adds a unit repeats the name that the gateway has made.
+  const isOwnName = isOutsideAscii(title) && [toMetricName(ownKey), toPlainMetricName(ownKey)].includes(metric);
   // The key is the metric, so that a changed mapping takes effect and keeps the name the person chose.
-  return { ...given, key: metric, metric, mappedUnit, isAlarm: ALARM_METRIC.test(metric) };
+  return {
+    ...given,
+    key: metric,
+    metric,
+    title: isOwnName ? title : undefined,
+    mappedUnit,
+    isAlarm: ALARM_METRIC.test(metric),
+  };
 }
 
 /** Adds a preset's values to the mapped ones. A mapped field takes its metric's name from the preset. */

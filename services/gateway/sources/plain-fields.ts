@@ -63,8 +63,8 @@ export function readStatedUnits(fields: readonly SourceField[]) {
 }
 
 export function toMappedPlainValue(own: PlainField, target: FieldMap[string], sender?: string): SourceValue {
-  const { field, value, unit, time, family } = own;
-  const mapped = toMappedValue({ field, value, unit, time, sender, family }, target);
+  const { field, value, unit, time, family, title, metric: ownKey } = own;
+  const mapped = toMappedValue({ field, value, unit, time, sender, family, title, ownKey }, target);
   const { metric, mappedUnit, isAlarm } = mapped;
   if (mappedUnit === KEEP_AS_TEXT || namesStateTexts(mappedUnit)) return mapped;
   if (mappedUnit !== null) return { ...mapped, isNumberOnly: !isAlarm };

@@ -40,6 +40,8 @@ export interface SourceValue extends SourceField {
   readonly metric: string;
   /** What people call the value, if that is not `metric`. */
   readonly title?: string | undefined;
+  /** For a mapped value: the key that it has without the mapping. */
+  readonly ownKey?: string | undefined;
   /** Proposed if another key already has `metric`. */
   readonly fallbackMetric?: string | undefined;
   /** Tells apart the values of one key, such as a location. All labels but one get their own metric. */
