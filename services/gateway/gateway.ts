@@ -184,10 +184,9 @@ class Gateway {
       onRulesChanged: (changed) => binaryStates.restateAlarms(changed),
       onAdoptions: (changes) => {
         decoder.configure(this.#decoderSettings());
-        inventory.forgetRemovedMetrics((sensor) => adoptions.deviceOf(sensor) === undefined);
         forwarder.refreshDevices();
         this.#feed?.update();
-        for (const change of changes) this.#router.startSensor(change);
+        this.#router.followAdoptions(changes);
       },
     });
   }

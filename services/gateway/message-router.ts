@@ -78,7 +78,18 @@ export class MessageRouter {
     return () => Promise.all(records.map((record) => queue.whenSafe(record)));
   };
 
-  startSensor({ adopted, isNewSensor, isReplacement }: AdoptionChange): void {
+  /** Call when the decoder has the new adoptions. */
+  followAdoptions(changes: readonly AdoptionChange[]): void {
+    const { adoptions, inventory } = this.#options;
+    inventory.forgetRemovedMetrics((sensor) => adoptions.deviceOf(sensor) === undefined);
+    for (const change of changes) this.#startSensor(change);
+  }
+
+  flush(): void {
+    this.#joiner.flushAll();
+  }
+
+  #startSensor({ adopted, isNewSensor, isReplacement }: AdoptionChange): void {
     const { decoder, inventory, binaryStates, copies } = this.#options;
     if (isReplacement) binaryStates.retainDevices((device) => device !== adopted.device);
     if (isNewSensor) {
@@ -90,10 +101,6 @@ export class MessageRouter {
     copies.supersede(decoder.topicsOf(adopted.sensor));
     decoder.forgetMetrics(adopted.sensor);
     inventory.forget(adopted.sensor);
-  }
-
-  flush(): void {
-    this.#joiner.flushAll();
   }
 
   /** A newly adopted sensor's last values. It may send only changes, or sleep for a day. */

@@ -38,6 +38,8 @@ export function findResumable<Adopted extends AdoptedIdentity>(
   if (proven !== undefined) return { adoption: proven, isCertain: true };
   const adoption = adoptions.find((each) => mayBeSameSensor(each, heard));
   if (adoption === undefined) return undefined;
+  // A sleeping sensor is named by the adoption's own id.
+  if (!others.some(({ sensor }) => sensor === heard.sensor)) return { adoption, isCertain: true };
   const hasRival =
     adoptions.some(({ sensor }) => withoutHash(sensor) === adoption.sensor) ||
     others.some((other) => other.sensor !== heard.sensor && mayBeSameSensor(adoption, other));

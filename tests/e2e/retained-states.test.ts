@@ -1,0 +1,94 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { connectAsync } from 'mqtt';
+import { eventually } from '../support/eventually.ts';
+import { addGatewayAndApi } from '../support/gateway-platform.ts';
+import { startMosquitto } from '../support/mosquitto.ts';
+import { startPlatform } from '../support/platform.ts';
+
+const RETAINED = true;
+
+test('a change during an outage is stored, and a superseded alarm is not, in every format', async () => {
+  await using platform = await startPlatform();
+  await using broker = await startMosquitto();
+  await using world = await addGatewayAndApi(platform, ['--mqtt', broker.url]);
+  const { site, database } = world;
+  /** With QoS 0, so that the broker queues nothing for an absent gateway. */
+  const publish = async (...messages: (readonly [topic: string, payload: object | string, retain?: boolean])[]) => {
+    const client = await connectAsync(broker.url, { reconnectPeriod: 0 });
+    for (const [topic, payload, retain = false] of messages)
+      await client.publishAsync(topic, typeof payload === 'string' ? payload : JSON.stringify(payload), { retain });
+    await client.publishAsync('flush', '', { qos: 1 });
+    await client.endAsync();
+  };
+  const announce = (id: string, config: object) =>
+    [
+      `homeassistant/binary_sensor/${id}/config`,
+      { dev: { ids: id }, stat_t: `state/${id}`, ...config },
+      RETAINED,
+    ] as const;
+  const shelly = (state: boolean) =>
+    ['gate/events/rpc', { src: 'gate', method: 'NotifyStatus', params: { 'input:0': { state } } }, RETAINED] as const;
+  let marks = 0;
+  /** Returns each device's states, once a message that was sent after all others has been stored. */
+  const storedStates = async () => {
+    await site.reaches('gateway_broker_catching_up', 0);
+    for (const _roundTrip of [1, 2]) {
+      await publish(['sensors/mark', { count: (marks += 1) }]);
+      await eventually(async () => {
+        const { rowCount } = await database.query(`SELECT FROM all_readings WHERE device_id = 'mark' AND value = $1`, [
+          marks,
+        ]);
+        assert.equal(rowCount, 1);
+      });
+    }
+    await site.reaches('gateway_queue_readings', 0);
+    const { rows } = await database.query<{ device: string; states: boolean[] }>(
+      `SELECT device_id AS device, array_agg(value_bool ORDER BY time) AS states FROM all_readings
+       WHERE value_bool IS NOT NULL GROUP BY 1`,
+    );
+    // An on/off value may be restated.
+    const changesOf = (states: boolean[]) => states.filter((state, index) => state !== states[index - 1]).join();
+    return Object.fromEntries(rows.map(({ device, states }) => [device, changesOf(states)]));
+  };
+  const expectStates = async (expected: Record<string, string>) => {
+    await eventually(async () => assert.deepEqual(await storedStates(), expected));
+  };
+
+  // The hatch has only a retained state from before the gateway knew of it.
+  await publish(['state/hatch', 'OFF', RETAINED], announce('hatch', { dev_cla: 'door' }));
+  await publish(announce('floor', { dev_cla: 'moisture' }), announce('sink', { dev_cla: 'moisture' }));
+  const ids = ['hatch', 'floor', 'sink', 'shed', 'boiler', 'gate', 'mark'];
+  await site.adopt(
+    ids.map((sensor) => ({ sensor })),
+    () =>
+      publish(
+        ['sensors/mark', { count: 0 }],
+        ['sensors/shed', { door: 'closed' }, RETAINED],
+        ['sensors/boiler', { smoke: false }],
+        shelly(false),
+      ),
+  );
+  await publish(
+    ['state/floor', 'ON', RETAINED],
+    ['state/sink', 'ON', RETAINED],
+    ['sensors/boiler', { smoke: true }, RETAINED],
+  );
+  await publish(['state/floor', 'OFF'], ['state/sink', 'OFF', RETAINED], ['sensors/boiler', { smoke: false }]);
+  const before = { shed: 'false', gate: 'false', floor: 'true,false', sink: 'true,false', boiler: 'false,true,false' };
+  await expectStates(before);
+
+  await broker.restart();
+  await site.reaches('gateway_inputs_down', 0);
+  await expectStates(before);
+
+  await site[Symbol.asyncDispose]();
+  await publish(
+    ['sensors/shed', { door: 'open' }, RETAINED],
+    shelly(true),
+    ['state/sink', 'ON', RETAINED],
+    ['state/hatch', 'ON', RETAINED],
+  );
+  await site.start();
+  await expectStates({ ...before, shed: 'false,true', gate: 'false,true', sink: 'true,false,true', hatch: 'true' });
+});
