@@ -101,8 +101,9 @@ export class Inventory implements NameObserver {
     this.#misreadings.record(result, atS);
     this.#fields.record(result.fields ?? []);
     const latest = new Map<string, DecodedReading>();
-    for (const reading of readings) latest.set(`${reading.device} ${reading.metric}`, reading);
-    for (const reading of latest.values()) {
+    for (const reading of readings) {
+      const key = `${reading.device} ${reading.metric}`;
+      if (latest.size < GATEWAY_LIMITS.values || latest.has(key)) latest.set(key, reading);
       const values = this.#values.get(reading.device) ?? new Map<string, DecodedReading>();
       this.#values.set(reading.device, values.set(reading.metric, reading));
     }
@@ -126,9 +127,12 @@ export class Inventory implements NameObserver {
       topic,
       at: atS,
       payload: clip(message.payload.toString('utf8', 0, 4 * GATEWAY_LIMITS.payloadChars), GATEWAY_LIMITS.payloadChars),
-      readings: [...latest.values()]
-        .slice(0, GATEWAY_LIMITS.values)
-        .map(({ device, metric, value, unit }) => ({ sensor: device, metric, value, unit })),
+      readings: [...latest.values()].map(({ device, metric, value, unit }) => ({
+        sensor: device,
+        metric,
+        value,
+        unit,
+      })),
       dropped: [...new Set(dropped.map(({ message: reason }) => clipMessage(reason)))].slice(
         0,
         GATEWAY_LIMITS.messages,

@@ -26,6 +26,8 @@ const MAX_VALUES_PER_DEVICE = 1000;
 const MAX_OFFERED_FIELDS = 64;
 const MAX_FIELD_LENGTH = 100;
 const MAX_LISTED_FIELDS = 5;
+/** Bounds the memory of a large batch. Its oldest outcomes are forgotten. */
+const MAX_OUTCOMES = 20_000;
 const TOO_MANY_VALUES = new UnreadValue('limit', `Only the first ${MAX_VALUES_PER_DEVICE} values are read.`);
 
 /** Collects the outcomes of one message. */
@@ -131,11 +133,11 @@ export class FieldAccount {
   #record(given: Omit<FieldOutcome, 'outcome'>): FieldOutcome {
     const { device, field, value, metric, code, reason, unitSource, statedUnit } = given;
     const outcome = outcomeOf(code);
-    if (metric !== undefined && code !== undefined && outcome === 'lost')
+    if (metric !== undefined && code !== undefined && outcome === 'lost' && this.#losses.size < MAX_OUTCOMES)
       this.#losses.set(`${device} ${metric}`, { code, message: reason ?? '', device, metric });
     else if (outcome === 'stored' && this.#losses.size > 0) this.#losses.delete(`${device} ${metric}`);
     const recorded = { device, field, value, outcome, metric, code, reason, unitSource, statedUnit };
-    this.#outcomes.push(recorded);
+    if (this.#outcomes.push(recorded) > MAX_OUTCOMES) this.#outcomes.splice(0, MAX_OUTCOMES / 2);
     return recorded;
   }
 }

@@ -206,9 +206,9 @@ export interface DecodeResult {
   readonly readings: readonly DecodedReading[];
   /** Empty together with `readings` only for an announcement that was understood. */
   readonly dropped: readonly DropReason[];
-  /** One for each field. Absent or empty if the message was not read as far as its fields. */
+  /** One for each field, or for the last 10,000 or more of a large batch. Absent or empty if the message was not read as far as its fields. */
   readonly fields?: readonly FieldOutcome[];
-  /** One for each metric whose last value in the message was lost. Unlike `dropped`, the list is never shortened. */
+  /** One for each metric whose last value in the message was lost. Unlike `dropped`, the list has room for 20,000. */
   readonly losses?: readonly DropReason[];
   /** The on/off metrics of a retained message, whether or not their values were taken. */
   readonly retainedStates?: readonly string[];

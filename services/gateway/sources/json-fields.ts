@@ -12,7 +12,7 @@ const EXCESS_FIELD = '…';
 /** Unix seconds stay below this until the year 5138, and milliseconds have been above it since 1973. */
 const MAX_UNIX_S = 1e11;
 /** A string, which is kept, or a non-finite number as C and Python print it. */
-const STRING_OR_NON_FINITE = /"(?:[^"\\]|\\.)*"?|-?\b(?:nan|inf|infinity)\b/gis;
+const STRING_OR_NON_FINITE = /"[^"\\]*(?:\\.[^"\\]*)*"?|-?\b(?:nan|inf|infinity)\b/gis;
 const ZONED_TIME =
   /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d)(?:(:\d\d)(?:[.,](\d{1,12}))?)? ?(?:Z|UTC|([+-]\d\d)(?::?(\d\d))?)$/i;
 

@@ -268,7 +268,7 @@ class SourceRouter implements MessageDecoder {
     // The payload is hashed for each device, and a batch can have thousands.
     const hashed = isBatch ? { ...message, payload: fingerprint(message.payload) } : message;
     if (reports.length > 1) table.admit(reports);
-    for (const report of reports) {
+    for (const report of result.batch ?? reports) {
       const device = table.record(report.source ?? source, report, message);
       if (device === undefined) {
         const id = table.idOf(report.hardwareId);

@@ -103,6 +103,8 @@ export interface DeviceReport extends Partial<Pick<DiscoveredDevice, 'name' | 'm
 export interface SourceResult {
   readonly source: SourceName;
   readonly reports: readonly DeviceReport[];
+  /** Values that are too many to hold at once; `reports` then only names the devices. Read it once. It may repeat a device. */
+  readonly batch?: Iterable<DeviceReport> | undefined;
   readonly dropped: readonly DropReason[];
   /** All fields of the message, unless the reports list each. One that no report claims is lost as `unmapped`. */
   readonly fields?: readonly SourceField[] | undefined;
