@@ -216,7 +216,10 @@ export class Adoptions {
       fields: Object.fromEntries(devices.flatMap(({ sensor, fields }) => (fields === null ? [] : [[sensor, fields]]))),
       storedMetrics: Object.fromEntries(devices.flatMap(({ sensor, metrics }) => (metrics ? [[sensor, metrics]] : []))),
       origins: Object.fromEntries(
-        devices.map(({ sensor, origin = null, metric_origins: metrics = {} }) => [sensor, { sensor: origin, metrics }]),
+        devices.map(({ sensor, origin = null, metric_origins: metrics = {}, replaced_at: replacedAt }) => {
+          const isNewHardware = typeof replacedAt === 'number' && Object.keys(metrics).length === 0;
+          return [sensor, { sensor: origin, metrics, isNewHardware }];
+        }),
       ),
     };
   }

@@ -98,6 +98,8 @@ export const SHAKE_MODELS = [
 
 interface AdoptedOrigins {
   readonly sensor: string | null;
+  /** It has replaced another sensor, and its metrics have not been reported since. */
+  readonly isNewHardware?: boolean;
   readonly metrics: Readonly<Record<string, string>>;
 }
 

@@ -18,6 +18,7 @@ import {
   findAdoptedName,
   findRenames,
   isReserved,
+  metricOriginOf,
   NOT_ADOPTED,
   withFormerName,
   type AdoptedMetrics,
@@ -105,6 +106,7 @@ export interface DeviceState extends Omit<StoredDevice, 'metrics'> {
 
 export interface TableObserver extends NameObserver {
   sensorRemoved(id: string): void;
+  announcedKeysOf(id: string): string[];
 }
 
 export class DeviceTable {
@@ -172,6 +174,9 @@ export class DeviceTable {
       } else if (storedCount === 0) {
         // Its device has been erased or replaced since the last settings.
         if ((storedBefore.get(device.id)?.size ?? 0) > 0) this.#startAfresh(device);
+        device.hasFormerNames ??= false;
+      } else if (known.get(device.id)?.isNewHardware === true) {
+        // Its mapping and first readings have the names that it got while it waited.
         device.hasFormerNames ??= false;
       } else if (storedCount !== undefined && !before.has(device.id)) {
         // It continues a device, whose stored names replace those that it got while it was not adopted.
@@ -374,8 +379,12 @@ export class DeviceTable {
     return dateKeptValue(sensorTime, offsetS, { after: this.promptAt, arrival }) !== undefined;
   }
 
-  #adoptedMetricsOf({ id }: DeviceState): AdoptedMetrics {
-    return this.#adoptedMetrics.get(id) ?? NOT_ADOPTED;
+  #adoptedMetricsOf({ id, source }: DeviceState): AdoptedMetrics {
+    const adopted = this.#adoptedMetrics.get(id) ?? NOT_ADOPTED;
+    if (source !== 'home-assistant' || adopted.origins.size === 0) return adopted;
+    // An entity gets another key when its unique id changes, and must still get its name.
+    const announced = new Set(this.#observer.announcedKeysOf(id).map((key) => metricOriginOf({ key })));
+    return { ...adopted, origins: new Map([...adopted.origins].filter(([, origin]) => announced.has(origin))) };
   }
 
   /** Whether the platform knows the plain name of this key to belong to a series with another label. */
@@ -390,7 +399,7 @@ export class DeviceTable {
     const identity = { key: metricKeyOf(value), label: value.label?.text };
     const taken = new Set([...device.metrics.values()].map(({ name }) => name));
     // A person has chosen a mapped name.
-    const mayClaim = value.mappedUnit !== undefined || !hasFixedKeys(device);
+    const mayClaim = value.mappedUnit !== undefined;
     const isTaken = (name: string) => taken.has(name) || (!mayClaim && isReserved(name, identity, adopted));
     const known = findAdoptedName(identity, adopted);
     return known === undefined || taken.has(known) ? chooseName(value, adopted, isTaken) : known;
@@ -405,7 +414,7 @@ export class DeviceTable {
   /** Gives a sensor that continues a device the names that it had on its former gateway. */
   #restoreNames(device: DeviceState): void {
     const metrics = [...device.metrics.values()];
-    const renames = findRenames(metrics, this.#adoptedMetricsOf(device), hasFixedKeys(device));
+    const renames = findRenames(metrics, this.#adoptedMetricsOf(device));
     for (const metric of metrics.filter(({ name }) => renames.has(name))) {
       const name = renames.get(metric.name);
       if (name === undefined) device.metrics.delete(metric.key);
@@ -482,9 +491,6 @@ function findByKey({ metrics }: DeviceState, value: Pick<SourceValue, 'key' | 'o
   const own = metrics.get(metricKeyOf({ key: value.ownKey }));
   return own?.name === value.key ? own : undefined;
 }
-
-/** An announced entity gets another key when its unique id changes, and must still get its name. */
-const hasFixedKeys = ({ source }: DeviceState): boolean => source !== 'home-assistant';
 
 function toMetricState(stored: z.infer<typeof storedMetricSchema>): MetricState {
   return { ...stored, recent: [], history: new ValueHistory(), trend: {}, activity: {} };

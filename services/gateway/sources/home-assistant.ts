@@ -90,7 +90,11 @@ export class HomeAssistantSource {
   }
 
   stateTopicsOf(device: string): string[] {
-    return (this.#byDevice.get(device) ?? []).flatMap(({ entities }) => entities.map(({ stateTopic }) => stateTopic));
+    return this.entitiesOf(device).map(({ stateTopic }) => stateTopic);
+  }
+
+  entitiesOf(device: string): Entity[] {
+    return (this.#byDevice.get(device) ?? []).flatMap(({ entities }) => entities);
   }
 
   notUnderstood(device: string): DiscoveredDevice['notUnderstood'] {
@@ -101,7 +105,7 @@ export class HomeAssistantSource {
 
   /** @param fixedName the metric name of an entity that has had a reading */
   suggestedNames(device: string, fixedName: (key: string) => string | undefined): Record<string, string> {
-    const entities = (this.#byDevice.get(device) ?? []).flatMap((announcement) => announcement.entities);
+    const entities = this.entitiesOf(device);
     const nameOf = ({ key, objectId }: Entity) => fixedName(key) ?? toMetricName(objectId);
     return Object.fromEntries(
       entities.flatMap((entity) => {

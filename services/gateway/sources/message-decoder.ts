@@ -70,6 +70,7 @@ class SourceRouter implements MessageDecoder {
     const isFormer = fieldAt(snapshot, 'version') === FORMER_SNAPSHOT_VERSION;
     this.#table = new DeviceTable(listOf(fieldAt(snapshot, 'devices')), isFormer, {
       sensorRemoved: (id) => this.#removeAnnouncements(id),
+      announcedKeysOf: (id) => this.#homeAssistant.entitiesOf(id).map(({ key }) => key),
       sensorMoved: (from, to) => {
         this.#homeAssistant.moveDevice(from, to);
         this.observer?.sensorMoved(from, to);

@@ -40,24 +40,19 @@ export function withFormerName(name: string, former: string, { origins, listed }
   return listed.has(former) && !listed.has(`${former}_2`) ? former : name;
 }
 
-/**
- * The names that change when a sensor continues a device. A metric that has the name of another one gets none.
- * @param isStrict whether a name stays reserved for a metric that has not been heard
- */
+/** The names that change when a sensor continues a device. A metric that has the name of another one gets none. */
 export function findRenames(
   metrics: readonly (MetricIdentity & { readonly name: string })[],
   adopted: AdoptedMetrics,
-  isStrict: boolean,
 ): ReadonlyMap<string, string | undefined> {
-  const adoptedNames = metrics.map((metric) => findAdoptedName(metric, adopted));
   const plainNames = metrics.map(({ name }) => withoutHash(name) ?? name);
   const renames = new Map<string, string | undefined>();
-  for (const [index, { name }] of metrics.entries()) {
+  for (const [index, metric] of metrics.entries()) {
+    const { name } = metric;
     const plain = plainNames[index] ?? name;
     const isAlone = plainNames.indexOf(plain) === plainNames.lastIndexOf(plain);
     const former = isAlone ? withFormerName(name, plain, adopted) : name;
-    const isOfOther = isStrict ? adopted.origins.has(name) : adoptedNames.includes(name);
-    const restored = adoptedNames[index] ?? (isOfOther ? undefined : former);
+    const restored = findAdoptedName(metric, adopted) ?? (adopted.origins.has(name) ? undefined : former);
     if (restored !== name) renames.set(name, restored);
   }
   return renames;
