@@ -6,7 +6,9 @@ import { ApiError } from './api-error.ts';
 import { urlOf, type UrlInput } from './url.ts';
 
 export type BodyOf<Declared> = Declared extends { body: infer Schema } ? DeepReadonly<z.input<Schema>> : never;
-export type ReplyOf<Declared> = Declared extends { reply: infer Schema } ? z.output<Schema> : undefined;
+export type ReplyOf<Declared> =
+  | (Declared extends { reply: infer Schema } ? z.output<Schema> : undefined)
+  | (Declared extends { otherReply: infer Schema } ? z.output<Schema> : never);
 
 interface RequestOptions {
   readonly headers?: Readonly<Record<string, string>>;
@@ -81,7 +83,8 @@ async function send<Declared extends Endpoint>(
     throw new ApiError(undefined);
   }
   if (!response.ok) throw new ApiError(await problemOf(response));
-  const data: unknown = endpoint.reply && ignoringUnknownFields(endpoint.reply).parse(await response.json());
+  const schema = response.status === 200 ? (endpoint.otherReply ?? endpoint.reply) : endpoint.reply;
+  const data: unknown = schema && ignoringUnknownFields(schema).parse(await response.json());
   return { data: data as ReplyOf<Declared>, etag: response.headers.get('etag') };
 }
 

@@ -329,14 +329,3 @@ export type UpdateDeviceRequest = z.input<typeof updateDeviceSchema>;
 
 /** Response of `POST /v1/device-actions`. Devices that were already in the requested state are not listed. */
 export const deviceActionResultSchema = z.object({ changed: z.array(z.string()) });
-
-/** Body of `POST /v1/devices/{id}/replacements`. Supports `Idempotency-Key`. */
-export const replaceHardwareSchema = z.strictObject({
-  keep_calibration: z.boolean().optional(),
-  /** Lifetime of the enrolment token in seconds, at most 30 days; a week by default. */
-  ttl_s: z
-    .number()
-    .positive()
-    .max(30 * 86_400)
-    .optional(),
-});

@@ -20,6 +20,8 @@ interface EndpointOptions {
   readonly reply?: z.ZodType;
   /** HTTP status on success; defaults to 200. */
   readonly status?: 201 | 202;
+  /** A result that fits this schema is sent with status 200, in place of `reply` with its `status`. */
+  readonly otherReply?: z.ZodType;
   /** Media type of a non-JSON text response. */
   readonly type?: string;
   /** Media type of a text that a request can ask for instead of the JSON `reply`. The handler sets the header. */

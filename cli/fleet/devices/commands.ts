@@ -1,11 +1,12 @@
 import type { Command } from 'commander';
-import { addCommand, addCommandGroup } from '../../command.ts';
+import { addCommand, addCommandGroup, collectRepeatedOption } from '../../command.ts';
 import type { addDevice } from './add-device.ts';
 import type { CalibrateOptions } from './calibrate-device.ts';
 import type { EraseOptions } from './erase-device.ts';
 import type { runUpdateDevice } from './run-update-device.ts';
 import type { listDevices } from './list-devices.ts';
-import type { MaintenanceOptions, replaceDevice } from './maintain-devices.ts';
+import type { MaintenanceOptions } from './maintain-devices.ts';
+import type { ReplaceOptions } from './replace-device.ts';
 import type { printClockOffsets } from './print-clock-offsets.ts';
 import type { DeviceStateOptions } from './set-device-state.ts';
 import type { OutputOptions } from '../../output/print.ts';
@@ -123,12 +124,29 @@ export function addDeviceCommands(program: Command): void {
     );
   addCommand(devices, {
     usage: 'replace <device>',
-    description: 'revoke all keys and API keys of a device, and print an enrolment token for its new hardware',
-    examples: ['devices replace dev-101'],
+    description:
+      'replace the hardware of a device by a waiting sensor, or revoke its keys and print an enrolment token',
+    examples: [
+      'devices replace dev-101',
+      'devices replace fridge --sensor esp32-9c04 --field temp=temperature:degF --without battery',
+    ],
   })
+    .option('--sensor <id>', "the new sensor, which a gateway hears; the old one's id if it reports under that")
+    .option('--gateway <id>', 'its gateway, if several hear it')
+    .option('--model <model>', 'model of a Raspberry Shake, such as RS4D')
+    .option(
+      '--field <field=metric[:unit]>',
+      'override the proposed field or unit of a value; repeat it for each',
+      collectRepeatedOption,
+    )
+    .option(
+      '--without <metric>',
+      'a value that the new sensor does not continue; repeat it for each',
+      collectRepeatedOption,
+    )
     .option('--ttl <duration>', 'how long the token is valid; at most 30d', '7d')
-    .action(async (device: string, options: Parameters<typeof replaceDevice>[1]) =>
-      (await import('./maintain-devices.ts')).replaceDevice(device, options),
+    .action(async (device: string, options: ReplaceOptions) =>
+      (await import('./replace-device.ts')).replaceDevice(device, options),
     );
   addCommand(devices, {
     usage: 'describe <device>',

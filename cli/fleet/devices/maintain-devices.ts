@@ -1,16 +1,13 @@
 import { newMaintenanceSchema, MAX_MAINTENANCE_DAYS } from '../../../contracts/operations/device-action.ts';
-import { newEnrolmentTokenSchema } from '../../../contracts/operations/enrolment.ts';
 import { changeDevices } from '../../../control/fleet/devices/change-devices.ts';
-import { replaceHardware } from '../../../control/fleet/enrolment/replace-hardware.ts';
 import { parseInput } from '../../../control/outcome.ts';
 import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
 import { parseDurationMs } from '../../options/duration.ts';
 import { formatCountWithVerb } from '../../output/counted.ts';
-import { printConfirmation, printResult, type OutputOptions } from '../../output/print.ts';
+import { printConfirmation, type OutputOptions } from '../../output/print.ts';
 import { applyRegistryChange } from '../../stores/with-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
-import { warnOfEndedCalibrations } from './calibrate-device.ts';
 import { selectDevices, validateSelection, type DeviceSelector } from './set-device-state.ts';
 
 export interface MaintenanceOptions extends OutputOptions, DeviceSelector {
@@ -48,15 +45,4 @@ function parsePeriod(duration: string, note: string | undefined) {
     throw new UsageFailure(`--for must be more than 0s and at most ${MAX_MAINTENANCE_DAYS}d`);
   const input = { ends_at: new Date(Date.now() + durationMs).toISOString(), note };
   return unwrapOutcome(parseInput(newMaintenanceSchema, input));
-}
-
-/** Implements `devices replace`. */
-export async function replaceDevice(id: string, options: OutputOptions & { readonly ttl: string }): Promise<void> {
-  const input = parseInput(newEnrolmentTokenSchema, { ttl_s: parseDurationMs(options.ttl) / 1000 });
-  const { ttl_s: ttlS } = unwrapOutcome(input, { ttl_s: '--ttl' });
-  await applyRegistryChange(
-    (stores) => replaceHardware(stores, localOperator(), id, ttlS),
-    (created) => printResult(options, created, [created.token]),
-  );
-  await warnOfEndedCalibrations(id);
 }

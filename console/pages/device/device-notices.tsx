@@ -51,7 +51,7 @@ export function DeviceNotices({ device, mayChange, open, reload }: DeviceNotices
       )}
       {!hasValidKey(device) ? (
         <Notice icon="key" title={t.notEnrolled} lines={[t.notEnrolledHint]}>
-          {mayChange && (
+          {mayChange && device.gateway === undefined && (
             <button class="btn" onClick={() => open('replace')}>
               {t.newToken}
             </button>

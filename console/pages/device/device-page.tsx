@@ -204,7 +204,7 @@ function RareActions({ device, open }: { readonly device: Device } & Pick<Action
   const isRetired = device.retired_at !== null;
   return (
     <div class="toolbar">
-      {!isRetired && hasValidKey(device) && (
+      {!isRetired && (hasValidKey(device) || device.gateway !== undefined) && (
         <button class="btn" onClick={() => open('replace')}>
           {texts.value.lifeCycle.replace}
         </button>

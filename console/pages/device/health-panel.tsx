@@ -5,6 +5,7 @@ import { Panel } from '../../components/layout.tsx';
 import { formatNumber } from '../../format/measures.ts';
 import { formatDateTime } from '../../format/times.ts';
 import { Icon } from '../../components/icon.tsx';
+import { labelOf } from '../../components/metric/metric-actions.ts';
 import { useRuleTitle } from '../../components/use-rule-title.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
 
@@ -26,11 +27,15 @@ export function SensorHealthPanel({ device }: { readonly device: Device }) {
         {problems.map(
           (problem) =>
             problem.kind !== 'skipped' && (
-              <ProblemRow key={`${problem.kind} ${problem.metric ?? ''}`} problem={problem} />
+              <ProblemRow key={`${problem.kind} ${problem.metric ?? ''}`} problem={problem} device={device} />
             ),
         )}
         {health.skipped.map((skipped) => (
-          <SkippedRow key={`${skipped.rule} ${skipped.reason}`} skipped={skipped} isCurrent={isCurrent(skipped)} />
+          <SkippedRow
+            key={`${skipped.rule} ${skipped.reason}`}
+            skipped={{ ...skipped, metric: labelOf(device, skipped.metric) }}
+            isCurrent={isCurrent(skipped)}
+          />
         ))}
       </ul>
       {health.accelerometer !== null && <Measurements sensor={health.accelerometer} />}
@@ -38,8 +43,14 @@ export function SensorHealthPanel({ device }: { readonly device: Device }) {
   );
 }
 
-function ProblemRow({ problem }: { readonly problem: Exclude<SensorProblemView, { kind: 'skipped' }> }) {
-  const { kind, value, limit = 0, metric = '' } = problem;
+interface ProblemRowProps {
+  readonly problem: Exclude<SensorProblemView, { kind: 'skipped' }>;
+  readonly device: Device;
+}
+
+function ProblemRow({ problem, device }: ProblemRowProps) {
+  const { kind, value, limit = 0 } = problem;
+  const metric = labelOf(device, problem.metric ?? '');
   const { label, cause, fix } = texts.value.sensorHealth.problems[kind];
   return (
     <li class="row is-problem">

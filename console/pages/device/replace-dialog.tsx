@@ -1,13 +1,23 @@
 import { useRef, useState } from 'preact/hooks';
 import type { Device } from '../../../contracts/api/devices.ts';
 import { credentialsApi } from '../../../contracts/api/endpoints/credentials.ts';
+import type { ContinuedValue } from '../../../contracts/api/replacements.ts';
+import type { FieldMapping } from '../../../contracts/protocol/gateway.ts';
 import { callApi } from '../../api/api.ts';
 import { serverNowMs } from '../../api/clock.ts';
+import { useResource } from '../../api/use-resource.ts';
+import { AsyncContent } from '../../components/async-content.tsx';
 import { Dialog } from '../../components/dialog.tsx';
-import { Checkbox } from '../../components/form.tsx';
+import { Checkbox, SelectField } from '../../components/form.tsx';
+import { getFormText } from '../../format/form-data.ts';
 import { texts } from '../../i18n/texts.ts';
 import { exampleReadingFor } from '../devices/commands.ts';
 import { EnrolmentToken, type IssuedToken } from '../devices/enrolment-token.tsx';
+import { HardwareOptions, type OfferedSensor } from './replacement-options.tsx';
+import { ValueRow, type ValueChoices } from './replacement-values.tsx';
+
+const POLL_INTERVAL_MS = 2000;
+const NO_CHOICES: ValueChoices = { fields: {}, without: [] };
 
 /** A revocation takes effect at once, so its time is not compared with the browser's estimate of the server's clock. */
 export const hasValidKey = ({ keys }: Device): boolean =>
@@ -19,20 +29,39 @@ interface ReplaceDialogProps {
   readonly onClose: () => void;
 }
 
-/** Confirms a hardware replacement, or a new token for a device without a valid key, and then shows the token. */
+/** Replaces a device's hardware by a gateway's sensor, or issues a token for new hardware or a lost key, and shows it. */
 export function ReplaceDialog({ device, onChanged, onClose }: ReplaceDialogProps) {
   const t = texts.value.lifeCycle;
-  const [isReplacement] = useState(hasValidKey(device));
+  const [isReplacement] = useState(hasValidKey(device) || device.gateway !== undefined);
   const [example] = useState(exampleReadingFor(device.metrics));
   const [hasHistory] = useState(device.metrics.length > 0);
   const issued = useRef<IssuedToken>();
   const [token, setToken] = useState<IssuedToken>();
   const name = device.name ?? device.id;
-  const issue = async (form: FormData): Promise<void> => {
-    const body = { keep_calibration: form.has('keep') || undefined };
-    const reply = await callApi(credentialsApi.replaceHardware, { params: { id: device.id }, body });
-    issued.current = { device: device.id, token: reply.token, expiresAt: reply.expires_at };
+  const [chosen, setChosen] = useState<OfferedSensor>();
+  const [choices, setChoices] = useState(NO_CHOICES);
+  const params = { id: device.id };
+  const choice = chosen && { sensor: chosen.sensor, gateway: chosen.gateway, ...choices };
+  const check = useResource(
+    JSON.stringify(choice ?? null),
+    (signal) => callApi(credentialsApi.checkReplacement, { params, body: choice ?? {}, signal }),
+    POLL_INTERVAL_MS,
+  );
+  const { values, can_enrol: canEnrol = device.gateway === undefined } = check.data.value ?? {};
+  const isToken = chosen === undefined && canEnrol;
+  const submit = async (form: FormData): Promise<void> => {
+    const model = getFormText(form, 'model') || undefined;
+    const body = {
+      ...(choice && { ...choice, fields: values ? shownFields(values) : undefined, model }),
+      keep_calibration: form.has('keep') || undefined,
+    };
+    const reply = await callApi(credentialsApi.replaceHardware, { params, body });
+    if ('token' in reply) issued.current = { device: device.id, token: reply.token, expiresAt: reply.expires_at };
     onChanged();
+  };
+  const choose = (sensor: OfferedSensor | undefined): void => {
+    setChosen(sensor);
+    setChoices(NO_CHOICES);
   };
   if (token !== undefined) {
     return (
@@ -49,16 +78,43 @@ export function ReplaceDialog({ device, onChanged, onClose }: ReplaceDialogProps
       </Dialog>
     );
   }
+  const tokenTexts = isReplacement ? [t.replaceHint, t.replaceConfirm] : [t.newTokenHint, t.newTokenConfirm];
+  const sensorHint = values === null ? t.newSensor.movedHint : t.newSensor.hint;
+  const [hint, submitLabel = ''] = isToken ? tokenTexts : [chosen && sensorHint, t.newSensor.confirm];
   return (
     <Dialog
       key="confirm"
       title={isReplacement ? t.replaceTitle(name) : t.newTokenTitle(name)}
-      hint={isReplacement ? t.replaceHint : t.newTokenHint}
-      submitLabel={isReplacement ? t.replaceConfirm : t.newTokenConfirm}
-      onSubmit={issue}
+      submitLabel={submitLabel}
+      isSubmitDisabled={!isToken && check.current()?.values === undefined}
+      onSubmit={submit}
       onClose={() => (issued.current === undefined ? onClose() : setToken(issued.current))}
     >
-      {isReplacement && device.metrics.length > 0 && <Checkbox name="keep" label={t.keepCalibration} />}
+      <AsyncContent from={check} keepsPrevious>
+        {(loaded) => <HardwareOptions check={loaded} chosen={chosen} onChoose={choose} />}
+      </AsyncContent>
+      {chosen?.models && (
+        <SelectField
+          label={t.newSensor.model}
+          name="model"
+          required
+          options={['', ...chosen.models].map((each) => [each, each])}
+        />
+      )}
+      {chosen &&
+        values
+          ?.filter(({ metric, watched, field }) => watched || field !== null || choices.without.includes(metric))
+          .map((value) => (
+            <ValueRow key={value.metric} value={value} device={device} choices={choices} onChange={setChoices} />
+          ))}
+      {hint !== undefined && <p>{hint}</p>}
+      {isReplacement && hint !== undefined && device.metrics.length > 0 && (
+        <Checkbox name="keep" label={t.keepCalibration} />
+      )}
     </Dialog>
   );
 }
+
+/** Submitting confirms the fields and units that the dialog shows. */
+const shownFields = (values: readonly ContinuedValue[]): FieldMapping =>
+  Object.fromEntries(values.flatMap(({ metric, field, unit }) => (field === null ? [] : [[field, [metric, unit]]])));

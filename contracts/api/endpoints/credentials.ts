@@ -9,8 +9,13 @@ import {
   unitCorrectionRequestSchema,
   unitCorrectionResultSchema,
 } from '../credentials.ts';
-import { replaceHardwareSchema } from '../devices.ts';
 import { declareEndpoints, withWarnings } from '../endpoint.ts';
+import {
+  replacedSensorSchema,
+  replaceHardwareSchema,
+  replacementCheckSchema,
+  sensorChoiceSchema,
+} from '../replacements.ts';
 import { deviceParams } from './devices.ts';
 import { idParams } from './params.ts';
 
@@ -21,8 +26,20 @@ const issued = { status: 201, secret: true } as const;
 export const credentialsApi = {
   replaceHardware: operator(
     'POST /v1/devices/:id/replacements',
-    'Replace the hardware of a device: revoke its keys and API keys, and issue an enrolment token',
-    { ...issued, params, body: replaceHardwareSchema, reply: issuedEnrolmentTokenSchema },
+    'Replace the hardware of a device by a waiting sensor, or revoke its keys and issue an enrolment token',
+    {
+      ...issued,
+      params,
+      body: replaceHardwareSchema,
+      reply: issuedEnrolmentTokenSchema,
+      otherReply: replacedSensorSchema,
+      warns: true,
+    },
+  ),
+  checkReplacement: operator(
+    'POST /v1/devices/:id/replacements/checks',
+    "List the sensors that could replace a device's hardware, and propose the fields of one; nothing is saved",
+    { params, body: sensorChoiceSchema, reply: replacementCheckSchema },
   ),
   addKey: operator('POST /v1/devices/:id/keys', 'Add a device key, or replace the old ones with it', {
     params,

@@ -12,7 +12,8 @@ import { IS_NOT_EXPIRED } from '../credentials/active-keys.ts';
 import { findDeviceAndCheckVersion } from '../devices/change-device.ts';
 import { rejectRetiredDevice } from '../devices/stored-device.ts';
 import { touchDevices } from '../devices/write-devices.ts';
-import { endCalibrations } from '../calibrations/record-calibration.ts';
+import { findAdoptionOf } from '../gateways/stored-gateway.ts';
+import { expireEnrolmentTokens, forgetHardware } from '../devices/forget-hardware.ts';
 
 export const DEVICE_TOKEN_TTL_S = 7 * 86_400;
 
@@ -66,14 +67,10 @@ async function writeReplacement(
   const known = await findDeviceAndCheckVersion(client, actor, id);
   if (!known.ok) return known;
   if (known.value.is_retired) return rejectRetiredDevice(known.value);
-  const { rows: gateways } = await client.query(
-    `SELECT FROM gateway_devices a JOIN gateways g ON g.id = a.gateway_id WHERE a.device_id = $1 AND g.revoked_at IS NULL`,
-    [id],
-  );
-  if (gateways.length > 0) {
+  if ((await findAdoptionOf(client, id))?.isRevoked === false) {
     return errorOutcome(
       'device-exists',
-      `a gateway signs for ${id}, so it does not enrol with a token: run "telltale gateways adopt <gateway> <new sensor> --device ${id} --resume"`,
+      `a gateway signs for ${id}, so it does not enrol with a token: switch the new sensor on, and choose it under "Replace hardware" on the device's page, or name it as the replacement's sensor`,
     );
   }
   const unrevoked = 'device_id = $1 AND (revoked_at IS NULL OR revoked_at > now())';
@@ -85,17 +82,13 @@ async function writeReplacement(
     `UPDATE api_keys SET revoked_at = now(), registry_version = $2 WHERE ${unrevoked} RETURNING id`,
     [id, version],
   );
-  await client.query(
-    `UPDATE enrolment_tokens SET expires_at = to_timestamp(0), registry_version = $2 WHERE device_id = $1 AND used_at IS NULL`,
-    [id, version],
-  );
+  await expireEnrolmentTokens(client, id, version);
   // Only a device that has had a key since its last replacement has hardware to replace.
   const replaced = await client.query(
-    `UPDATE devices d SET replaced_at = now() WHERE id = $1 AND EXISTS (
-       SELECT FROM device_keys WHERE device_id = d.id AND created_at > coalesce(d.replaced_at, '-infinity'))`,
+    `SELECT FROM devices d JOIN device_keys k ON k.device_id = d.id WHERE d.id = $1 AND k.created_at > coalesce(d.replaced_at, '-infinity')`,
     [id],
   );
-  if (replaced.rowCount !== 0 && !keepCalibration) await endCalibrations(client, id);
+  if (replaced.rowCount !== 0) await forgetHardware(client, id, keepCalibration);
   await touchDevices(client, [id], version);
   const { result, audit } = await insertDeviceToken(client, id, ttlS, version);
   const before = { keys: keys.rows.map((key) => key.id), api_keys: apiKeys.rows.map((key) => key.id) };

@@ -18,31 +18,37 @@ import { warnOfRemovedEntries } from './removed-entries.ts';
 import { warnOfRenamedMetrics } from './rename-warnings.ts';
 import { warnOfUnitlessLimits } from './unitless-limits.ts';
 import { withStoredMetricNames } from './resumed-metric-names.ts';
-import { findResumable, mayBeSameSensor, type AdoptedIdentity } from './sensor-origins.ts';
+import { findResumable, mayBeSameSensor } from './sensor-origins.ts';
 import {
+  ADOPTIONS_SQL,
   findGatewayToChange,
   GATEWAY_KEY_REVOKED_SQL,
   rejectRevokedGateway,
   revokeDeviceCredentials,
+  type StoredAdoption,
 } from './stored-gateway.ts';
-import { endCalibrations } from '../calibrations/record-calibration.ts';
-import { touchDevices } from '../devices/write-devices.ts';
+import { expireEnrolmentTokens, forgetHardware } from '../devices/forget-hardware.ts';
+import { ignoreReplacedSensor } from './ignore-sensors.ts';
+import { planReplacement } from './plan-replacement.ts';
+import { isOlderGateway } from './rule-revisions.ts';
+import { needsNewGateway } from '../../../core/telemetry/state-texts.ts';
 import { loadSiteIds } from '../zones/site-members.ts';
 import { statedUnitsOf } from '../../../core/telemetry/mapped-units.ts';
+import { writeSentLabels } from '../metrics/metric-labels.ts';
 import { writeDescriptions } from '../metrics/value-units.ts';
 import { changeRegistryAndWarn } from '../../alerting/rules/unwatched-values.ts';
 
-interface SensorSettings {
-  readonly model: string | null;
-  readonly fields: FieldMapping | null;
-}
+type SensorSettings = Pick<StoredAdoption, 'model' | 'fields'>;
 
-/** An existing adoption: by this gateway, or by a revoked one. */
-interface PreviousAdoption extends SensorSettings, AdoptedIdentity {
-  readonly device: string;
-  readonly gateway: string;
+interface PreviousAdoption extends StoredAdoption {
   /** Set if the sensor may as well be another one with the same id. */
   readonly isDoubtful?: boolean;
+}
+
+/** Given by Replace, which takes the device from whatever signs for it, and refuses what an adoption only warns of. */
+interface ReplaceTerms {
+  readonly without: string[] | undefined;
+  readonly keepCalibration: boolean | undefined;
 }
 
 /** Registers a sensor that the gateway hears as a device, changes the settings of an adopted one, or replaces a device's sensor. */
@@ -51,44 +57,60 @@ export async function adoptSensor(
   actor: Actor,
   gateway: string,
   input: AdoptSensor,
+  terms?: ReplaceTerms,
 ): Promise<Outcome<RegistryWriteResult<{ readonly device: string; readonly warnings?: string[] }>>> {
-  const { sensors } = await watchGatewayInventory(stores.redis, gateway);
+  const { sensors, topics } = await watchGatewayInventory(stores.redis, gateway);
   const report = (await readGatewayReports(stores.redis)).get(gateway);
   const heard = sensors.find(({ sensor }) => sensor === input.sensor) ?? findMergedSensor(report, input.sensor);
   const refused = findRefusedDevices(report?.status.notes);
-  const adopted = await findPreviousAdoption(stores.database, gateway, input, sensors);
+  const sought = { ...input, isAnyGateway: terms !== undefined };
+  const adopted = await findPreviousAdoption(stores.database, gateway, sought, sensors);
   const affected = { devices: adopted === undefined ? [] : [adopted.device], site: input.site };
   const options = { needs: 'operator', revokesAccess: true, ...affected } as const;
   return await changeRegistryAndWarn(stores, actor, options, async (client, version) => {
     const stored = await findGatewayToChange(client, actor, gateway);
     if (!stored.ok) return stored;
     if (stored.value.revoked) return rejectRevokedGateway(gateway);
-    const previous = await findPreviousAdoption(client, gateway, input, sensors);
+    const previous = await findPreviousAdoption(client, gateway, sought, sensors);
     const device = await chooseDevice(client, gateway, input, { previous, heard });
     if (!device.ok) return device;
-    const isReplaced = previous?.gateway === gateway && previous.sensor !== input.sensor;
-    const isResumed = isReplaced || (previous !== undefined && previous.gateway !== gateway);
-    const fields = input.fields ?? previous?.fields ?? null;
-    const settings = {
-      model:
-        heard?.models?.find((model) => model === input.model?.toUpperCase()) ?? input.model ?? previous?.model ?? null,
-      fields: isResumed ? await withStoredMetricNames(client, device.value, heard, fields) : fields,
-    };
-    const checked = checkSettings(settings, heard);
-    if (!checked.ok) return checked;
-    const fault = heard && input.fields && explainWrongFields(input.fields, heard, previous?.fields ?? {});
-    if (fault !== undefined) return fieldErrorOutcome('fields', fault);
-
     const id = device.value;
     const isSame = previous !== undefined && mayBeSameSensor(previous, heard ?? input);
-    const origin = heard?.origin ?? (isSame ? previous.origin : null);
+    const mayReplace = heard !== undefined && (terms !== undefined || (previous !== undefined && !isSame));
+    const replacement = mayReplace
+      ? await planReplacement(client, id, {
+          heard,
+          gateway,
+          topics,
+          previous,
+          fields: input.fields,
+          without: terms?.without,
+        })
+      : undefined;
+    const { faults = [] } = replacement ?? {};
+    if (terms !== undefined && faults.length > 0) return errorOutcome('schema-invalid', faults.join('; '));
+    const kept = replacement === undefined ? previous : undefined;
+    const isMoved = previous !== undefined && (previous.gateway !== gateway || previous.sensor !== input.sensor);
+    const fields = replacement?.fields ?? input.fields ?? kept?.fields ?? null;
+    const settings = {
+      model: heard?.models?.find((model) => model === input.model?.toUpperCase()) ?? input.model ?? kept?.model ?? null,
+      fields: kept !== undefined && isMoved ? await withStoredMetricNames(client, id, heard, fields) : fields,
+    };
+    const checked = checkSettings(settings, heard, report?.status.version);
+    if (!checked.ok) return checked;
+    const fault =
+      heard && input.fields && explainWrongFields(replacement?.fields ?? input.fields, heard, kept?.fields ?? {});
+    if (fault !== undefined) return fieldErrorOutcome('fields', fault);
+
+    const isKnown = previous !== undefined || terms !== undefined;
+    const origin = heard?.origin ?? kept?.origin ?? null;
     const station = previous?.sensor === input.sensor ? undefined : heard?.station;
     const { lat = station?.lat, lon = station?.lon, alt_m: altM } = input;
     const site = await chooseSite(client, id, input, station !== undefined);
     if (!site.ok) return site;
     const registration = {
       id,
-      name: input.name === undefined && previous === undefined ? announcedName(heard) : input.name,
+      name: input.name === undefined && !isKnown ? announcedName(heard) : input.name,
       site: site.value,
       position: lat === undefined || lon === undefined ? null : { lat, lon, altM },
       keys: [],
@@ -99,7 +121,7 @@ export async function adoptSensor(
       actor,
       [registration],
       version,
-      previous ? 'known' : 'new',
+      isKnown ? 'known' : 'new',
     );
     if (!registered.ok) return registered;
     // Its records take the longer to fill the quieter the ground is, so a learned interval would be too short.
@@ -108,11 +130,16 @@ export async function adoptSensor(
         id,
         SLOW_STATION_INTERVAL_US / 1e6,
       ]);
+    if (isMoved && (replacement ?? terms) !== undefined) await releaseSensor(client, previous, version);
+    if (replacement !== undefined) await forgetSensor(client, id, version, terms?.keepCalibration);
     await client.query(
-      `INSERT INTO gateway_devices (device_id, gateway_id, sensor, model, fields, origin) VALUES ($1, $2, $3, $4, $5, $6)
-       ON CONFLICT (device_id) DO UPDATE SET sensor = excluded.sensor, model = excluded.model, fields = excluded.fields,
-         origin = excluded.origin, metric_origins = CASE WHEN $7 THEN gateway_devices.metric_origins END`,
-      [id, gateway, input.sensor, settings.model, settings.fields && JSON.stringify(settings.fields), origin, isSame],
+      `INSERT INTO gateway_devices (device_id, gateway_id, sensor, model, fields, origin, saved_owner)
+       VALUES ($1, $2, $3, $4, $5, $6, (SELECT owner FROM devices WHERE id = $1))
+       ON CONFLICT (device_id) DO UPDATE SET gateway_id = excluded.gateway_id, sensor = excluded.sensor, model = excluded.model,
+         fields = excluded.fields, origin = excluded.origin,
+         saved_owner = CASE WHEN (SELECT trusted FROM gateways WHERE id = gateway_devices.gateway_id)
+           THEN excluded.saved_owner ELSE gateway_devices.saved_owner END`,
+      [id, gateway, input.sensor, settings.model, settings.fields && JSON.stringify(settings.fields), origin],
     );
     // A limit may be saved before the gateway's next report.
     const stated = statedUnitsOf(heard?.values ?? [], settings.fields);
@@ -121,10 +148,7 @@ export async function adoptSensor(
       [...stated].map(([metric, unit]) => ({ device: id, metric, unit, isStated: true })),
       version,
     );
-    if (previous !== undefined && !isSame) {
-      await endCalibrations(client, id);
-      await touchDevices(client, [id], version);
-    }
+    await writeSentLabels(client, id, heard?.values ?? [], settings.fields, version);
     if (previous?.gateway !== gateway) await attachDevice(client, id, { gateway, ...stored.value }, version);
     else if (input.resume === true) await renewRefusedKeys(client, id, refused.has(id));
     const event: AuditEvent = {
@@ -134,31 +158,56 @@ export async function adoptSensor(
       after: { gateway, sensor: input.sensor, ...settings },
     };
     const audit = [...registered.value.audit, event];
-    if (isReplaced) {
-      const [before, after] = [{ sensor: previous.sensor }, { sensor: input.sensor }];
+    if (replacement !== undefined) {
+      const [before, after] = [{ sensor: previous?.sensor ?? null }, { sensor: input.sensor }];
       audit.push({ action: 'device.replace', subject: event.subject, before, after });
     }
-    const change = { heard, before: previous?.fields ?? {}, after: settings.fields ?? {} };
-    const renames = previous === undefined ? [] : await warnOfRenamedMetrics(client, id, change);
-    const unitless = await warnOfUnitlessLimits(client, id, stated);
-    const warnings = [...renames, ...unitless, ...warnOfRemovedEntries(change.before, change.after)];
+    const change = { heard, before: kept?.fields ?? {}, after: settings.fields ?? {} };
+    const warnings = [
+      ...faults,
+      ...(replacement?.warnings ?? []),
+      ...(kept === undefined ? [] : await warnOfRenamedMetrics(client, id, change)),
+      ...(await warnOfUnitlessLimits(client, id, stated)),
+      ...warnOfRemovedEntries(change.before, change.after),
+    ];
     return successResult({ result: { device: id, ...(warnings.length > 0 && { warnings }) }, audit });
   });
+}
+
+/** Resets all that belonged to a device's hardware. The gateway registers a new key for a device that has no key id. */
+async function forgetSensor(
+  client: PoolClient,
+  device: string,
+  version: string,
+  keepCalibration?: boolean,
+): Promise<void> {
+  await forgetHardware(client, device, keepCalibration);
+  await expireEnrolmentTokens(client, device, version);
+  await client.query('DELETE FROM metric_descriptions WHERE device_id = $1 AND is_stated', [device]);
+  await client.query('UPDATE gateway_devices SET key_id = NULL, metric_origins = NULL WHERE device_id = $1', [device]);
+}
+
+/** Ignores a sensor that its device gives up. Its gateway reloads its adoptions only if one of them has changed. */
+async function releaseSensor(client: PoolClient, adoption: StoredAdoption, version: string): Promise<void> {
+  await ignoreReplacedSensor(client, adoption);
+  await client.query(
+    'UPDATE devices SET registry_version = $2 WHERE id IN (SELECT device_id FROM gateway_devices WHERE gateway_id = $1)',
+    [adoption.gateway, version],
+  );
 }
 
 async function findPreviousAdoption(
   client: Pick<PoolClient, 'query'>,
   gateway: string,
-  { sensor, device }: AdoptSensor,
+  { sensor, device, isAnyGateway }: AdoptSensor & { readonly isAnyGateway: boolean },
   sensors: readonly HeardSensor[],
 ): Promise<PreviousAdoption | undefined> {
   const { rows } = await client.query<PreviousAdoption>(
-    `SELECT a.device_id AS device, a.gateway_id AS gateway, a.sensor, a.origin, a.model, a.fields
-     FROM gateway_devices a JOIN gateways g ON g.id = a.gateway_id JOIN devices d ON d.id = a.device_id
-     WHERE d.retired_at IS NULL AND (g.id = $1 AND (a.sensor = $2 OR a.device_id = $3)
+    `${ADOPTIONS_SQL} JOIN devices d ON d.id = a.device_id
+     WHERE d.retired_at IS NULL AND (g.id = $1 AND a.sensor = $2 OR (g.id = $1 OR $4) AND a.device_id = $3
         OR g.revoked_at IS NOT NULL AND ($3::text IS NULL OR a.device_id = $3))
      ORDER BY g.revoked_at DESC NULLS FIRST, (g.id = $1 AND a.sensor = $2) DESC, a.device_id`,
-    [gateway, sensor, device ?? null],
+    [gateway, sensor, device ?? null, isAnyGateway],
   );
   if (device !== undefined || rows[0]?.gateway === gateway) return rows[0];
   const found = findResumable(sensors.find((each) => each.sensor === sensor) ?? { sensor }, rows, sensors);
@@ -228,7 +277,17 @@ async function chooseSite(
   return fieldErrorOutcome('site', `is needed, because the station's id ${sensor} is also the name of a site`);
 }
 
-function checkSettings({ model, fields }: SensorSettings, heard: HeardSensor | undefined): Outcome<undefined> {
+function checkSettings(
+  { model, fields }: SensorSettings,
+  heard: HeardSensor | undefined,
+  version = '',
+): Outcome<undefined> {
+  const [misread] = Object.entries(fields ?? {}).find(([, [, unit]]) => needsNewGateway(unit)) ?? [];
+  if (misread !== undefined && isOlderGateway(version))
+    return fieldErrorOutcome(
+      'fields',
+      `keeps or ignores a text of ${misread}, which a gateway of ${version} misreads: upgrade the gateway first`,
+    );
   if (heard?.models !== undefined && !heard.models.includes(model ?? ''))
     return fieldErrorOutcome('model', `must be one of ${heard.models.join(', ')}`);
   const unmapped = heard?.values.length === 0 ? (heard.fields ?? []).map(({ field }) => field) : [];
@@ -279,11 +338,7 @@ async function attachDevice(
   registryVersion: string,
 ): Promise<void> {
   await revokeDeviceCredentials(client, [device], registryVersion);
-  await client.query(
-    `UPDATE gateway_devices a SET gateway_id = $2, key_id = NULL, saved_owner = CASE WHEN g.trusted THEN d.owner ELSE a.saved_owner END
-     FROM gateways g, devices d WHERE a.device_id = $1 AND g.id = a.gateway_id AND d.id = $1`,
-    [device, gateway],
-  );
+  await client.query('UPDATE gateway_devices SET key_id = NULL WHERE device_id = $1', [device]);
   await client.query(
     `UPDATE devices d SET owner = coalesce($2, a.saved_owner), disabled = false, version = version + 1
      FROM gateway_devices a WHERE d.id = $1 AND a.device_id = $1`,

@@ -9,21 +9,23 @@ import type { Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
 import { TtlCache } from '../../ttl-cache.ts';
 import { readGatewayInventory } from './gateway-reports.ts';
+import { SHARES_IGNORED_SQL } from './ignore-sensors.ts';
 import { listGateways, loadHeardSensors } from './list-gateways.ts';
 import { gatewayNotFound } from './stored-gateway.ts';
 
 /** A gateway that nobody looks at renews its inventory no more often. */
 const HEARD_TTL_MS = 10_000;
 
-type SensorId = Pick<NewSensor, 'gateway' | 'sensor'>;
+type SensorId = Pick<NewSensor, 'gateway' | 'sensor' | 'origin'>;
 
-/** SQL for the `state` of each sensor in the arrays `$1` (gateways) and `$2` (sensors) that is not adopted. */
+/** SQL for the `state` of each sensor in the arrays `$1` (gateways), `$2` (sensors) and `$3` (origins) that is not adopted. */
 const UNADOPTED_SQL = `
   SELECT h.place::int - 1 AS index,
-    CASE WHEN h.sensor = ANY(g.ignored_sensors) THEN 'ignored'
+    CASE WHEN EXISTS (SELECT FROM gateways o WHERE ${SHARES_IGNORED_SQL} AND o.ignored_sensors && ARRAY[h.sensor, h.origin]) THEN 'ignored'
       WHEN h.sensor IN (SELECT sensor FROM gateway_devices JOIN devices ON id = device_id WHERE retired_at IS NOT NULL) THEN 'retired'
       ELSE 'waiting' END AS state
-  FROM unnest($1::text[], $2::text[]) WITH ORDINALITY h (gateway, sensor, place) JOIN gateways g ON g.id = h.gateway
+  FROM unnest($1::text[], $2::text[], $3::text[]) WITH ORDINALITY h (gateway, sensor, origin, place)
+    JOIN gateways g ON g.id = h.gateway
   WHERE g.revoked_at IS NULL AND NOT EXISTS (
     SELECT FROM gateway_devices a JOIN devices d ON d.id = a.device_id
     WHERE a.gateway_id = g.id AND a.sensor = h.sensor AND d.retired_at IS NULL)
@@ -37,6 +39,7 @@ async function keepUnadopted<Sensor extends SensorId>(
   const { rows } = await database.query<{ index: number; state: NewSensor['state'] }>(UNADOPTED_SQL, [
     heard.map(({ gateway }) => gateway),
     heard.map(({ sensor }) => sensor),
+    heard.map(({ origin }) => origin),
   ]);
   return rows.flatMap(({ index, state }) => {
     const sensor = heard[index];
@@ -83,8 +86,8 @@ export class WaitingSensorCounter {
     const { rows } = await database.query<{ id: string }>('SELECT id FROM gateways WHERE revoked_at IS NULL');
     const heard: SensorId[] = [];
     for (const { id } of rows) {
-      for (const { sensor, station } of (await readGatewayInventory(redis, id)).sensors)
-        if (station === undefined) heard.push({ gateway: id, sensor });
+      for (const { sensor, origin, station } of (await readGatewayInventory(redis, id)).sensors)
+        if (station === undefined) heard.push({ gateway: id, sensor, origin });
     }
     return heard;
   }

@@ -1,8 +1,10 @@
 import { createHash } from 'node:crypto';
 import type { PoolClient } from 'pg';
+import type { FieldMapping } from '../../../contracts/protocol/gateway.ts';
 import { successResult } from '../../../core/result.ts';
 import { checkAllZonesAccess, type Actor } from '../../actor.ts';
 import { errorOutcome, type Outcome } from '../../outcome.ts';
+import type { AdoptedIdentity } from './sensor-origins.ts';
 
 export const gatewayAuditSubject = (gateway: string): string => `gateway:${gateway}`;
 export const hashGatewaySecret = (secret: string): Buffer => createHash('sha256').update(secret).digest();
@@ -28,6 +30,26 @@ export async function findGatewayToChange(
     [id],
   );
   return rows[0] === undefined ? gatewayNotFound(id) : successResult(rows[0]);
+}
+
+export interface StoredAdoption extends AdoptedIdentity {
+  readonly device: string;
+  readonly gateway: string;
+  readonly isRevoked: boolean;
+  readonly model: string | null;
+  readonly fields: FieldMapping | null;
+}
+
+/** Selects each `StoredAdoption` as `a`, with its gateway `g`. */
+export const ADOPTIONS_SQL = `
+  SELECT a.device_id AS device, a.gateway_id AS gateway, g.revoked_at IS NOT NULL AS "isRevoked", a.sensor, a.origin, a.model, a.fields
+  FROM gateway_devices a JOIN gateways g ON g.id = a.gateway_id`;
+
+export async function findAdoptionOf(
+  client: Pick<PoolClient, 'query'>,
+  device: string,
+): Promise<StoredAdoption | undefined> {
+  return (await client.query<StoredAdoption>(`${ADOPTIONS_SQL} WHERE a.device_id = $1`, [device])).rows[0];
 }
 
 /** Revokes all signing keys and API keys of the devices. The caller updates the devices' registry version. */

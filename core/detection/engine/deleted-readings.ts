@@ -7,9 +7,9 @@ import { isCondition, isSameRuleState, type ConditionRuleState } from '../kinds/
 import type { HeldValue, SeriesMessage, SeriesStore } from '../series/series-store.ts';
 import { withoutRuns } from '../state/end-runs.ts';
 import { hasBreachedThreshold, mapMetrics, ownProperty, type MetricHysteresisState } from '../state/hysteresis.ts';
-import { ReadingColumns } from '../state/reading-columns.ts';
 import type { RuleIndex, RuleTargetDevice } from './rule-index.ts';
 import type { RuleStateTracker } from './rule-state-tracker.ts';
+import { filterReadings } from './select-readings.ts';
 
 /** For a replay of the log. A message that arrives after the deletion stays whole: nobody has seen its alarms yet. */
 export function withoutDeletedReadings<Message extends SeriesMessage>(
@@ -19,13 +19,7 @@ export function withoutDeletedReadings<Message extends SeriesMessage>(
   const { readings, receivedUs } = message;
   const voided = all?.filter(({ to_ms: toMs }) => receivedUs < toMs * 1000);
   if (voided === undefined || voided.length === 0) return message;
-  const kept = new ReadingColumns().reset(readings);
-  for (let index = 0; index < readings.length; index += 1) {
-    const { metric, timeUs } = readings.at(index);
-    if (isVoided(voided, metric, timeUs)) continue;
-    kept.push(readings.metricIds[index] ?? 0, timeUs, readings.values[index] ?? 0, readings.ranks[index]);
-  }
-  return { ...message, readings: kept };
+  return { ...message, readings: filterReadings(readings, (metric, timeUs) => !isVoided(voided, metric, timeUs)) };
 }
 
 export function forgetDeletedReadings(

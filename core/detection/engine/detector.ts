@@ -16,6 +16,7 @@ import { POSITION_METRIC } from '../state/reading-evaluation.ts';
 import type { RuleIndex, RuleTargetDevice } from './rule-index.ts';
 import type { DeviceRuleEngine } from './device-rule-engine.ts';
 import type { OfflineMessage } from './offline-message.ts';
+import { withoutReplacedReadings } from './replaced-hardware.ts';
 import { trackSenderClock, type SenderClock } from './sender-clock.ts';
 import { ARRIVAL_GRACE_US } from '../evaluation/timers.ts';
 import type { TimerCausedTransition } from './timer-caused-transition.ts';
@@ -86,9 +87,10 @@ export class Detector {
   }
 
   /** Takes raw readings, and corrects them in place. */
-  receive(target: RuleTargetDevice, rules: RuleIndex, pack: IncomingPack): DetectionResult {
+  receive(target: RuleTargetDevice, rules: RuleIndex, given: IncomingPack): DetectionResult {
+    if (target.calibrations !== undefined) given.readings.calibrate(target.calibrations);
+    const pack = withoutReplacedReadings(given, target);
     const { arrivedUs, createdUs, readings } = pack;
-    if (target.calibrations !== undefined) readings.calibrate(target.calibrations);
     const reconciled = this.#reconcileIfDue(target, rules, arrivedUs);
     const isNewHardware = this.#resetForNewHardware(target, rules, pack);
     const { newestUs, wasSetBack } = this.#trackClock(target.device, pack);

@@ -1,10 +1,29 @@
 /** What a removed sensor last measured says nothing about now. Its alerts stay until its replacement's readings end them. */
+import { isDelayedEnvelope } from '../../telemetry/reading.ts';
 import { kindOf } from '../kinds/condition-kinds.ts';
 import { isCondition } from '../kinds/rule-state.ts';
 import { withoutRuns } from '../state/end-runs.ts';
 import type { RuleIndex, RuleTargetDevice } from './rule-index.ts';
 import type { RuleStateTracker } from './rule-state-tracker.ts';
-import type { SeriesStore } from '../series/series-store.ts';
+import type { SeriesMessage, SeriesStore } from '../series/series-store.ts';
+import { filterReadings } from './select-readings.ts';
+
+/** A gateway switches to the new sensor, and then registers its key. This is how long that may take. */
+const KEY_REGISTRATION_US = 5_000_000;
+
+/** A gateway signs the replaced sensor's queued readings with the new key. Only their times tell them from the new sensor's. */
+export function withoutReplacedReadings<Message extends SeriesMessage>(
+  message: Message,
+  { isRelayed, replacedUs, hardwareSinceUs = 0 }: RuleTargetDevice,
+): Message {
+  const { readings, createdUs, receivedUs } = message;
+  if (isRelayed !== true || replacedUs === undefined || receivedUs < replacedUs) return message;
+  // By the gateway's clock, which the envelope shows unless it was delayed.
+  const behindUs = isDelayedEnvelope(message) ? 0 : receivedUs - createdUs;
+  const sinceUs = Math.max(replacedUs, hardwareSinceUs - KEY_REGISTRATION_US) - behindUs;
+  if ((readings.timesUs[0] ?? sinceUs) >= sinceUs) return message;
+  return { ...message, readings: filterReadings(readings, (_metric, timeUs) => timeUs >= sinceUs) };
+}
 
 /** The next time, by the log's clock, at which `forgetReplacedHardware` may find something new; Infinity if none. */
 export function nextHardwareChangeUs({ replacedUs, hardwareSinceUs }: RuleTargetDevice, nowUs: number): number {
@@ -33,7 +52,7 @@ export function forgetReplacedHardware(
     const { state } = record;
     const rule = rules.find(record.rule);
     if (rule === undefined || !isCondition(state)) continue;
-    const ended = withoutRuns(state);
+    const ended = withoutRuns(kindOf(state).withoutHistory?.(state) ?? state);
     tracker.save(record, rule, { ...(kindOf(ended).withoutWaiting?.(ended) ?? ended), waiting: undefined });
   }
 }

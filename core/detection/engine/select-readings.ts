@@ -33,3 +33,17 @@ export function convertReadings(to: string | undefined, given: ReadingColumns): 
   }
   return scaled;
 }
+
+/** Unlike the others, it returns a copy that stays valid. */
+export function filterReadings(
+  readings: ReadingColumns,
+  isKept: (metric: string, timeUs: number) => boolean,
+): ReadingColumns {
+  const kept = new ReadingColumns().reset(readings);
+  for (let index = 0; index < readings.length; index += 1) {
+    const { metric, timeUs } = readings.at(index);
+    if (isKept(metric, timeUs))
+      kept.push(readings.metricIds[index] ?? 0, timeUs, readings.values[index] ?? 0, readings.ranks[index]);
+  }
+  return kept;
+}

@@ -5,6 +5,7 @@ import { addKey, revokeKey, rotateKey } from '../../../control/fleet/credentials
 import { clearFirstSeenUnit, correctMetricUnit } from '../../../control/fleet/devices/correct-unit.ts';
 import { issueEnrolmentToken } from '../../../control/fleet/enrolment/create-enrolment-token.ts';
 import { replaceHardware } from '../../../control/fleet/enrolment/replace-hardware.ts';
+import { checkReplacement, replaceSensor } from '../../../control/fleet/gateways/replace-sensor.ts';
 import { parseInput } from '../../../control/outcome.ts';
 import type { Stores } from '../../../control/stores.ts';
 import type { OperationRouter } from '../http/operation.ts';
@@ -12,8 +13,11 @@ import { whenProjected } from '../http/outcomes.ts';
 
 export function addCredentialRoutes(operations: OperationRouter, stores: Stores): void {
   operations.bind(credentialsApi, {
-    replaceHardware: ({ actor, params, body, once }) =>
-      once(() => whenProjected(stores, replaceHardware(stores, actor, params.id, body.ttl_s, body.keep_calibration))),
+    replaceHardware: ({ actor, params: { id }, body: { sensor, ...body }, once }) =>
+      sensor === undefined
+        ? once(() => whenProjected(stores, replaceHardware(stores, actor, id, body.ttl_s, body.keep_calibration)))
+        : once(() => whenProjected(stores, replaceSensor(stores, actor, id, { ...body, sensor }))),
+    checkReplacement: ({ actor, params, body }) => checkReplacement(stores, actor, params.id, body),
     addKey: ({ actor, params: { id }, body: { overlap_s: overlapS, ...key }, once }) =>
       once(() =>
         overlapS === undefined

@@ -52,7 +52,10 @@ interface Preconditions {
 type ReplyOf<Declared> = (Declared extends { reply: infer Schema } ? DeepReadonly<z.input<Schema>> : unknown) &
   (Declared extends { versioned: true } ? { readonly version: number } : unknown);
 
-type ResultOf<Declared> = ReplyOf<Declared> | (Declared extends { alternativeType: string } ? string : never);
+type ResultOf<Declared> =
+  | ReplyOf<Declared>
+  | (Declared extends { otherReply: infer Schema } ? DeepReadonly<z.input<Schema>> : never)
+  | (Declared extends { alternativeType: string } ? string : never);
 
 /** The actor has the caller's role and zones, but not their identity. */
 type SharedHandler<Declared> = (
@@ -132,6 +135,7 @@ export class OperationRouter {
         if (endpoint.versioned) setVersionEtag(reply, (outcome.value as { version: number }).version);
         if (reply.statusCode === 204) return await reply.send();
         if (type !== undefined && !reply.hasHeader('content-type')) void reply.type(`${type}; charset=utf-8`);
+        if (endpoint.otherReply?.safeParse(outcome.value).success) return await reply.send(outcome.value);
         return await reply.status(status).send(status === 204 ? undefined : outcome.value);
       },
     });

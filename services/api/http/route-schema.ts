@@ -29,6 +29,7 @@ export function toRouteSchema(endpoint: Endpoint): FastifySchema {
     ...(body !== undefined && { body }),
     response: {
       [successStatusOf(endpoint)]: successSchemaOf(endpoint),
+      ...(endpoint.otherReply !== undefined && { 200: endpoint.otherReply }),
       default:
         errorType === undefined
           ? ERROR_RESPONSE

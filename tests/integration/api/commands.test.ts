@@ -77,6 +77,7 @@ const OTHERS = [
   'POST /v1/alerts/{id}/export',
   'POST /v1/accounts/join/sso',
   'POST /v1/devices/{id}/limits/checks',
+  'POST /v1/devices/{id}/replacements/checks',
   'POST /v1/devices/{id}/voids/checks',
   'POST /v1/limits/checks',
   'POST /v1/rules/checks',

@@ -94,6 +94,12 @@ export const CREDENTIAL_CASES: Readonly<Record<string, RouteCases>> = {
     { ...calibration, due_on: '2025-01-09' },
     '/due_on',
   ),
+  'POST /v1/devices/{id}/replacements/checks': ofDevice(
+    '/replacements/checks',
+    { body: {}, status: 200, check: ({ can_enrol: canEnrol }: { can_enrol: boolean }) => assert.ok(canEnrol) },
+    { sensor: '' },
+    '/sensor',
+  ),
   // What ends it comes last.
   'POST /v1/devices/{id}/replacements': ofDevice(
     '/replacements',

@@ -260,7 +260,7 @@ test('revoking a gateway stops all its devices, and a replacement resumes them w
   assert.equal((await projected('r2')).disabled, false);
 });
 
-test('a new sensor replaces that of a device, which keeps its key', async () => {
+test('a new sensor replaces that of a device, which gets a new key', async () => {
   const { gateway } = await setUp('pharmacy', 'fridge', 'freezer');
   await gateway.announce(heardSensor('probe'), heardSensor('freezer'));
   const replace = async (sensor: string, resume: boolean) =>
@@ -284,7 +284,7 @@ test('a new sensor replaces that of a device, which keeps its key', async () => 
   const reply = gatewaySyncReplySchema.parse((await gateway.sync()).body);
   assert.ok(reply.revision > revision);
   const fridge = reply.adopted?.find(({ device }) => device === 'fridge');
-  assert.deepEqual([fridge?.sensor, fridge?.key_id], ['probe', '1']);
+  assert.deepEqual([fridge?.sensor, fridge?.key_id], ['probe', null]);
   const { rows } = await api.stores.database.query(`SELECT FROM audit_entries WHERE action = 'device.replace'`);
   assert.equal(rows.length, 1);
 });

@@ -37,10 +37,10 @@ class Run {
     return this.#record(this.detector.reconcile('dev-1', this.target, this.#rules, us(nowS)));
   }
 
-  send(timeS: number, value: number, behindS = 0): this {
+  send(timeS: number, value: number, behindS = 0, ageS = 0): this {
     this.pass(timeS);
     const [atUs, createdUs] = [us(timeS), us(timeS - behindS)];
-    const readings = columnsOf([{ device: 'dev-1', metric: 'x', timeUs: createdUs, value }]);
+    const readings = columnsOf([{ device: 'dev-1', metric: 'x', timeUs: createdUs - ageS * 1e6, value }]);
     const pack = { arrivedUs: atUs, receivedUs: atUs, createdUs, readings };
     const { timed, caused } = this.detector.receive(this.target, this.#rules, pack);
     return this.#record([...timed, ...caused]);
@@ -140,4 +140,15 @@ test('new hardware is evaluated at once although the clock of the old one was ah
   const run = new Run({ ...WARM, duration_s: 0 }).send(0, 1, -25);
   run.target = { ...run.target, hardwareSinceUs: us(1) };
   assert.deepEqual(run.send(2, 20).log, ['raised 2']);
+});
+
+test("rules skip a replaced sensor's readings that its gateway sends with the new key, whatever the gateway's clock", () => {
+  for (const behindS of [-25, 0, 25]) {
+    const run = new Run({ ...WARM, duration_s: 0 }).send(0, 1, behindS);
+    // The gateway was offline, and went on queuing the old sensor's readings.
+    run.target = { ...run.target, zones: [], isRelayed: true, replacedUs: us(100), hardwareSinceUs: us(200) };
+    assert.deepEqual(run.send(201, 20, behindS, 110).send(202, 20, behindS, 30).log, []);
+    assert.deepEqual(run.detector.states.series.valuesOf('dev-1'), []);
+    assert.deepEqual(run.send(203, 20, behindS, 4).log, [`raised ${199 - behindS}`]);
+  }
 });

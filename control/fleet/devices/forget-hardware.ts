@@ -1,0 +1,19 @@
+import type { PoolClient } from 'pg';
+import { endCalibrations } from '../calibrations/record-calibration.ts';
+
+/**
+ * Resets what belonged to a device's hardware. Detection forgets its part when it sees `replaced_at`, and learns anew
+ * once the device has a newer key. The caller raises the device's registry version.
+ */
+export async function forgetHardware(client: PoolClient, id: string, keepCalibration = false): Promise<void> {
+  await client.query('UPDATE devices SET replaced_at = now(), stale_after_s = NULL WHERE id = $1', [id]);
+  await client.query('UPDATE metrics SET stale_after_s = NULL, sends_changes = NULL WHERE device_id = $1', [id]);
+  if (!keepCalibration) await endCalibrations(client, id);
+}
+
+export async function expireEnrolmentTokens(client: PoolClient, id: string, registryVersion: string): Promise<void> {
+  await client.query(
+    `UPDATE enrolment_tokens SET expires_at = to_timestamp(0), registry_version = $2 WHERE device_id = $1 AND used_at IS NULL`,
+    [id, registryVersion],
+  );
+}

@@ -1,0 +1,108 @@
+import type { ContinuedValue, SensorChoice } from '../../../contracts/api/replacements.ts';
+import type { FieldMapping, HeardSensor, HeardTopic } from '../../../contracts/protocol/gateway.ts';
+import { RuleIndex } from '../../../core/detection/engine/rule-index.ts';
+import { parseSourceUnit } from '../../../core/telemetry/source-units.ts';
+import { loadRulesSelecting, type Queryable } from '../../alerting/limits/load-limits.ts';
+import { loadTargetsWithSeries } from '../../alerting/rules/watched-devices.ts';
+import { listConfiguredSeries } from '../metrics/metric-settings.ts';
+import { matchValues, type StoredValue } from './match-values.ts';
+import { listOfferedValues } from './offered-values.ts';
+import { mayBeSameSensor } from './sensor-origins.ts';
+import type { StoredAdoption } from './stored-gateway.ts';
+
+interface Replacement extends Pick<SensorChoice, 'fields' | 'without'> {
+  readonly heard: HeardSensor;
+  readonly gateway: string;
+  /** That gateway's last messages. */
+  readonly topics: readonly HeardTopic[];
+  /** Undefined for a device that signs for itself. */
+  readonly previous: StoredAdoption | undefined;
+}
+
+export interface ReplacementPlan {
+  readonly values: ContinuedValue[];
+  readonly fields: FieldMapping | null;
+  /** Replace refuses these, and an adoption warns of them. */
+  readonly faults: string[];
+  readonly warnings: string[];
+}
+
+/** Maps a new sensor's fields onto a device's stored values. Undefined if its own sensor has only changed gateways. */
+export async function planReplacement(
+  database: Queryable,
+  device: string,
+  { heard, gateway, topics, previous, fields: given = {}, without = [] }: Replacement,
+): Promise<ReplacementPlan | undefined> {
+  if (previous !== undefined && previous.gateway !== gateway && mayBeSameSensor(previous, heard)) return undefined;
+  // The channels of stations and seismometers have fixed names.
+  if (heard.station ?? heard.models) return { values: [], fields: null, faults: [], warnings: [] };
+  const former = previous?.fields ?? {};
+  const hasSameId = previous?.gateway === gateway && previous.sensor === heard.sensor;
+  const stored = await loadStoredValues(database, device, former);
+  const offers = listOfferedValues(heard, hasSameId ? former : {});
+  const chosen = Object.values(given).map(([metric]) => metric);
+  const unsent = listUnsent(heard, hasSameId ? topics : []).filter((metric) =>
+    stored.some((each) => each.isWatched && each.name === metric),
+  );
+  const { values, misfits, fields } = matchValues(stored, {
+    heard,
+    offers,
+    former,
+    given,
+    without: [...without, ...unsent],
+  });
+  const lost = values.filter(({ watched, field }) => watched && field === null).map(({ metric }) => metric);
+  const unknown = without.filter((metric) => chosen.includes(metric) || !stored.some(({ name }) => name === metric));
+  const faults = [
+    ...unknown.map(
+      (metric) => `${metric} cannot be left out, because ${device} has no such value, or a field is mapped to it`,
+    ),
+    ...misfits.map(
+      ({ name, unit }) =>
+        `${name} is stored ${unit === null ? 'without a unit' : `in ${unit}`}, which its new field does not fit: choose another field or unit, or correct the stored unit`,
+    ),
+    ...lost
+      .filter((metric) => !without.includes(metric))
+      .map(
+        (metric) =>
+          `a limit or rule watches ${metric}, but no field of ${heard.sensor} clearly continues it: map one to it, or leave it out`,
+      ),
+  ];
+  const warnings = [
+    ...lost
+      .filter((metric) => without.includes(metric))
+      .map((metric) => `${metric} gets no more readings, so an active alert on it lasts until somebody cancels it`),
+    ...values
+      .filter((value) => value.unit_guessed)
+      .map(
+        ({ field, metric, unit }) =>
+          `${field} continues ${metric} in ${unit}, which is a guess: if that is wrong, change the sensor's mapping`,
+      ),
+    ...Object.keys(given)
+      .filter((field) => !offers.some((offer) => offer.field === field))
+      .map((field) => `${heard.sensor} has not sent ${field} yet: check its spelling`),
+  ];
+  return { values, fields, faults, warnings };
+}
+
+/** The gateway still lists the old hardware's values under a shared id. Those in its last messages are the new one's. */
+function listUnsent({ sensor, values }: HeardSensor, topics: readonly HeardTopic[]): string[] {
+  const latest = topics.flatMap(({ readings }) => readings.filter((each) => each.sensor === sensor));
+  if (latest.length === 0) return [];
+  return values.map(({ metric }) => metric).filter((metric) => !latest.some((each) => each.metric === metric));
+}
+
+/** Includes the metrics that are mapped but have had no reading yet. */
+async function loadStoredValues(database: Queryable, device: string, former: FieldMapping): Promise<StoredValue[]> {
+  const [target] = await loadTargetsWithSeries(database, null, device);
+  if (target === undefined) return [];
+  const rules = new RuleIndex(await loadRulesSelecting(database, target));
+  const series = await listConfiguredSeries(database, [device]);
+  const unsent = Object.values(former)
+    .filter(([metric]) => !series.some(({ name }) => name === metric))
+    .map(([name, spelling]) => ({ name, unit: parseSourceUnit(spelling ?? '')?.unit ?? null, isNumber: false }));
+  return [...series.filter(({ mergedInto }) => mergedInto === null), ...unsent].map((each) => ({
+    ...each,
+    isWatched: rules.rulesFor(each.name, target).length > 0,
+  }));
+}
