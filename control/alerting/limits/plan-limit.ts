@@ -8,7 +8,7 @@ import {
   type LimitLike,
   type LimitRule,
 } from '../../../core/detection/rules/exceptions.ts';
-import type { HeadlineLanguage, SentLabels } from '../../../core/detection/rules/limit-headline.ts';
+import { NAME_HASH, type HeadlineLanguage } from '../../../core/detection/rules/limit-headline.ts';
 import {
   firstWatching,
   isReplacedBy,
@@ -174,20 +174,16 @@ async function checkSharedRules(
   return successResult(undefined);
 }
 
-async function loadSentLabels(
-  database: Queryable,
-  { zones }: Actor,
-  { metric, site, device }: LimitRequest,
-): Promise<SentLabels> {
-  const { rows } = await database.query<{ label: string | null; isCovered: boolean }>(
-    `SELECT m.shown AS label,
-       bool_or(d.retired_at IS NULL AND ($3::text IS NULL OR d.id = $3) AND ${deviceVisibleSql('$4')}) AS "isCovered"
-     FROM (metrics FULL JOIN sent_labels USING (device_id, name)) m JOIN devices d ON d.id = m.device_id
-     WHERE EXISTS (SELECT FROM sent_labels WHERE name = $2) AND m.name = $2 AND ${deviceVisibleSql('$1')} GROUP BY 1`,
+/** What sensors call a metric whose name is a hash. The most common text among the limit's own devices comes first. */
+async function loadSentLabels(database: Queryable, { zones }: Actor, { metric, site, device }: LimitRequest) {
+  if (!NAME_HASH.test(metric)) return [];
+  const { rows } = await database.query<{ shown: string }>(
+    `SELECT l.shown FROM sent_labels l JOIN devices d ON d.id = l.device_id
+     WHERE l.name = $2 AND l.shown IS NOT NULL AND ${deviceVisibleSql('$1')} GROUP BY 1
+     ORDER BY count(*) FILTER (WHERE ($3::text IS NULL OR d.id = $3) AND ${deviceVisibleSql('$4')}) DESC, 1`,
     [zones, metric, device ?? null, site === undefined ? null : [site]],
   );
-  const [shared, ...others] = rows.filter(({ isCovered }) => isCovered).map(({ label }) => label ?? undefined);
-  return { shared: others.length === 0 ? shared : undefined, all: rows.flatMap(({ label }) => label ?? []) };
+  return rows.map(({ shown }) => shown);
 }
 
 async function findFreeId(database: Queryable, { metric, site, device }: LimitRequest): Promise<string> {

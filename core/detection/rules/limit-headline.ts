@@ -25,8 +25,8 @@ const HEADLINES = {
 export type HeadlineLanguage = keyof typeof HEADLINES;
 const LANGUAGES = Object.keys(HEADLINES) as HeadlineLanguage[];
 
-/** The end of a name that stands for a text in another script. */
-const NAME_HASH = /(?:^|-)[0-9a-f]{8}$/;
+/** The end of a name that stands for a text in another script. Only the titles of such a metric have a label. */
+export const NAME_HASH = /(?:^|-)[0-9a-f]{8}$/;
 
 /**
  * A state's title names the pump of `pump_running`, because "Pump running alarm" misleads if it has stopped.
@@ -52,29 +52,23 @@ function kindOf({ metric, above, below, exempt }: Condition): keyof ReturnType<t
   return below === undefined ? 'high' : 'range';
 }
 
-/** What sensors call a metric whose name cannot spell that. A person's label can change, so no title has it. */
-export interface SentLabels {
-  /** Set if all of the limit's devices that have the metric agree. */
-  readonly shared?: string | undefined;
-  /** Those of any device, which an inherited title may have. */
-  readonly all: readonly string[];
-}
-
-/** A title that somebody chose is inherited. One that was made here may name the wrong side, so only its language is. */
+/**
+ * A title that somebody chose is inherited. One that was made here may name the wrong side, so only its language is.
+ * @param labels what sensors call the metric, the most fitting first. A person's label would not be recognised once it has changed.
+ */
 export function limitHeadlineOf(
   condition: Condition,
   inherited: string | undefined,
   language: HeadlineLanguage,
-  { shared, all }: SentLabels = { all: [] },
+  labels: readonly string[] = [],
 ): string {
   const { metric, exempt } = condition;
   const kind = kindOf(condition);
-  if (inherited === undefined || exempt === true) return headlinesOf(metric, language, shared)[kind];
-  for (const label of [undefined, ...all]) {
-    const madeIn = LANGUAGES.find((each) => Object.values(headlinesOf(metric, each, label)).includes(inherited));
-    if (madeIn !== undefined) return headlinesOf(metric, madeIn, shared ?? label)[kind];
-  }
-  return inherited;
+  if (inherited === undefined || exempt === true) return headlinesOf(metric, language, labels[0])[kind];
+  const madeIn = LANGUAGES.find((each) =>
+    [undefined, ...labels].some((label) => Object.values(headlinesOf(metric, each, label)).includes(inherited)),
+  );
+  return madeIn === undefined ? inherited : headlinesOf(metric, madeIn, labels[0])[kind];
 }
 
 /** Whether a title is the one that is made here, in any language, for an on/off value or for the offline switch. */

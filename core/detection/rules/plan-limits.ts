@@ -3,7 +3,7 @@ import type { Severity } from '../../alerts/alert.ts';
 import { converterBetween } from '../../telemetry/unit-conversion.ts';
 import { allowedBand } from './allowed-band.ts';
 import { isExemption, type LimitLevel, type LimitLike, type LimitRule } from './exceptions.ts';
-import { limitHeadlineOf, type HeadlineLanguage, type SentLabels } from './limit-headline.ts';
+import { limitHeadlineOf, type HeadlineLanguage } from './limit-headline.ts';
 import { ANY_METRIC } from './rule-parts.ts';
 import type { AbsenceRule, ThresholdRule } from './rule.ts';
 
@@ -74,7 +74,7 @@ interface LimitContext {
   readonly replaced: LimitLike | undefined;
   readonly overrides: readonly string[];
   readonly language: HeadlineLanguage;
-  readonly labels?: SentLabels;
+  readonly labels?: readonly string[];
 }
 
 /** Returns a rule definition, which is not validated yet. */

@@ -141,16 +141,23 @@ test('a title has the sent label before the first reading, and follows the side 
   assert.match(stderr, /温度 is a label: give the metric's name, 1a2b3c4d/);
 });
 
-test('a title for several devices has a label only if they agree on it', async () => {
+test("a title has the most common text of the limit's devices, and none if the name is readable", async () => {
+  const metric = '5e6f7a8b';
   await ask('PUT', '/v1/sites/shop', { name: 'Shop' });
-  for (const device of ['left', 'right']) {
+  for (const [device, text] of Object.entries({ left: 'тепло', middle: 'тепло', right: 'жара' })) {
     await adopt(device, 'Shop');
-    await report(device, { '5e6f7a8b': 'тепло', ...(device === 'left' && { oven: 'печь' }) });
-    await store(device, 'oven');
+    await report(device, { [metric]: text, oven: 'печь' });
   }
-  assert.equal(await headlineOf({ metric: '5e6f7a8b', site: 'shop', above: 8 }), 'тепло too high');
-  assert.equal(await headlineOf({ metric: '5e6f7a8b', device: 'left', below: 2 }), 'тепло too low');
-  assert.equal((await ask('PATCH', '/v1/devices/right/metrics/oven', { label: 'Pizza' })).status, 200);
-  for (const target of [{ device: 'right' }, { site: 'shop' }, {}])
-    assert.equal(await headlineOf({ metric: 'oven', ...target, above: 300 }), 'Oven too high');
+  assert.equal(await headlineOf({ metric, site: 'shop', above: 8 }), 'тепло too high');
+  assert.equal(await headlineOf({ metric, device: 'right', below: 2 }), 'жара too low');
+  assert.equal(await headlineOf({ metric: 'oven', device: 'left', above: 300 }), 'Oven too high');
+});
+
+test("a worker projects devices and people's labels while the migration waits", async (t) => {
+  await adopt('shelf');
+  await store('shelf');
+  await ask('PATCH', `/v1/devices/shelf/metrics/${METRIC}`, { label: 'Top shelf' });
+  await api.stores.database.query('ALTER TABLE sent_labels RENAME TO pending');
+  t.after(() => api.stores.database.query('ALTER TABLE pending RENAME TO sent_labels'));
+  assert.deepEqual(await projectedLabels('shelf'), { [METRIC]: 'Top shelf' });
 });
