@@ -5,9 +5,9 @@ const en = {
   rename: 'Rename',
   renameTitle: (metric: string) => `Rename ${metric}`,
   renameHint: (name: string) =>
-    `The label appears on this device's page, in charts and on tiles. Rules, messages, reports and the API keep the name ${name}.`,
+    `The label appears on this device's page, in charts, on tiles and in messages for people. Rules, exports and the API keep the name ${name}.`,
   label: 'Label',
-  labelHint: 'Leave it empty to show the name.',
+  labelHint: 'Leave it empty to show the name that the sensor sends.',
   renamed: (name: string, label: string) => `${name} is shown as ${label}`,
   labelRemoved: (name: string) => `${name} has no label`,
   hide: 'Hide',
@@ -63,9 +63,9 @@ const es: typeof en = {
   rename: 'Renombrar',
   renameTitle: (metric) => `Renombrar ${metric}`,
   renameHint: (name) =>
-    `La etiqueta aparece en la página del dispositivo, en los gráficos y en las tarjetas. Las reglas, los mensajes, los informes y la API conservan el nombre ${name}.`,
+    `La etiqueta aparece en la página del dispositivo, en los gráficos, en las tarjetas y en los mensajes para personas. Las reglas, las exportaciones y la API conservan el nombre ${name}.`,
   label: 'Etiqueta',
-  labelHint: 'Déjela vacía para mostrar el nombre.',
+  labelHint: 'Déjela vacía para mostrar el nombre que envía el sensor.',
   renamed: (name, label) => `${name} se muestra como ${label}`,
   labelRemoved: (name) => `${name} no tiene etiqueta`,
   hide: 'Ocultar',
