@@ -27,17 +27,17 @@ export async function addGatewayAndApi(platform: TestPlatform, args: readonly st
     stores.redis.disconnect();
     await stores.database[Symbol.asyncDispose]();
   };
-  const site = await GatewaySite.open(
-    { stores, redisUrl, consoleUrl, folder, program, onStart: endWithTests },
-    'home',
-    [...args, '--webhook-port', port, '--webhook-secret-file', join(folder, 'secret')],
-  ).catch(async (error: unknown) => {
+  const context = { stores, redisUrl, consoleUrl, folder, onStart: endWithTests };
+  const allArgs = [...args, '--webhook-port', port, '--webhook-secret-file', join(folder, 'secret')];
+  const site = await GatewaySite.open({ ...context, program }, 'home', allArgs).catch(async (error: unknown) => {
     await closeStores();
     throw error;
   });
   return {
     site,
     admin,
+    /** Starts another gateway of this build on the same port. */
+    openSite: (id: string) => GatewaySite.open(context, id, allArgs),
     database: stores.database,
     telltale: (...words: string[]) => runTelltale(words, platform.settingsOf('api')),
     post: (path: string, body: string) =>
