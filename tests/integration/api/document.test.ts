@@ -93,7 +93,11 @@ test(`${REQUESTS} requests made from the API’s own document bring no fault`, a
     const isOver = method === 'DELETE' && /^\/v1\/(sessions|accounts\/requester)\b/.test(path);
     const options = { ...(!isOver && { token }), ...(body !== undefined && { body: JSON.stringify(body) }) };
     const answer = await api.ask(method, path, options);
-    assert.ok(answer.status < 500, `${method} ${path} ${JSON.stringify(body)}: ${JSON.stringify(answer.body)}`);
+    const lacksNotifier = path.startsWith('/v1/channel-preview?') && answer.status === 503;
+    assert.ok(
+      answer.status < 500 || lacksNotifier,
+      `${method} ${path} ${JSON.stringify(body)}: ${JSON.stringify(answer.body)}`,
+    );
     statuses.set(answer.status, (statuses.get(answer.status) ?? 0) + 1);
   };
   for (let at = 0; at < made.length; at += TOGETHER) await Promise.all(made.slice(at, at + TOGETHER).map(ask));
