@@ -61,7 +61,9 @@ test("replaced sensors inherit no unit, keep their limits and raise no dead sens
   await run('devices replace sink --sensor c');
   assert.match(await run('gateways adopt home d --device boiler --resume'), /watches water_leak, but no field/);
   await eventually(() => isActive(['boiler', 'freezer', 'fridge']));
-  assert.deepEqual([await latest('fridge'), await latest('sink')], [{ temperature: 20 }, { water_leak: false }]);
+  await eventually(async () =>
+    assert.deepEqual([await latest('fridge'), await latest('sink')], [{ temperature: 20 }, { water_leak: false }]),
+  );
 
   const { rows } = await database.query<{ id: string }>(`SELECT id FROM alerts WHERE subject = 'boiler'`);
   await run(`alerts cancel ${rows[0]?.id} --by ana`);
