@@ -572,6 +572,33 @@ ballast = [bytes(200) for _ in range((gc.mem_free() - 24_000) // 270)]`);
   assert.ok(board.proxy.forwarded.filter((path) => path === '/v1/telemetry').length > 2);
 });
 
+test(
+  'MicroPython: the example for boards joins a router that starts late, and sends its backlog',
+  { skip },
+  async () => {
+    await using board = await openBoard('MicroPython');
+    await copyFile('tests/support/python/network.py', board.path('network.py'));
+    const script = (await readFile('clients/python/examples/thermometer_esp32.py', 'utf8'))
+      .replace('http://192.168.1.5:8080', board.proxy.url)
+      .replace('"kitchen"', `"${board.id}"`)
+      .replace('te_...', board.token);
+    await using device = board.start();
+    await device.run('sys.path.append(__import__("os").getcwd())');
+    board.proxy.isDown = true;
+    await device.run(script);
+    await device.run('network.is_router_up = True');
+    let rounds = 1;
+    for (; (await device.evaluate('wifi.isconnected()')) === false; rounds += 1) {
+      assert.ok(rounds < 10, 'the board stays offline');
+      await device.wake();
+    }
+    board.proxy.isDown = false;
+    await device.wake();
+    assert.equal(await device.evaluate('network.attempts'), 2);
+    assert.equal((await board.stored()).length, rounds + 1, device.log.join('\n'));
+  },
+);
+
 test('CPython: only the owner can read the key, and only one program can use it', { skip }, async () => {
   await using board = await openBoard('CPython');
   await using first = await board.boot();
