@@ -55,7 +55,7 @@ export const CONTROL_VALUES: ReadonlyMap<string, readonly ControlValue[]> = new 
 
 /** A range of targets that starts at water's freezing point in °F, and ends above these, is not in °C. */
 const FREEZING_F = 32;
-const HIGHEST_ROOM_C = 80;
+const HIGHEST_ROOM_C = 70;
 const HIGHEST_WATER_C = 100;
 
 /** Guesses the unit of a control's temperatures from its range of targets. */

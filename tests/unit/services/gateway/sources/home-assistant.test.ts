@@ -168,6 +168,7 @@ test("a control's values have the names that they have in line protocol", () => 
   for (const [component, config, expected] of [
     ['climate', THERMOSTAT, ['temperature=2.5 Cel', 'target_temperature=50 Cel']],
     ['climate', { ...current, min_temp: 45, max_temp: 95 }, ['temperature=10 Cel']],
+    ['climate', { ...current, min_temp: 41, max_temp: 77 }, ['temperature=10 Cel']],
     ['climate', humidity, ['humidity=50 %RH']],
     ['water_heater', { ...current, temp_unit: 'F' }, ['temperature=10 Cel']],
     ['humidifier', { hum_stat_t: 'trv', hum_state_tpl: '{{ value_json.setpoint }}' }, ['target_humidity=50 %RH']],
