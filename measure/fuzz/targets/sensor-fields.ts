@@ -57,7 +57,13 @@ const nested = fc.oneof(
   fc.array(objectOf(scalar), { maxLength: 3 }),
 );
 
-const SERIES = ['m,device=a', 'm,device=mapped', 'temperature,host=b,unit=F', '°F,domain=sensor,entity_id=c'];
+const SERIES = [
+  'Acme-TH,id=7',
+  'm,device=a',
+  'm,device=mapped',
+  'temperature,host=b,unit=F',
+  '°F,domain=sensor,entity_id=c',
+];
 const token = fc.oneof(
   scalar.map((value) => (typeof value === 'string' ? `"${value}"` : String(value))),
   fc.constantFrom('nan', '7i', '"a, b=c"'),

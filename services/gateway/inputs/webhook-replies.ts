@@ -47,6 +47,7 @@ const isKept = ({ readings, dropped }: DecodeResult): boolean =>
 
 export function replyToMessage(path: string, result: DecodeResult, isAdopted: (sensor: string) => boolean): Reply {
   const { source, dropped } = result;
+  if (source !== undefined && dropped[0]?.code === 'too_large') return refusal(path, 413, explain(dropped));
   if (source === 'line-protocol' && isWritePath(path)) return replyToLines(path, result);
   if (source === 'things-stack' || source === 'chirpstack') {
     // A network server disables a webhook that fails, which would cost the readings of all its other devices.
@@ -77,7 +78,6 @@ function replyToJson(path: string, result: DecodeResult, isAdopted: (sensor: str
 
 function replyToLines(path: string, result: DecodeResult): Reply {
   const { dropped, fields = [] } = result;
-  if (dropped[0]?.code === 'too_large') return refusal(path, 413, explain(dropped));
   const isAllLost = !isKept(result) && fields.some(({ outcome, code }) => outcome === 'lost' || code === 'free_text');
   const faults = isAllLost ? dropped : dropped.filter(({ code }) => traitsOf(code).isSenderFault);
   // Clients do not send a batch again after a 400 with these words.

@@ -1,4 +1,5 @@
 /** A JSON object of readings, from `POST /sensors/<device>` or the topic `sensors/<device>`. */
+import { readCollectdJson } from './collectd-json.ts';
 import { deviceOfPath } from './decoder.ts';
 import { configuredFields } from './field-mapping.ts';
 import { decodePoints } from './influx-write.ts';
@@ -6,8 +7,10 @@ import { formatFieldPath, isObject, leavesOf, parseTime } from './json-fields.ts
 import { isInList, readLists, TIME_FIELD, type Leaf } from './json-lists.ts';
 import { findSender } from './json-sender.ts';
 import { readPlainFields, suggestMetric, type PlainField } from './plain-fields.ts';
-import type { SkippedField, Source } from './source.ts';
+import { explainSizeLimit, MAX_MESSAGE_BYTES } from './size-limits.ts';
+import { dropMessage, type SkippedField, type Source } from './source.ts';
 import { readTelegrafJson } from './telegraf-json.ts';
+import { explainUnreadFormat } from './unread-formats.ts';
 
 const SOURCE = 'flat-json';
 export const FLAT_JSON_TOPICS = ['sensors/+'];
@@ -20,12 +23,16 @@ export const decodeFlatJson: Source = (message, context) => {
   const hardwareId = TOPIC.exec(message.topic)?.[1] ?? deviceOfPath(message.path);
   if (hardwareId === '') return undefined;
   const json = message.json();
-  if (!isObject(json)) {
-    const device = context.isKnown(hardwareId) ? context.idOf(hardwareId) : undefined;
-    return { source: SOURCE, reports: [], dropped: [{ code: 'malformed', message: NOT_AN_OBJECT, device }] };
-  }
-  const points = readTelegrafJson(json, hardwareId, context);
+  const points = readCollectdJson(json) ?? readTelegrafJson(json, hardwareId, context);
   if (points !== undefined) return decodePoints(points, message.at, context);
+  // It only began like a batch of Telegraf.
+  if (Buffer.byteLength(message.text) > MAX_MESSAGE_BYTES)
+    return dropMessage(SOURCE, 'too_large', explainSizeLimit(message.path));
+  if (!isObject(json)) {
+    const reason = explainUnreadFormat(message) ?? NOT_AN_OBJECT;
+    const device = context.isKnown(hardwareId) ? context.idOf(hardwareId) : undefined;
+    return { source: SOURCE, reports: [], dropped: [{ code: 'malformed', message: reason, device }] };
+  }
   const timeName = Object.keys(json).find((field) => TIME_FIELD.test(field));
   const time = timeName === undefined ? undefined : parseTime(json[timeName]);
   const timeField = timeName === undefined ? undefined : { field: timeName, value: json[timeName], seconds: time };
@@ -41,7 +48,9 @@ export const decodeFlatJson: Source = (message, context) => {
   }
   const mapping = configuredFields(hardwareId, context);
   const hasFormerMetric = context.formerMetricsOf(hardwareId);
-  const { fields, warnings, misreadings } = readLists(listed, { json, at: message.at, mapping, hasFormerMetric });
+  const metricNames = () => context.metricNamesOf(hardwareId);
+  const listOptions = { json, at: message.at, mapping, hasFormerMetric, metricNames };
+  const { fields, warnings, misreadings } = readLists(listed, listOptions);
   const { values, skipped } = readPlainFields([...fields, ...given], {
     fields: mapping,
     time,

@@ -1,4 +1,5 @@
 /** Parses InfluxDB's line protocol in linear time. Unlike InfluxDB, it accepts CRLF, and recovers from a bad value. */
+import { MAX_VALUES } from './size-limits.ts';
 import { quote } from './source.ts';
 import { UnreadValue } from './unread-value.ts';
 
@@ -53,6 +54,8 @@ const FALSE = /^(?:f|F|false|False|FALSE)$/;
 const TAG_ESCAPE = /\\([, =])/g;
 const NAME_ESCAPE = /\\([, ="])/g;
 const STRING_ESCAPE = /\\(["\\])/g;
+/** Bounds the memory that naming a series takes. */
+const MAX_TAGS = 1000;
 const BLANKS = ' \t\r';
 
 const isInt64 = (value: bigint): boolean => BigInt.asIntN(64, value) === value;
@@ -138,7 +141,7 @@ function readSeries(scanner: Scanner): Pick<Point, 'measurement' | 'tags'> | str
     if (key === '' || value === '' || scanner.take('='))
       return `the tag ${quote(key)} is not name=value. Put a backslash before a space, comma or = in it`;
     if (tags.has(key)) return `the tag ${quote(key)} occurs twice`;
-    tags.set(key, value);
+    if (tags.set(key, value).size > MAX_TAGS) return `it has over ${MAX_TAGS} tags`;
   }
   scanner.skipBlanks();
   if (scanner.isAtLineEnd()) return 'it has no fields. Write measurement,device=name field=value';
@@ -180,6 +183,7 @@ function readFields(
       const expected = 'a 64-bit number, a boolean or a text in double quotes';
       fields.set(key, value ?? onBadValue(`${quote(key)} is ${quote(token)}, which is not ${expected}`));
     }
+    if (fields.size > MAX_VALUES) return `it has over ${MAX_VALUES} fields`;
   } while (scanner.take(','));
   return undefined;
 }

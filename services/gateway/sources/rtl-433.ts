@@ -1,13 +1,15 @@
 /** The JSON events of rtl_433. `time` is local by default. */
 import { deviceOfPath, isSensorsPath } from './decoder.ts';
 import { configuredFields, mapFields } from './field-mapping.ts';
-import { fieldAt, isObject, namedLeavesOf, textAt } from './json-fields.ts';
+import { fieldAt, isObject, namedLeavesOf, textAt, type JsonObject } from './json-fields.ts';
 import { parseSensorTime } from './sensor-clock.ts';
 import {
   dropMessage,
   dropNonObject,
+  type DeviceReport,
   type Source,
   type SourceContext,
+  type SourceResult,
   type SourceValue,
   type TextMessage,
 } from './source.ts';
@@ -60,28 +62,33 @@ export const decodeRtl433: Source = (message, context) => {
   }
   const json = message.json();
   if (!isObject(json)) return dropNonObject(SOURCE);
-  const [model, channel, id] = ['model', 'channel', 'id'].map((field) => textAt(json, field));
+  const model = textAt(json, 'model');
   if (model === undefined) return dropMessage(SOURCE, 'not_a_reading', 'The event names no model.');
-  if (json['type'] === 'TPMS')
-    return dropMessage(SOURCE, 'not_a_reading', 'Tyre pressure sensors are ignored: most belong to passing cars.');
+  const ignored = explainIgnoredType(json['type']);
+  if (ignored !== undefined) return dropMessage(SOURCE, 'not_a_reading', ignored);
+  const report = readEvent(model, json, context);
+  if (isFromPlainSender(message, report.hardwareId, context)) return undefined;
+  return { source: SOURCE, reports: [report], dropped: [], fields: namedLeavesOf(json), ignores: ignoreMetadata };
+};
+
+export const ignoreMetadata: SourceResult['ignores'] = ({ field }) => (METADATA.test(field) ? 'metadata' : undefined);
+
+export const explainIgnoredType = (type: unknown): string | undefined =>
+  type === 'TPMS' ? 'Tyre pressure sensors are ignored: most belong to passing cars.' : undefined;
+
+/** Names an event's device and values, by whichever output it came. */
+export function readEvent(model: string, event: JsonObject, context: SourceContext): DeviceReport {
+  const [channel, id] = ['channel', 'id'].map((field) => textAt(event, field));
   const family = channel === undefined ? model : `${model}-${channel}`;
   const hardwareId = id === undefined ? family : `${family}-${id}`;
-  if (isFromPlainSender(message, hardwareId, context)) return undefined;
   const fields = configuredFields(hardwareId, context) ?? {};
-  const preset = Object.entries(json).flatMap(([field, value]): SourceValue[] => {
+  const preset = Object.entries(event).flatMap(([field, value]): SourceValue[] => {
     const [metric, unit] = (Object.hasOwn(fields, field) ? undefined : presetOf(field)) ?? [];
     return metric === undefined ? [] : [{ field, key: metric, metric, value, unit }];
   });
-  const device = { hardwareId, model, family, sensorTime: parseSensorTime(json['time']) };
-  const read = mapFields({ payload: json, fields, preset, unitOf: (field) => presetOf(field)?.[1] });
-  return {
-    source: SOURCE,
-    reports: [{ ...device, ...read }],
-    dropped: [],
-    fields: namedLeavesOf(json),
-    ignores: ({ field }) => (METADATA.test(field) ? 'metadata' : undefined),
-  };
-};
+  const read = mapFields({ payload: event, fields, preset, unitOf: (field) => presetOf(field)?.[1] });
+  return { source: SOURCE, hardwareId, model, family, sensorTime: parseSensorTime(event['time']), ...read };
+}
 
 /**
  * A plain sender may name its model too, and rtl_433 may post to a plain sender's path. Whichever is adopted gets the

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
-import { createServer, type AddressInfo } from 'node:net';
+import { connect, createServer, type AddressInfo } from 'node:net';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { gzipSync } from 'node:zlib';
@@ -220,6 +220,41 @@ test('a webhook needs the secret, is limited in size, and gets 202 after its rea
   assert.deepEqual(events, ['/up?event=up {}', 'safe', 'too large']);
 });
 
+test('a refusal does not wait for the body, and reaches a client that sends all of it before it reads', async () => {
+  const port = await findFreePort();
+  const secret = 'a-secret-of-20-chars';
+  const input = await openWebhookInput({ host: '127.0.0.1', port, secret, onMessage: () => () => Promise.resolve() });
+  await using _input = { [Symbol.asyncDispose]: () => input.close() };
+  /** Returns the first bytes of the reply. */
+  const exchange = async (password: string, headers: string, body = ''): Promise<string> => {
+    const socket = connect(port, '127.0.0.1').pause();
+    using _socket = { [Symbol.dispose]: () => void socket.destroy() };
+    const request = `POST /sensors/a?p=${password} HTTP/1.1\r\nHost: a\r\n${headers}\r\n\r\n${body}`;
+    const reply = once(socket, 'data');
+    socket.write(request, () => socket.resume());
+    return String(await reply);
+  };
+  const large = 'x'.repeat(32 * 2 ** 20);
+  const length = `Content-Length: ${large.length}`;
+  const challenge = /^HTTP\/1.1 401 [^]*www-authenticate: Basic realm=/;
+  assert.match(await exchange('wrong', `${length}\r\nConnection: close`, large), challenge);
+  assert.match(await exchange('wrong', `${length}\r\nExpect: 100-continue`), challenge);
+  assert.match(await exchange(secret, 'Content-Length: 2\r\nExpect: 100-continue'), /^HTTP\/1.1 100 /);
+  const tooLarge = /^HTTP\/1.1 413 /;
+  assert.match(await exchange(secret, length), tooLarge);
+  assert.match(await exchange(secret, `${length}\r\nExpect: 100-continue`), tooLarge);
+  const firstChunk = `${large.length.toString(16)}\r\n${large}`;
+  assert.match(await exchange(secret, 'Transfer-Encoding: chunked', firstChunk), tooLarge);
+});
+
+function telegrafBatch(points: number, bytesEach: number): string {
+  const texts = Array.from({ length: points }, (_, index) => {
+    const point = { fields: { load: index }, name: 'ups', tags: { host: 'nas' }, timestamp: 1_800_000_000 - index };
+    return JSON.stringify(point).padEnd(bytesEach);
+  });
+  return `{"metrics":[${texts.join(',')}]}`;
+}
+
 test("plain senders log in as InfluxDB's clients do, and are told what became of their message", async () => {
   const port = await findFreePort();
   const secret = 'a-secret-of-20-chars';
@@ -279,6 +314,16 @@ test("plain senders log in as InfluxDB's clients do, and are told what became of
     [/^413 .*20000 lines/, '/write', 'x\n'.repeat(20_001)],
     [/^413 .*100000 values/, '/write', `${line},a=1,b=1,c=1,d=1,e=1\n`.repeat(17_000)],
     [/^202$/, '/sensors/a', '{"temperature": 21.5}'],
+    [/^202$/, '/sensors/a', telegrafBatch(1000, 5000)],
+    [/^413 .*lower metric_batch_size/, '/sensors/a', telegrafBatch(1000, 5300)],
+    [/^413 .*lower metric_batch_size/, '/sensors/a', gzipSync(telegrafBatch(1000, 5300)), gzip],
+    [/^413 .*20000 lines/, '/sensors/a', telegrafBatch(20_001, 100)],
+    [/^413 .*256 KiB/, '/sensors/a', JSON.stringify({ temperature: 1, note: 'x'.repeat(2 ** 18) })],
+    [/^413 .*256 KiB/, '/sensors/a', JSON.stringify({ metrics: [1, 'x'.repeat(2 ** 18)] })],
+    [/^400 .*Line protocol is not read here. Post it to \/write/, '/sensors/a', line],
+    [/^400 .*JSON is not read at this path/, '/write', telegrafBatch(1, 100)],
+    [/^400 .*PUTVAL.*set Format/, '/write', 'PUTVAL pi/load/load interval=10.000 1800000000.274:1:2:3'],
+    [/^204$/, '/write', 'Acme-TH,id=7,channel=1 temperature_C=4.5'],
     [/^400 .*"21,5"/, '/sensors/a', '{"temperature": "21,5"}'],
     [/^400 temperature is "true", which is not a number/, '/sensors/a', '{"temperature": true}'],
     [/^400 temperature is "on", which is not a number/, '/sensors/a', '{"temperature_F": "on"}'],
