@@ -221,7 +221,7 @@ const BENCH_BY_NAME: Readonly<Record<string, Omit<Bench, 'name'>>> = {
   },
   gateway: {
     description:
-      "a gateway's memory and CPU, its delay of an earthquake warning, and its recovery from a three-day outage",
+      "a gateway's memory and CPU, its delay of an earthquake warning, its recovery from a three-day outage, and its largest batches",
     hasCases: true,
     run: runGatewayBench,
   },

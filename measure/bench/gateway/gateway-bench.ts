@@ -11,6 +11,7 @@ import { openBenchStack, startPipeline } from '../bench-stack.ts';
 import type { BenchContext } from '../bench.ts';
 import { Calibration } from '../calibration.ts';
 import { selectCases } from '../select-cases.ts';
+import { measureBatches } from './batches.ts';
 import { measureDetectionDelay } from './detection-delay.ts';
 import { measureFootprint } from './footprint.ts';
 import type { GatewayScenario, GatewayStage } from './gateway-stage.ts';
@@ -33,7 +34,7 @@ export async function runGatewayBench(context: BenchContext): Promise<Report> {
     ? (stage) => measureDetectionDelay(stage, recordings)
     : () =>
         Promise.resolve({ fields: {}, lines: [`Detection: skipped, no recordings in ${recordings}`], problems: [] });
-  const scenarios = { detection, footprint: measureFootprint, outage: measureOutage };
+  const scenarios = { detection, footprint: measureFootprint, outage: measureOutage, batches: measureBatches };
   const selected = selectCases(Object.keys(scenarios), context.only);
   const loadBefore = loadavg()[0] ?? 0;
   const reports: Report[] = [];
