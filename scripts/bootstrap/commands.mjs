@@ -18,7 +18,8 @@ const { buildah, mmdebstrap, iproute, netcat, socat, systemd } = systemPackages;
 /** Only root can build and run the image, and boot systemd in a container. */
 const IMAGE_TOOLS = process.getuid?.() === 0 ? [buildah, mmdebstrap, iproute, netcat, socat, systemd] : [];
 const ARDUINO_TOOLS = [systemPackages.arduino, systemPackages.unzip];
-const SENDER_TOOLS = [systemPackages.curl, systemPackages.influxdb, systemPackages.influxdbPython];
+const { curl, wget, collectd, yajl, influxdb, influxdbPython } = systemPackages;
+const SENDER_TOOLS = [curl, wget, collectd, yajl, influxdb, influxdbPython];
 const { firefox, webkit, xvfb } = systemPackages;
 /** Their test is skipped without them, so do not require them of non-root users. */
 const OTHER_BROWSERS = process.getuid?.() === 0 ? [firefox, webkit, xvfb] : [];

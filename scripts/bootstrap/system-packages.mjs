@@ -70,6 +70,13 @@ export const systemPackages = {
   xvfb: { title: 'Xvfb', debian: 'xvfb', isPresent: () => hasProgram('Xvfb') },
   rtl433: { title: 'rtl_433', debian: 'rtl-433', isPresent: () => hasProgram('rtl_433') },
   curl: { title: 'curl', debian: 'curl', isPresent: () => hasProgram('curl') },
+  wget: { title: 'wget', debian: 'wget', isPresent: () => hasProgram('wget') },
+  collectd: { title: 'collectd', debian: 'collectd-core', isPresent: () => hasProgram('collectd') },
+  yajl: {
+    title: "the JSON library of collectd's write_http",
+    debian: 'libyajl2',
+    isPresent: () => spawnSync('/sbin/ldconfig', ['-p'], { encoding: 'utf8' }).stdout?.includes('libyajl.so.2'),
+  },
   influxdb: { title: 'InfluxDB', debian: 'influxdb', isPresent: () => hasProgram('influxd') },
   influxdbPython: {
     title: "InfluxDB's Python client",

@@ -62,6 +62,13 @@ export const TEST_GROUPS: readonly TestGroup[] = [
   },
   { name: 'ObsPy', suite: 'release', load: 'platform', paths: /^e2e\/obspy\./, watches: /fdsn|seismic-|seedlink/ },
   { name: 'plain senders', suite: 'release', load: 'platform', paths: /^e2e\/plain-senders\./, watches: GATEWAY },
+  {
+    name: 'real senders',
+    suite: 'release',
+    load: 'platform',
+    paths: /^e2e\/real-senders\./,
+    watches: /^((services|runtime)\/gateway\/|docs\/sensor-formats)/,
+  },
   { name: 'InfluxDB', suite: 'release', load: 'servers', paths: /^integration\/gateway\/influxdb\./, watches: GATEWAY },
   {
     name: 'ntfy',

@@ -35,6 +35,8 @@ export async function addGatewayAndApi(platform: TestPlatform, args: readonly st
   });
   return {
     site,
+    address: `127.0.0.1:${port}`,
+    secret: SECRET,
     admin,
     /** Starts another gateway of this build on the same port. */
     openSite: (id: string) => GatewaySite.open(context, id, allArgs),
