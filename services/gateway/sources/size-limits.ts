@@ -9,7 +9,8 @@ export const MAX_LINES = 20_000;
 export const MAX_VALUES = 100_000;
 /** Bounds the memory of parsing, which takes up to 60 bytes for each `{}` or escape. Leaves 15 for the frame and tags of each point. */
 const MAX_JSON_NODES = MAX_VALUES + 15 * MAX_LINES;
-const JSON_NODE = /[[{,\\]/g;
+const NODE_STARTS = new Set(Buffer.from('[{,\\'));
+const HEAD_BYTES = 64;
 const TELEGRAF_BATCH = /^\uFEFF?\s*\{\s*"metrics"\s*:\s*\[/;
 
 /** The limit before the content is known. */
@@ -20,15 +21,12 @@ export function isTooLarge({ payload, path = '' }: Pick<SourceMessage, 'payload'
   const bytes = Buffer.byteLength(payload);
   if (bytes <= MAX_MESSAGE_BYTES) return false;
   if (bytes > maxBytesOf(path)) return true;
-  return !isWritePath(path) && !mayBeTelegrafBatch(Buffer.from(payload).toString());
+  return !isWritePath(path) && !mayBeTelegrafBatch(typeof payload === 'string' ? Buffer.from(payload) : payload);
 }
 
-function mayBeTelegrafBatch(text: string): boolean {
-  if (!TELEGRAF_BATCH.test(text)) return false;
-  const node = new RegExp(JSON_NODE);
-  let nodes = 0;
-  while (nodes <= MAX_JSON_NODES && node.test(text)) nodes += 1;
-  return nodes <= MAX_JSON_NODES;
+function mayBeTelegrafBatch(bytes: Uint8Array): boolean {
+  if (!TELEGRAF_BATCH.test(Buffer.from(bytes.subarray(0, HEAD_BYTES)).toString())) return false;
+  return bytes.reduce((nodes, byte) => nodes + Number(NODE_STARTS.has(byte)), 0) <= MAX_JSON_NODES;
 }
 
 export function explainSizeLimit(path: string): string {

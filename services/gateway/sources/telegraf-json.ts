@@ -5,10 +5,9 @@ import type { ParsedLine, Point } from './line-protocol.ts';
 import { DEVICE_TAGS } from './line-series.ts';
 import { suggestMetric } from './plain-fields.ts';
 import type { SourceContext } from './source.ts';
-import { UnreadValue } from './unread-value.ts';
 
 const POINT_KEYS = 'fields,name,tags,timestamp';
-const NO_SCALAR = new UnreadValue('malformed', 'A field of Telegraf must be a number, a boolean or a text.');
+const NO_POINT = { error: 'the entry needs a "name", "tags", "fields" and a "timestamp", and nothing else' };
 
 /**
  * Returns undefined for other JSON, and for a sender whose metrics an earlier release has named after their place in this JSON.
@@ -18,8 +17,11 @@ export function readTelegrafJson(json: unknown, sender: string, context: SourceC
   const batch = fieldAt(json, 'metrics');
   const isBatch = Array.isArray(batch) && isObject(json) && Object.keys(json).length === 1;
   const entries: readonly unknown[] = isBatch ? batch : [json];
-  if (entries.length === 0 || !entries.every(isPoint) || isReadAsFlatJson(json, sender, context)) return undefined;
-  return entries.map((entry, index) => ({ line: index + 1, point: toPoint(entry, sender) }));
+  if (!entries.some(isPoint) || isReadAsFlatJson(json, sender, context)) return undefined;
+  return entries.map((entry, index) => ({
+    line: index + 1,
+    ...(isPoint(entry) ? { point: toPoint(entry, sender) } : NO_POINT),
+  }));
 }
 
 function isPoint(entry: unknown): boolean {
@@ -54,6 +56,6 @@ function toPoint(entry: unknown, sender: string): Point {
 
 const keysAt = (entry: unknown, name: string): string[] => Object.keys(fieldAt(entry, name) ?? {});
 
-function toFieldValue(value: unknown): number | boolean | string | UnreadValue {
-  return typeof value === 'number' || typeof value === 'boolean' || typeof value === 'string' ? value : NO_SCALAR;
+function toFieldValue(value: unknown): number | boolean | string {
+  return typeof value === 'number' || typeof value === 'boolean' || typeof value === 'string' ? value : Number.NaN;
 }

@@ -117,6 +117,19 @@ test('Telegraf: its JSON gives the series that its lines give, alone or in a bat
   );
 });
 
+test('Telegraf: a bad entry or value of a batch is reported, and costs only itself', () => {
+  const disk = telegrafDisk('sda1', 91);
+  const metrics = [
+    { ...disk, name: null },
+    { ...disk, fields: { ...disk.fields, free: null } },
+  ];
+  assert.deepEqual(openDecoder().read('/sensors/pi', { metrics }), [
+    'disk_used_percent_sda1=91 %',
+    '!malformed',
+    '!no_value',
+  ]);
+});
+
 test('Telegraf: a sender whose JSON was stored as flat JSON keeps its metric', () => {
   const { read } = openDecoder({ adopted: ['pi'], storedMetrics: { pi: { 'fields.used_percent': null } } });
   assert.equal(read('sensors/pi', telegrafDisk('sda1', 91))[0], 'fields.used_percent=91');
