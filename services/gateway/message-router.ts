@@ -116,8 +116,8 @@ export class MessageRouter {
       return latest.map((reading) => asTakenOver(reading, clock.stampUs() / 1e6));
     if (!isPlainSource(source) || Object.keys(metrics).length === 0) return latest;
     // These were named before the gateway knew under which names the device that they continue is stored.
-    const stored = latest.filter(({ metric }) => Object.hasOwn(metrics, metric));
-    return stored.length === latest.length || Object.keys(origins).length > 0 ? stored : [];
+    if (Object.keys(origins).length > 0) return latest.filter(({ metric }) => Object.hasOwn(origins, metric));
+    return latest.every(({ metric }) => Object.hasOwn(metrics, metric)) ? latest : [];
   }
 
   #queueChannel(samples: readonly DecodedReading[]): QueueRecord[] {

@@ -29,7 +29,7 @@ export async function readRuleRevisions({ database, redis }: Stores, withheld: r
  * The metrics for which an older gateway would restate a deleted alarm, or that of a replaced sensor, unless their
  * revision is withheld. A new rule still sees the other sensors' alarms of the past day, which detection holds.
  */
-export async function listDeletedAlarms(database: Pool, gateway: string, version: string): Promise<string[]> {
+export async function listOutdatedAlarms(database: Pool, gateway: string, version: string): Promise<string[]> {
   if (!isOlderGateway(version)) return [];
   const { rows } = await database.query<NamedSeries & { replacedUs: number | null }>(
     `SELECT device_id AS device, metric_id AS "metricId", m.name, m.unit, ${unixMicrosecondsSql('d.replaced_at')} AS "replacedUs"

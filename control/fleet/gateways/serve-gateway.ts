@@ -15,7 +15,7 @@ import { saveSentLabels } from '../metrics/metric-labels.ts';
 import { saveDescriptions } from '../metrics/value-units.ts';
 import { saveGatewayReport } from './gateway-reports.ts';
 import { saveOrigins } from './sensor-origins.ts';
-import { listDeletedAlarms, readRuleRevisions } from './rule-revisions.ts';
+import { listOutdatedAlarms, readRuleRevisions } from './rule-revisions.ts';
 import { gatewayAuditSubject, hashGatewaySecret } from './stored-gateway.ts';
 import { listVotingMetrics } from './voting-metrics.ts';
 
@@ -102,7 +102,7 @@ export async function syncGateway(
     `SELECT coalesce(max(d.registry_version), 0)::float8 AS revision FROM ${OWN_DEVICES}`,
     [gateway],
   );
-  const withheld = await listDeletedAlarms(database, gateway, request.status.version);
+  const withheld = await listOutdatedAlarms(database, gateway, request.status.version);
   const reply = {
     gateway,
     revision: versions.rows[0]?.revision ?? 0,

@@ -322,16 +322,10 @@ export class DeviceTable {
     const key = metricKeyOf(value);
     let metric = findByKey(device, value);
     const { label, family } = value;
-    const stored = this.#stored.get(device.id);
     if (label !== undefined) {
       const labelled = { ...withLabelInName(value, label.text), family, title: value.title };
-      const isStored = metric?.label === undefined && stored?.has(toMetricName(labelled.metric)) === true;
-      // A metric that an earlier release stored has no label, and continues with the first one.
-      const isPlain =
-        metric === undefined
-          ? label.mayHavePlainName && !this.#isOfOtherSeries(device, key, label.text)
-          : (metric.label ?? label.text) === label.text;
-      if (!isPlain || isStored || device.metrics.has(labelled.key)) return this.metricOf(device, labelled, type);
+      const isPlain = !device.metrics.has(labelled.key) && this.#hasPlainName(device, { key, label, metric }, labelled);
+      if (!isPlain) return this.metricOf(device, labelled, type);
     }
     if (metric === undefined) {
       if (device.metrics.size >= MAX_METRICS_PER_DEVICE) return undefined;
@@ -387,11 +381,21 @@ export class DeviceTable {
     return { ...adopted, origins: new Map([...adopted.origins].filter(([, origin]) => announced.has(origin))) };
   }
 
-  /** Whether the platform knows the plain name of this key to belong to a series with another label. */
-  #isOfOtherSeries(device: DeviceState, key: string, label: string): boolean {
+  /** One series of a key has its plain name. The others have their label in theirs. */
+  #hasPlainName(
+    device: DeviceState,
+    { key, label, metric }: { key: string; label: NonNullable<SourceValue['label']>; metric: MetricState | undefined },
+    labelled: Pick<SourceValue, 'key' | 'metric'>,
+  ): boolean {
+    if (metric?.label !== undefined) return metric.label === label.text;
+    if (metric === undefined && !label.mayHavePlainName) return false;
     const adopted = this.#adoptedMetricsOf(device);
-    const identity = { key, label };
-    return findAdoptedName(identity, adopted) === undefined && isReserved(toMetricName(key), identity, adopted);
+    const identity = { key, label: label.text };
+    if (findAdoptedName({ key: metricKeyOf(labelled) }, adopted) !== undefined) return false;
+    if (metric === undefined && findAdoptedName(identity, adopted) !== undefined) return true;
+    if (this.#stored.get(device.id)?.has(toMetricName(labelled.metric)) === true) return false;
+    // A metric that an earlier release stored has no label, and continues with the first one.
+    return metric !== undefined || !isReserved(toMetricName(key), identity, adopted);
   }
 
   #newName(device: DeviceState, value: Parameters<DeviceTable['metricOf']>[1]): string {

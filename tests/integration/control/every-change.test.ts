@@ -623,6 +623,7 @@ const OTHER_ACTORS: Readonly<Record<string, readonly [name: string, via: string]
 
 /** Beside them in the same files. */
 const ONLY_READ = [
+  'findLabelledMetrics',
   'previewAcknowledgeLink',
   'showLinkedAlert',
   'countActiveSessions',

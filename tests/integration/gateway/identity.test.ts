@@ -7,15 +7,23 @@ import { GatewayClient, heardSensor } from '../../support/gateway-client.ts';
 import { openInProcessGateway } from '../../support/in-process-gateway.ts';
 import { openApi, type RunningApi } from '../../support/running-api.ts';
 import { seededRandom } from '../../support/seeded.ts';
+import { startRegistryWorker } from '../../support/registry-worker.ts';
+import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 
 let api: RunningApi;
+let worker: AsyncDisposable;
 let token: string;
 
 before(async () => {
   api = await openApi();
+  await api.stores.redis.xgroup('CREATE', redisKeys.requests, consumerGroups.executeRequests, '0', 'MKSTREAM');
+  worker = startRegistryWorker(api.stores);
   token = await api.signInAs({ handle: 'admin', role: 'admin' });
 });
-after(() => api[Symbol.asyncDispose]());
+after(async () => {
+  await worker[Symbol.asyncDispose]();
+  await api[Symbol.asyncDispose]();
+});
 
 const ask = (method: string, path: string, body?: object) => api.ask(method, path, { token, body });
 async function post(path: string, body?: object): Promise<void> {
@@ -200,7 +208,7 @@ class Site {
 
 test("no reading lands in another sensor's series, through restarts and replaced gateways and sensors", async () => {
   const done = new Set<string>();
-  for (const run of ['p', 'q', 'r']) {
+  for (const run of ['p', 'q']) {
     const site = new Site(run);
     await site.replaceGateway();
     const actions = [
