@@ -43,11 +43,14 @@ const SNAPSHOT_VERSION = 2;
 const FORMER_SNAPSHOT_VERSION = 1;
 const MAX_ADDRESS_LENGTH = 1024;
 const MAX_DROP_REASONS = 64;
+/** Beyond this many reasons, a batch keeps only those with a new code. */
+const MAX_HELD_REASONS = 5000;
 const MAX_REASON_LENGTH = 300;
 /** Mosquitto's default `max_queued_messages`. */
 const LARGE_INSTALLATION_ENTITIES = 1000;
 const STATUS_TOPIC = /\/(?:availability|status|online|debug|set|get|LWT|STATE|RESULT|INFO\d)(?:\/|$)/;
 const STATUS_REASON = 'The topic carries a status, a log or a command.';
+const LOSSY_UTF8 = new TextDecoder();
 const UTF8 = new TextDecoder('utf-8', { fatal: true });
 
 /** @param snapshot a stored `DecoderSnapshot`; parts that cannot be read are ignored */
@@ -111,7 +114,7 @@ class SourceRouter implements MessageDecoder {
     if (topic.length + path.length > MAX_ADDRESS_LENGTH)
       return unrouted('too_large', `The topic or path is longer than ${MAX_ADDRESS_LENGTH} characters.`);
     // In a batch, bytes that are not UTF-8 cost only their own line.
-    const text = decodePayload(isWritePath(path) ? Buffer.from(payload).toString() : payload);
+    const text = decodePayload(payload, isWritePath(path) ? LOSSY_UTF8 : UTF8);
     if (text === undefined) return unrouted('malformed', 'The payload is not UTF-8 text.');
     let parsed: { readonly value: unknown } | undefined;
     const json = (): unknown => (parsed ??= { value: parseJson(text) }).value;
@@ -265,6 +268,7 @@ class SourceRouter implements MessageDecoder {
     const futureAlarms: DecodedReading[] = [];
     const devices = new Set<string>();
     const trimmed: string[] = [];
+    let forgotten = 0;
     const isBatch = source === 'line-protocol';
     // The payload is hashed for each device, and a batch can have thousands.
     const hashed = isBatch ? { ...message, payload: fingerprint(message.payload) } : message;
@@ -294,13 +298,14 @@ class SourceRouter implements MessageDecoder {
       const earlierReadings = readings.length;
       const earlierMetrics = device.metrics.size;
       account.add(report, context);
+      if (dropped.length > 2 * MAX_HELD_REASONS) forgotten += forgetFurtherReasons(dropped);
       if (mayTrim) this.#abandoned.record(device, values);
       if (isBatch)
         dropped.push(
           ...followSeries(device, { readings: readings.slice(earlierReadings), at: message.at, earlierMetrics }),
         );
     }
-    const reasons = limitReasons(dropped).map((reason) => ({
+    const reasons = limitReasons(dropped, forgotten).map((reason) => ({
       ...reason,
       message: truncate(reason.message, MAX_REASON_LENGTH),
       device: reason.device ?? (devices.size === 1 ? [...devices][0] : undefined),
@@ -357,21 +362,29 @@ class SourceRouter implements MessageDecoder {
 }
 
 /** Keeps the first reason of each code, and says how many others are left out. */
-function limitReasons(reasons: readonly DropReason[]): readonly DropReason[] {
+function limitReasons(reasons: readonly DropReason[], forgotten: number): readonly DropReason[] {
   if (reasons.length <= MAX_DROP_REASONS) return reasons;
   const kept = new Set(new Map(reasons.toReversed().map((reason) => [reason.code, reason])).values());
   for (const reason of reasons) if (kept.size < MAX_DROP_REASONS - 1) kept.add(reason);
   const omitted = reasons.filter((reason) => !kept.has(reason));
   const example = omitted.find(({ code }) => traitsOf(code).kind === 'lost') ?? omitted[0];
-  const message = `${omitted.length} further reasons are not listed.`;
+  const message = `${omitted.length + forgotten} further reasons are not listed.`;
   const summary = { code: example?.code ?? 'limit', message, device: example?.device };
   return [...reasons.filter((reason) => kept.has(reason)), summary];
 }
 
-function decodePayload(payload: Uint8Array | string): string | undefined {
+/** Returns how many it has removed. */
+function forgetFurtherReasons(reasons: DropReason[]): number {
+  const further = reasons.splice(MAX_HELD_REASONS);
+  const byCode = new Map(further.toReversed().map((reason) => [reason.code, reason]));
+  reasons.push(...byCode.values());
+  return further.length - byCode.size;
+}
+
+function decodePayload(payload: Uint8Array | string, decoder: typeof UTF8): string | undefined {
   try {
     // Some firmware publishes a C string with its terminator.
-    return (typeof payload === 'string' ? payload : UTF8.decode(payload)).replace(/^\uFEFF|\0$/g, '');
+    return (typeof payload === 'string' ? payload : decoder.decode(payload)).replace(/^\uFEFF|\0$/g, '');
   } catch {
     return undefined;
   }
