@@ -36,7 +36,7 @@ export function openInProcessGateway(client: GatewayClient, saved: SavedState, o
     inventory,
     forwarder: { submit: onEntry } as unknown as Forwarder,
     binaryStates: new BinaryStates(),
-    queue: {} as DiskQueue,
+    queue: { whenSafe: () => Promise.resolve() } as unknown as DiskQueue,
     receipts: new Receipts(),
     copies: new RetainedCopies(),
     metrics: new GatewayMetrics(new Registry()),

@@ -31,7 +31,7 @@ interface ListOptions {
   readonly at: number;
   readonly mapping: FieldMap | undefined;
   /** The metrics of an adopted sender. */
-  readonly metricNames?: () => readonly string[];
+  readonly metricNames: () => readonly string[];
   /** Set for an adopted sender that may have metrics which are named by position. */
   readonly hasFormerMetric: ((name: string) => boolean) | undefined;
 }
@@ -120,7 +120,7 @@ function toEntryId(text: string, textsById: Map<string, string>, { mapping = {},
   const plain = toPlainMetricName(text);
   const isInUse = (): boolean =>
     Object.keys(mapping).some((field) => field.includes(`[id:${plain}]`)) ||
-    (metricNames?.() ?? []).some((name) => name === plain || name.endsWith(`_${plain}`));
+    metricNames().some((name) => name === plain || name.endsWith(`_${plain}`));
   const id = isOutsideAscii(text) && !isInUse() ? toMetricName(text) : plain;
   if (!textsById.has(id)) textsById.set(id, text);
   return textsById.get(id) === text ? id : toMetricName(text, true);

@@ -212,7 +212,7 @@ test("no reading lands in another sensor's series, through restarts and replaced
     const site = new Site(run);
     await site.replaceGateway();
     const actions = [
-      ...Array.from({ length: 6 }, () => () => site.send()),
+      ...Array.from({ length: 6 }, () => () => Promise.resolve(site.send())),
       () => site.adopt(),
       () => site.adopt(),
       () => site.restart(),
