@@ -8,7 +8,7 @@ import {
   type LimitLike,
   type LimitRule,
 } from '../../../core/detection/rules/exceptions.ts';
-import { NAME_HASH, type HeadlineLanguage } from '../../../core/detection/rules/limit-headline.ts';
+import type { HeadlineLanguage } from '../../../core/detection/rules/limit-headline.ts';
 import {
   firstWatching,
   isReplacedBy,
@@ -31,6 +31,7 @@ import { chooseUnit, type LimitUnit, type UnitHints } from './choose-unit.ts';
 import { fitToHistory } from './fit-to-history.ts';
 import { findScopeOf, isLimitLike, loadRulesSelecting, toLimit, type Queryable } from './load-limits.ts';
 import { detectsSilence, rulesWatching } from './watching-rules.ts';
+import { hasHash } from '../../../core/identity/name-hash.ts';
 
 export type LimitStores = DatabaseStore & { readonly redis?: Redis | undefined };
 
@@ -176,7 +177,7 @@ async function checkSharedRules(
 
 /** What sensors call a metric whose name is a hash. The most common text among the limit's own devices comes first. */
 async function loadSentLabels(database: Queryable, { zones }: Actor, { metric, site, device }: LimitRequest) {
-  if (!NAME_HASH.test(metric)) return [];
+  if (!hasHash(metric)) return [];
   const { rows } = await database.query<{ shown: string }>(
     `SELECT l.shown FROM sent_labels l JOIN devices d ON d.id = l.device_id
      WHERE l.name = $2 AND l.shown IS NOT NULL AND ${deviceVisibleSql('$1')} GROUP BY 1

@@ -1,6 +1,7 @@
 import { metricTitleOf } from '../../text/metric-title.ts';
 import { STATE_WORDS, wordState } from '../../text/state-words.ts';
 import { ANY_METRIC } from './rule-parts.ts';
+import { hasHash } from '../../identity/name-hash.ts';
 
 const HEADLINES = {
   en: (label: string, thing: string) => ({
@@ -24,9 +25,6 @@ const HEADLINES = {
 };
 export type HeadlineLanguage = keyof typeof HEADLINES;
 const LANGUAGES = Object.keys(HEADLINES) as HeadlineLanguage[];
-
-/** The end of a name that stands for a text in another script. Only the titles of such a metric have a label. */
-export const NAME_HASH = /(?:^|-)[0-9a-f]{8}$/;
 
 /**
  * A state's title names the pump of `pump_running`, because "Pump running alarm" misleads if it has stopped.
@@ -85,7 +83,7 @@ export const isGeneratedHeadline = (
 /** The Spanish for a title that was made here in English; undefined for any other title. */
 export function spanishLimitHeadlineOf(headline: string, metric: string): string | undefined {
   const ending = Object.values(HEADLINES.en('', '')).find((each) => headline.endsWith(each));
-  const label = ending !== undefined && NAME_HASH.test(metric) ? headline.slice(0, -ending.length) : undefined;
+  const label = ending !== undefined && hasHash(metric) ? headline.slice(0, -ending.length) : undefined;
   const english = headlinesOf(metric, 'en', label);
   const kind = (Object.keys(english) as (keyof typeof english)[]).find((each) => english[each] === headline);
   return kind && headlinesOf(metric, 'es', label)[kind];

@@ -3,7 +3,8 @@
  * does not tell. A metric is abandoned if a refused value has come again, and the metric has not in between.
  */
 import { MAX_METRICS_PER_DEVICE } from '../../../core/telemetry/reading.ts';
-import { metricKeyOf, type DeviceState, type DeviceTable, type MetricState } from './device-table.ts';
+import { metricKeyOf, type DeviceState, type MetricState } from './device-state.ts';
+import type { DeviceTable } from './device-table.ts';
 import type { SourceValue } from './source.ts';
 
 /** Counts a device's messages since it became full. The maps have the number of the latest message. */
@@ -64,7 +65,7 @@ export class AbandonedMetrics {
     const sent = new Set<MetricState>();
     const refused = new Set<string>();
     for (const value of values) {
-      const metric = this.#table.findMetric(device, value);
+      const metric = this.#table.metrics.find(device, value);
       if (metric === undefined) refused.add(metricKeyOf({ key: `${value.key} ${value.label?.text}` }));
       else sent.add(metric);
     }

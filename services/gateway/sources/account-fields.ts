@@ -1,7 +1,7 @@
 /** The step after every decoder. It gives each field of a message one outcome: stored, ignored on purpose, or lost. */
 import { chooseUnit } from './choose-unit.ts';
 import type { DiscoveredDevice, DropReason, FieldOutcome } from './decoder.ts';
-import type { DeviceState } from './device-table.ts';
+import type { DeviceState } from './device-state.ts';
 import { traitsOf, type DropCode } from './drop-codes.ts';
 import { normalizeWaveform } from './normalize-waveform.ts';
 import { normalizeValues } from './normalize.ts';
@@ -111,13 +111,13 @@ export class FieldAccount {
     const newKeys = new Set<string>();
     for (const [index, each] of values.entries()) {
       const given = index < maxValues ? each : { ...each, value: TOO_MANY_VALUES };
-      const known = table.findMetric(device, given);
+      const known = table.metrics.find(device, given);
       if (given.mayBeFreeText === true && known === undefined && !newKeys.has(given.key) && isFreeText(given.value)) {
         skipped.push({ field: given.field, value: given.value, code: 'free_text' });
         continue;
       }
       if (known === undefined) newKeys.add(given.key);
-      const name = known?.name ?? table.proposeName(device, given);
+      const name = known?.name ?? table.metrics.proposeName(device, given);
       const unit = chooseUnit(given, known);
       if (unit.warning !== undefined)
         dropped.push({ code: 'unit_unused', message: unit.warning, device: device.id, metric: name });

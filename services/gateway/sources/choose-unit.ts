@@ -1,7 +1,7 @@
 /** Decides each value's unit: a person's mapping, else what the message states, else a guess from the field's name. */
 import type { UnitSource } from '../../../contracts/protocol/gateway.ts';
 import { parseSourceUnit, type SourceUnit } from '../../../core/telemetry/source-units.ts';
-import type { MetricState } from './device-table.ts';
+import type { MetricState } from './device-state.ts';
 import { quote, type SourceValue } from './source.ts';
 
 const ZERO_CELSIUS_K = 273.15;

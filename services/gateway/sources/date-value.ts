@@ -1,5 +1,5 @@
 /** The stage that gives a value its time, and refuses one that is too old or too far ahead. */
-import { metricKeyOf } from './device-table.ts';
+import { metricKeyOf } from './device-state.ts';
 import { dateKeptValue } from './sensor-clock.ts';
 import {
   drop,
@@ -51,7 +51,7 @@ function findKeptTime({ given }: NamedValue, { value }: ReadValue, context: Norm
 function noteFutureAlarm({ given }: NamedValue, { value }: ReadValue, context: NormalizeContext): Verdict | undefined {
   const { device, table, message, futureAlarms } = context;
   if (message.retained === true && value !== true) return undefined;
-  const metric = table.metricOf(device, given, { unit: null, kind: 'boolean' })?.name;
+  const metric = table.metrics.assign(device, given, { unit: null, kind: 'boolean' })?.name;
   if (metric === undefined) return undefined;
   futureAlarms.push({
     device: device.id,

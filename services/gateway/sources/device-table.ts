@@ -1,108 +1,33 @@
 /** The bounded table of discovered devices, with their fixed metric names. */
-import { z } from 'zod';
-import { parseDeviceId } from '../../../core/identity/ids.ts';
-import { MAX_METRICS_PER_DEVICE, parseMetricName } from '../../../core/telemetry/reading.ts';
+import { MAX_METRICS_PER_DEVICE } from '../../../core/telemetry/reading.ts';
 import {
   isPlainSource,
   MAX_DISCOVERED_DEVICES,
-  SOURCE_NAMES,
   type DecoderSettings,
   type DeviceMisreading,
-  type DiscoveredDevice,
   type NameObserver,
   type SourceMessage,
   type SourceName,
 } from './decoder.ts';
 import {
-  chooseName,
-  findAdoptedName,
-  findRenames,
-  isReserved,
-  metricOriginOf,
-  NOT_ADOPTED,
-  withFormerName,
-  type AdoptedMetrics,
-} from './metric-names.ts';
-import { fingerprint, isOutsideAscii, toMetricName, toPlainMetricName } from './names.ts';
-import type { TemperatureTrend } from './plausibility.ts';
-import { dateKeptValue, findClockOffset, type TimeFieldState } from './sensor-clock.ts';
+  MAX_LABEL_LENGTH,
+  metricKeyOf,
+  sensorOriginOf,
+  storedDeviceSchema,
+  toMetricState,
+  type DeviceState,
+  type MetricState,
+  type StoredDevice,
+} from './device-state.ts';
+import { MetricAssigner } from './metric-assigner.ts';
+import { findRenames, metricOriginOf, NOT_ADOPTED, type AdoptedMetrics } from './metric-names.ts';
+import { fingerprint, isOutsideAscii, toPlainMetricName } from './names.ts';
+import { dateKeptValue, findClockOffset } from './sensor-clock.ts';
 import { SensorIds } from './sensor-ids.ts';
-import { truncate, withLabelInName, type DeviceReport, type SourceValue } from './source.ts';
-import { ValueHistory } from './value-history.ts';
+import { truncate, type DeviceReport } from './source.ts';
 
-const MAX_LABEL_LENGTH = 100;
-const MAX_KEY_LENGTH = 80;
 const MAX_TOPICS = 4;
 const MAX_MISREADINGS = 2 * MAX_METRICS_PER_DEVICE;
-
-const storedMetricSchema = z.object({
-  key: z.string(),
-  name: z.string().refine((name) => parseMetricName(name) !== undefined),
-  unit: z.string().nullable(),
-  /** A text counts as a number, because release 0.7.0 reads no other kind. */
-  kind: z.enum(['number', 'boolean']),
-  rateHz: z.number().optional(),
-  /** The label whose values have this plain name. */
-  label: z.string().optional(),
-  /** What the sensor calls it, if its name cannot spell that. */
-  title: z.string().optional(),
-  /** The last announced unit. */
-  sourceUnit: z.string().optional(),
-  /** Fingerprint of `SourceValue.family`. */
-  family: z.string().optional(),
-  /** The unit that release 0.6.0 or an earlier one has given it. */
-  formerUnit: z.string().nullable().optional(),
-});
-
-const storedDeviceSchema = z.object({
-  id: z.string().refine((id) => parseDeviceId(id) !== undefined),
-  /** Fingerprint of the source's identifier, if that differs from the id. */
-  origin: z.string().optional(),
-  source: z.enum(SOURCE_NAMES),
-  name: z.string().optional(),
-  model: z.string().optional(),
-  address: z.string().optional(),
-  needs: z.enum(['model', 'fields']).optional(),
-  family: z.string().optional(),
-  successorOf: z.string().optional(),
-  lastSeen: z.number(),
-  /** Arrival time of its latest MQTT message that was neither kept nor retained. */
-  promptAt: z.number().optional(),
-  /** The offset of its clock from UTC, while that clock is trusted. */
-  clockOffsetS: z.number().optional(),
-  /** The first MQTT topics on which it sent values. */
-  topics: z.array(z.string()).optional(),
-  /** Whether release 0.6.0 or an earlier one has named a plain sender's metrics. Unknown after the loss of the snapshot. */
-  hasFormerNames: z.boolean().optional(),
-  metrics: z.array(storedMetricSchema).max(MAX_METRICS_PER_DEVICE),
-});
-type StoredDevice = z.infer<typeof storedDeviceSchema>;
-
-interface SeriesActivity {
-  /** Arrival time of its latest message. */
-  heardAt?: number;
-  /** `isConfirmed`: the other series has been sent twice since this one. Some senders post each series on its own. */
-  movedTo?: { readonly name: string; isConfirmed: boolean } | undefined;
-}
-
-export interface MetricState extends z.infer<typeof storedMetricSchema> {
-  /** Time spans of the latest waveforms, to recognize a second delivery. */
-  readonly recent: (readonly [from: number, to: number])[];
-  readonly history: ValueHistory;
-  readonly trend: TemperatureTrend;
-  readonly activity: SeriesActivity;
-  /** The first `SourceValue.sender` since the start. */
-  sender?: string | undefined;
-}
-
-export interface DeviceState extends Omit<StoredDevice, 'metrics'> {
-  /** Indexed by each metric's `key`, not by its name. */
-  readonly metrics: Map<string, MetricState>;
-  unmapped: DiscoveredDevice['unmapped'];
-  timeField?: TimeFieldState | undefined;
-  /** The latest message that had values and was no repeat. */
-  previous?: { readonly values: string; readonly time: number } | undefined;
-}
 
 export interface TableObserver extends NameObserver {
   sensorRemoved(id: string): void;
@@ -114,6 +39,10 @@ export class DeviceTable {
   revision = 0;
   /** The latest `promptAt` of any device. What the broker kept was sent after that. */
   promptAt = 0;
+  readonly metrics = new MetricAssigner(
+    (device) => this.#adoptedMetricsOf(device),
+    () => (this.revision += 1),
+  );
   /** Least recently seen first. */
   readonly #devices = new Map<string, DeviceState>();
   readonly #ids = new SensorIds((from, to, origin) => this.#move(from, to, origin));
@@ -298,62 +227,6 @@ export class DeviceTable {
     this.revision += 1;
   }
 
-  /** The metric that `metricOf` would find, without creating one. */
-  findMetric(
-    device: DeviceState,
-    value: Pick<SourceValue, 'key' | 'metric' | 'label' | 'ownKey'>,
-  ): MetricState | undefined {
-    const metric = findByKey(device, value);
-    const { label } = value;
-    if (label === undefined) return metric;
-    const labelled = device.metrics.get(metricKeyOf(withLabelInName(value, label.text)));
-    return labelled ?? ((metric?.label ?? label.text) === label.text ? metric : undefined);
-  }
-
-  /** Finds a value's metric, or fixes a name for it. Returns undefined if the device has no room for another. */
-  metricOf(
-    device: DeviceState,
-    value: Pick<
-      SourceValue,
-      'key' | 'metric' | 'fallbackMetric' | 'label' | 'family' | 'title' | 'mappedUnit' | 'ownKey'
-    >,
-    type: Pick<MetricState, 'unit' | 'kind' | 'rateHz'>,
-  ): MetricState | undefined {
-    const key = metricKeyOf(value);
-    let metric = findByKey(device, value);
-    const { label, family } = value;
-    if (label !== undefined) {
-      const labelled = { ...withLabelInName(value, label.text), family, title: value.title };
-      const isPlain = !device.metrics.has(labelled.key) && this.#hasPlainName(device, { key, label, metric }, labelled);
-      if (!isPlain) return this.metricOf(device, labelled, type);
-    }
-    if (metric === undefined) {
-      if (device.metrics.size >= MAX_METRICS_PER_DEVICE) return undefined;
-      device.metrics.set(key, (metric = toMetricState({ key, name: this.#newName(device, value), ...type })));
-      this.revision += 1;
-    } else if (metric.unit !== type.unit || metric.kind !== type.kind || metric.rateHz !== type.rateHz) {
-      Object.assign(metric, type);
-      this.revision += 1;
-    }
-    if (label !== undefined && metric.label === undefined) {
-      metric.label = label.text;
-      this.revision += 1;
-    }
-    if (metric.title === undefined) this.#noteTitle(metric, value);
-    if (family !== undefined) metric.family ??= fingerprint(family);
-    return metric;
-  }
-
-  /** The name that `metricOf` would give to a value without a metric. */
-  proposeName(device: DeviceState, value: Pick<SourceValue, 'key' | 'metric' | 'label'>): string {
-    const labelled = value.label && toMetricName(withLabelInName(value, value.label.text).metric);
-    const isTaken = device.metrics.has(metricKeyOf(value));
-    if (labelled !== undefined && (isTaken || this.#stored.get(device.id)?.has(labelled) === true)) return labelled;
-    const adopted = this.#adoptedMetricsOf(device);
-    const name = withFormerName(toMetricName(value.metric), toPlainMetricName(value.metric), adopted);
-    return findAdoptedName({ key: metricKeyOf(value), label: value.label?.text }, adopted) ?? name;
-  }
-
   snapshot(): StoredDevice[] {
     return this.all().map(
       ({ metrics, unmapped: _unmapped, previous: _previous, timeField: _timeField, ...device }) => ({
@@ -379,40 +252,6 @@ export class DeviceTable {
     // An entity gets another key when its unique id changes, and must still get its name.
     const announced = new Set(this.#observer.announcedKeysOf(id).map((key) => metricOriginOf({ key })));
     return { ...adopted, origins: new Map([...adopted.origins].filter(([, origin]) => announced.has(origin))) };
-  }
-
-  /** One series of a key has its plain name. The others have their label in theirs. */
-  #hasPlainName(
-    device: DeviceState,
-    { key, label, metric }: { key: string; label: NonNullable<SourceValue['label']>; metric: MetricState | undefined },
-    labelled: Pick<SourceValue, 'key' | 'metric'>,
-  ): boolean {
-    if (metric?.label !== undefined) return metric.label === label.text;
-    if (metric === undefined && !label.mayHavePlainName) return false;
-    const adopted = this.#adoptedMetricsOf(device);
-    const identity = { key, label: label.text };
-    if (findAdoptedName({ key: metricKeyOf(labelled) }, adopted) !== undefined) return false;
-    if (metric === undefined && findAdoptedName(identity, adopted) !== undefined) return true;
-    if (this.#stored.get(device.id)?.has(toMetricName(labelled.metric)) === true) return false;
-    // A metric that an earlier release stored has no label, and continues with the first one.
-    return metric !== undefined || !isReserved(toMetricName(key), identity, adopted);
-  }
-
-  #newName(device: DeviceState, value: Parameters<DeviceTable['metricOf']>[1]): string {
-    const adopted = this.#adoptedMetricsOf(device);
-    const identity = { key: metricKeyOf(value), label: value.label?.text };
-    const taken = new Set([...device.metrics.values()].map(({ name }) => name));
-    // A person has chosen a mapped name.
-    const mayClaim = value.mappedUnit !== undefined;
-    const isTaken = (name: string) => taken.has(name) || (!mayClaim && isReserved(name, identity, adopted));
-    const known = findAdoptedName(identity, adopted);
-    return known === undefined || taken.has(known) ? chooseName(value, adopted, isTaken) : known;
-  }
-
-  #noteTitle(metric: MetricState, { metric: proposed, title = proposed }: Pick<SourceValue, 'metric' | 'title'>): void {
-    if (!isOutsideAscii(title)) return;
-    metric.title = truncate(title, MAX_LABEL_LENGTH);
-    this.revision += 1;
   }
 
   /** Gives a sensor that continues a device the names that it had on its former gateway. */
@@ -481,21 +320,4 @@ export class DeviceTable {
     }
     return false;
   }
-}
-
-export const metricKeyOf = ({ key }: Pick<SourceValue, 'key'>): string =>
-  key.length > MAX_KEY_LENGTH ? fingerprint(key) : key;
-
-export const sensorOriginOf = ({ id, origin }: Pick<DeviceState, 'id' | 'origin'>): string => origin ?? fingerprint(id);
-
-/** A field that is mapped to the name that it already has keeps its metric. */
-function findByKey({ metrics }: DeviceState, value: Pick<SourceValue, 'key' | 'ownKey'>): MetricState | undefined {
-  const metric = metrics.get(metricKeyOf(value));
-  if (metric !== undefined || value.ownKey === undefined) return metric;
-  const own = metrics.get(metricKeyOf({ key: value.ownKey }));
-  return own?.name === value.key ? own : undefined;
-}
-
-function toMetricState(stored: z.infer<typeof storedMetricSchema>): MetricState {
-  return { ...stored, recent: [], history: new ValueHistory(), trend: {}, activity: {} };
 }

@@ -2,7 +2,7 @@
 import { MAX_METRICS_PER_DEVICE } from '../../../core/telemetry/reading.ts';
 import { isPlainSource, type DecodedReading } from './decoder.ts';
 import { roundTime } from './date-value.ts';
-import type { MetricState } from './device-table.ts';
+import type { MetricState } from './device-state.ts';
 import { checkPlausibility } from './plausibility.ts';
 import { parseScalar } from './scalar.ts';
 import { quote } from './source.ts';
@@ -54,7 +54,7 @@ function assignMetric(
   { named: { given }, value, unit }: Candidate,
   { device, table }: NormalizeContext,
 ): MetricState | undefined {
-  const metric = table.metricOf(device, given, { unit, kind: typeof value === 'boolean' ? 'boolean' : 'number' });
+  const metric = table.metrics.assign(device, given, { unit, kind: typeof value === 'boolean' ? 'boolean' : 'number' });
   const isAnnounced = device.source === 'home-assistant' && Boolean(given.unit) && unit !== null;
   if (metric !== undefined && isAnnounced && metric.sourceUnit !== given.unit) {
     metric.sourceUnit = given.unit ?? undefined;

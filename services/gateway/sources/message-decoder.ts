@@ -18,7 +18,8 @@ import {
   type SensorOrigins,
   type SourceMessage,
 } from './decoder.ts';
-import { DeviceTable, sensorOriginOf, type DeviceState } from './device-table.ts';
+import { sensorOriginOf, type DeviceState } from './device-state.ts';
+import { DeviceTable } from './device-table.ts';
 import { traitsOf, type DropCode } from './drop-codes.ts';
 import { decodeFlatJson, FLAT_JSON_TOPICS } from './flat-json.ts';
 import { CONTROL_VALUES } from './home-assistant-controls.ts';

@@ -1,6 +1,6 @@
 /** Notices that a series of line protocol has stopped where one began that differs from it only by its tags. */
 import type { DecodedReading, DropReason } from './decoder.ts';
-import type { DeviceState, MetricState } from './device-table.ts';
+import type { DeviceState, MetricState } from './device-state.ts';
 
 /** A series that returns after this long may replace another again. */
 const PAUSE_S = 3600;

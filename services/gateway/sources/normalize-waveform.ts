@@ -11,7 +11,7 @@ export function normalizeWaveform(waveform: SourceWaveform, context: NormalizeCo
   const { device, table, readings } = context;
   const untimely = checkTime(start, name, context);
   if (untimely !== undefined) return untimely;
-  const metric = table.metricOf(device, { key: name, metric: name }, { unit, kind: 'number', rateHz });
+  const metric = table.metrics.assign(device, { key: name, metric: name }, { unit, kind: 'number', rateHz });
   if (metric === undefined) return dropExcessMetric(name, context);
   // Half a sample of margin: start times are rounded to milliseconds.
   const span = [start - 0.5 / rateHz, start + (samples.length - 0.5) / rateHz] as const;

@@ -4,7 +4,7 @@
  */
 import { parseSourceUnit, type SourceUnit } from '../../../core/telemetry/source-units.ts';
 import { isPlainSource, type DeviceMisreading } from './decoder.ts';
-import type { MetricState } from './device-table.ts';
+import type { MetricState } from './device-state.ts';
 import { toMappingEntry } from './mapping-entry.ts';
 import { parseScalar } from './scalar.ts';
 import type { NamedValue, NormalizeContext } from './verdict.ts';

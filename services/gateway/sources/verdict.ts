@@ -1,7 +1,8 @@
 /** What the stages of normalize.ts share: a value on its way through them, and the verdict that ends it. */
 import type { ChosenUnit } from './choose-unit.ts';
 import type { DecodedReading, DropReason, FieldOutcome, SourceMessage } from './decoder.ts';
-import type { DeviceState, DeviceTable } from './device-table.ts';
+import type { DeviceState } from './device-state.ts';
+import type { DeviceTable } from './device-table.ts';
 import type { DropCode } from './drop-codes.ts';
 import type { SensorTime } from './sensor-clock.ts';
 import type { SourceValue } from './source.ts';
