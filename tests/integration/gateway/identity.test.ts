@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { gatewayDetailsSchema } from '../../../contracts/api/gateways.ts';
+import { planRollback } from '../../../cli/system/migrations/plan-rollback.ts';
+import { ROLLBACK_TARGETS } from '../../../platform/postgres/rollback-target.ts';
 import type { QueueEntry } from '../../../services/gateway/queue/entry.ts';
 import { fingerprint } from '../../../services/gateway/sources/names.ts';
 import { GatewayClient, heardSensor } from '../../support/gateway-client.ts';
@@ -247,4 +249,15 @@ test('where adoptions of release 0.7.0 leave a doubt, a new gateway resumes only
   assert.match(String(refused.body['detail']), /device is needed, because fridge had either/);
   await post('/v1/gateways/new/adoptions', { sensor: fridge.sensor, device: 'fridge', resume: true });
   assert.equal((await detailsOf('new')).adopted[0]?.device, 'fridge');
+});
+
+test('a mapping that keeps or ignores a text blocks a rollback, and one with only states does not', async () => {
+  await (await GatewayClient.enrol(api, 'texts')).announce(heardSensor('ups', { source: 'flat-json' }));
+  const fields = { a: ['a', 'text'], b: ['b', 'on=x,off=y, Ignore=z'], c: ['c', 'on=ignore,off=y'] };
+  await post('/v1/gateways/texts/adoptions', { sensor: 'ups', fields });
+  const { blockers } = await planRollback(api.stores.database, ROLLBACK_TARGETS[0]);
+  assert.deepEqual(
+    blockers.map(({ object }) => object),
+    ['the field a of ups', 'the field b of ups'],
+  );
 });
