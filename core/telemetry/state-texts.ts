@@ -35,6 +35,15 @@ export function parseStateTexts(unit: string | null | undefined): StateTexts | u
     : { on, off, ignore: lists.get('ignore') ?? [] };
 }
 
+/** What a text means by a mapping's state texts. Undefined if they do not name it. */
+export function stateOfText(unit: string | undefined, sent: string): boolean | 'ignored' | undefined {
+  const texts = parseStateTexts(unit);
+  const text = sent.trim().toLowerCase();
+  if (texts?.ignore.includes(text) === true) return 'ignored';
+  if (texts?.on.includes(text) === true) return true;
+  return texts?.off.includes(text) === true ? false : undefined;
+}
+
 /** Whether a gateway of release 0.7.0 would misread the mapping's unit. */
 export const needsNewGateway = (unit: string | null): boolean =>
   unit === KEEP_AS_TEXT || (parseStateTexts(unit)?.ignore.length ?? 0) > 0;

@@ -148,7 +148,7 @@ export class MessageRouter {
     const device = adoptions.deviceOf(sensor);
     const state = device === undefined ? undefined : binaryStates.find(device, this.#storedNameOf(sensor, metric));
     if (state === undefined || adoptions.isOfFormerHardware(state)) return undefined;
-    return { value: state.value, time: state.timeUs / 1e6 };
+    return { value: state.value, time: state.timeUs / 1e6, isDeleted: adoptions.isDeleted(state) };
   };
 
   #storedNameOf(sensor: string, metric: string): string {

@@ -44,8 +44,8 @@ test('a change during an outage is stored, and a superseded alarm is not, in eve
     }
     await site.reaches('gateway_queue_readings', 0);
     const { rows } = await database.query<{ device: string; states: boolean[] }>(
-      `SELECT device_id AS device, array_agg(value_bool ORDER BY time) AS states FROM all_readings
-       WHERE value_bool IS NOT NULL GROUP BY 1`,
+      `SELECT device_id AS device, array_agg(coalesce(value_bool, value = 1) ORDER BY time) AS states FROM all_readings
+       WHERE device_id <> 'mark' GROUP BY 1`,
     );
     // An on/off value may be restated.
     const changesOf = (states: boolean[]) => states.filter((state, index) => state !== states[index - 1]).join();
@@ -58,12 +58,13 @@ test('a change during an outage is stored, and a superseded alarm is not, in eve
   // The hatch has only a retained state from before the gateway knew of it.
   await publish(['state/hatch', 'OFF', RETAINED], announce('hatch', { dev_cla: 'door' }));
   await publish(announce('floor', { dev_cla: 'moisture' }), announce('sink', { dev_cla: 'moisture' }));
-  const ids = ['hatch', 'floor', 'sink', 'shed', 'boiler', 'gate', 'mark'];
+  const ids = ['hatch', 'floor', 'sink', 'shed', 'boiler', 'gate', 'lid', 'mark'];
   await site.adopt(
     ids.map((sensor) => ({ sensor })),
     () =>
       publish(
         ['sensors/mark', { count: 0 }],
+        ['sensors/lid', { door: 0 }, RETAINED],
         ['sensors/shed', { door: 'closed' }, RETAINED],
         ['sensors/boiler', { smoke: false }],
         shelly(false),
@@ -75,7 +76,14 @@ test('a change during an outage is stored, and a superseded alarm is not, in eve
     ['sensors/boiler', { smoke: true }, RETAINED],
   );
   await publish(['state/floor', 'OFF'], ['state/sink', 'OFF', RETAINED], ['sensors/boiler', { smoke: false }]);
-  const before = { shed: 'false', gate: 'false', floor: 'true,false', sink: 'true,false', boiler: 'false,true,false' };
+  const before = {
+    lid: 'false',
+    shed: 'false',
+    gate: 'false',
+    floor: 'true,false',
+    sink: 'true,false',
+    boiler: 'false,true,false',
+  };
   await expectStates(before);
 
   await broker.restart();
@@ -85,10 +93,18 @@ test('a change during an outage is stored, and a superseded alarm is not, in eve
   await site[Symbol.asyncDispose]();
   await publish(
     ['sensors/shed', { door: 'open' }, RETAINED],
+    ['sensors/lid', { door: 1 }, RETAINED],
     shelly(true),
     ['state/sink', 'ON', RETAINED],
     ['state/hatch', 'ON', RETAINED],
   );
   await site.start();
-  await expectStates({ ...before, shed: 'false,true', gate: 'false,true', sink: 'true,false,true', hatch: 'true' });
+  await expectStates({
+    ...before,
+    lid: 'false,true',
+    shed: 'false,true',
+    gate: 'false,true',
+    sink: 'true,false,true',
+    hatch: 'true',
+  });
 });

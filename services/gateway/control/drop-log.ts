@@ -74,10 +74,12 @@ export class DropLog {
     return nowS - lost.atS <= Math.max(MIN_SILENCE_S, MISSED_MESSAGES * lost.gapS) ? lost.reason : undefined;
   }
 
-  /** A mapping has replaced the reason. A field that it does not cover is reported again with its next value. */
+  /** A mapping has replaced these reasons. A field that it does not cover is reported again with its next value. */
   forgetUnmapped(sensor: string): void {
     const drops = this.#drops.get(sensor);
-    for (const [key, { code }] of drops ?? []) if (code === 'unmapped') drops?.delete(key);
+    for (const [key, { code }] of drops ?? []) if (code === 'unmapped' || code === 'text') drops?.delete(key);
+    this.#latest.delete(sensor);
+    this.#lostMessages.delete(sensor);
   }
 
   retain(isKnown: (sensor: string) => boolean): void {
@@ -106,7 +108,10 @@ export class DropLog {
     };
     if (this.#latest.size > 0) {
       for (const { device, metric } of readings) this.#latest.get(device)?.delete(metric);
-      for (const { device } of fields) this.#latest.get(device)?.delete(ALL_METRICS);
+      for (const { device, metric = '', code } of fields) {
+        this.#latest.get(device)?.delete(ALL_METRICS);
+        if (code === 'ignored_text') this.#latest.get(device)?.delete(metric);
+      }
     }
     for (const { device, metric, message } of losses)
       if (device !== undefined && metric !== undefined) count(device, metric, message);

@@ -1,8 +1,11 @@
 import { GATEWAY_LIMITS, type UnitSource } from '../../../contracts/protocol/gateway.ts';
 import type { FieldOutcome } from '../sources/decoder.ts';
 import { traitsOf, type DropCode } from '../sources/drop-codes.ts';
+import { parseScalar } from '../sources/scalar.ts';
 import { clipMessage, clipName } from './clip.ts';
 
+const MAX_SENT_VALUES = 24;
+const NEEDS_MAPPING: ReadonlySet<DropCode | undefined> = new Set(['unmapped', 'free_text', 'text']);
 const UNMAPPED_REASON = 'No metric and unit are mapped to this field.';
 const FREE_TEXT_REASON = 'The text is neither a number nor a known word for on or off.';
 
@@ -19,7 +22,16 @@ interface Origin {
   readonly statedUnit: string | undefined;
 }
 
+/** A value that only a mapping may make sense of. */
+interface SentValue {
+  readonly field: string;
+  readonly value: number | boolean | string;
+  readonly time: number;
+}
+
 interface SensorFields {
+  /** Oldest first. A field's earlier texts stay, because its latest may be a routine one. */
+  sent: SentValue[];
   /** By metric. */
   readonly origins: Map<string, Origin>;
   /** By field. Least recent first. */
@@ -30,9 +42,11 @@ interface SensorFields {
 export class FieldLog {
   readonly #sensors = new Map<string, SensorFields>();
 
-  record(outcomes: readonly FieldOutcome[]): void {
+  record(outcomes: readonly FieldOutcome[], atS: number): void {
     for (const { device, field, value, metric, code, reason, unitSource, statedUnit } of outcomes) {
       const { origins, notUnderstood } = this.#fieldsOf(device);
+      const isWord = code === undefined && typeof value === 'string' && typeof parseScalar(value) !== 'number';
+      if (isWord || NEEDS_MAPPING.has(code)) this.#noteSent(device, clipName(field), value, atS);
       if (code === undefined && metric !== undefined) {
         const known = origins.get(metric);
         if (known?.field !== field || known.unitSource !== unitSource || known.statedUnit !== statedUnit)
@@ -61,6 +75,10 @@ export class FieldLog {
     return this.#sensors.get(sensor)?.origins.get(metric);
   }
 
+  sentValuesOf(sensor: string): readonly SentValue[] {
+    return this.#sensors.get(sensor)?.sent ?? [];
+  }
+
   notUnderstoodOf(sensor: string): NotUnderstoodField[] {
     return [...(this.#sensors.get(sensor)?.notUnderstood.values() ?? [])];
   }
@@ -84,10 +102,20 @@ export class FieldLog {
     }
   }
 
+  #noteSent(sensor: string, field: string, given: unknown, time: number): void {
+    const scalar = parseScalar(given);
+    const { value } = describeValue(typeof scalar === 'number' ? scalar : given);
+    if (value === undefined || scalar === 'no_value') return;
+    const fields = this.#fieldsOf(sensor);
+    const isKept = (earlier: SentValue) =>
+      earlier.field !== field || (typeof value === 'string' && earlier.value !== value);
+    fields.sent = [...fields.sent.filter(isKept), { field, value, time }].slice(-MAX_SENT_VALUES);
+  }
+
   #fieldsOf(sensor: string): SensorFields {
     const known = this.#sensors.get(sensor);
     if (known !== undefined) return known;
-    const created = { origins: new Map(), notUnderstood: new Map() };
+    const created = { sent: [], origins: new Map(), notUnderstood: new Map() };
     this.#sensors.set(sensor, created);
     return created;
   }

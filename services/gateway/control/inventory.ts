@@ -23,14 +23,12 @@ import {
 } from '../sources/decoder.ts';
 import { remapReading } from '../sources/remap-reading.ts';
 import { plainIdOf } from '../sources/sensor-ids.ts';
-import { truncate } from '../sources/source.ts';
 import { clip, clipMessage, clipName } from './clip.ts';
 import { ALL_METRICS, DropLog } from './drop-log.ts';
 import { FieldLog } from './field-log.ts';
 import { MisreadingLog } from './misreading-log.ts';
 import { canRenameMetrics, renameMetric } from './rename-metric.ts';
 import { statedUnitsOf } from '../../../core/telemetry/mapped-units.ts';
-import { KEEP_AS_TEXT } from '../../../core/telemetry/state-texts.ts';
 
 /** Shares of a sync request. The rest is for the status. */
 const SENSORS_BYTES = GATEWAY_LIMITS.syncBytes * 0.55;
@@ -99,7 +97,7 @@ export class Inventory implements NameObserver {
     const { readings, dropped } = result;
     this.#drops.record(message.topic, atS, result);
     this.#misreadings.record(result, atS);
-    this.#fields.record(result.fields ?? []);
+    this.#fields.record(result.fields ?? [], atS);
     const latest = new Map<string, DecodedReading>();
     for (const reading of readings) {
       const key = `${reading.device} ${reading.metric}`;
@@ -172,13 +170,15 @@ export class Inventory implements NameObserver {
       const origin = this.#fields.originOf(sensor, reading.metric);
       return (origin && remapReading(reading, { ...origin, source: device.source }, fields)) ?? [];
     });
-    const texts = this.#fields.notUnderstoodOf(sensor).flatMap(({ field, value }): DecodedReading[] => {
-      const [metric = '', unit] = (Object.hasOwn(fields, field) ? fields[field] : undefined) ?? [];
-      if (unit !== KEEP_AS_TEXT || typeof value !== 'string' || value.trim() === '') return [];
-      const text = truncate(value.trim(), GATEWAY_LIMITS.nameChars);
-      return [{ device: sensor, metric, value: text, unit: null, time: device.lastSeen, timeSource: 'arrival' }];
+    const reread = this.#fields.sentValuesOf(sensor).flatMap(({ field, value, time }) => {
+      const reading = { device: sensor, metric: field, value, unit: null, time, timeSource: 'arrival' } as const;
+      const origin = { source: device.source, field, unitSource: undefined };
+      return (Object.hasOwn(fields, field) ? remapReading(reading, origin, fields) : undefined) ?? [];
     });
-    this.#setLatestValues(sensor, [...remapped, ...texts]);
+    this.#setLatestValues(
+      sensor,
+      [...remapped, ...reread].sort((one, other) => one.time - other.time),
+    );
   }
 
   /** @param isWatched whether a rule reads the metric */

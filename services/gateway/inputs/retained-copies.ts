@@ -4,6 +4,7 @@
  */
 import { z } from 'zod';
 import type { DecodeResult } from '../sources/decoder.ts';
+import { isState } from '../sources/judge-retained.ts';
 import { fingerprint } from '../sources/names.ts';
 import type { InputMessage } from './input.ts';
 
@@ -19,12 +20,14 @@ type Copy = SavedCopies[number][1];
 interface LiveTopic {
   payload: string;
   states: string;
+  /** A state is a number, whose last value the gateway keeps nowhere else. */
+  hasNumber?: boolean;
   /** The payloads that the broker had queued. Undefined once the gateway has caught up. */
   queued: Set<string> | undefined;
 }
 
 export class RetainedCopies {
-  /** Of the topics with on/off values. A copy that equals the last live message is not listed. */
+  /** Of the topics with on/off values. A copy that equals the last live message is listed only if it has a number. */
   readonly #copies: Map<string, Copy>;
   readonly #live = new Map<string, LiveTopic>();
   readonly #unchecked = new Set<string>();
@@ -43,7 +46,8 @@ export class RetainedCopies {
     const isKnown = known?.payload === payload;
     // A broker queues no message with QoS 0, so a copy that was not in its queue may be the newest.
     if (live !== undefined && (isKnown || (live.queued?.has(payload) ?? true))) {
-      this.#set(topic, payload === live.payload ? undefined : { payload, isSuperseded: true });
+      const isSuperseded = payload !== live.payload;
+      this.#set(topic, isSuperseded || live.hasNumber === true ? { payload, isSuperseded } : undefined);
       return 'superseded';
     }
     if (isKnown) return known.isSuperseded ? 'superseded' : undefined;
@@ -56,16 +60,16 @@ export class RetainedCopies {
       if (result.retainedStates !== undefined) this.#set(topic, { payload: fingerprint(payload), isSuperseded: false });
       return;
     }
-    const states = result.readings.flatMap(({ metric, value }) =>
-      typeof value === 'boolean' ? `${metric}=${value}` : [],
-    );
+    const readings = result.readings.filter(isState);
+    const states = readings.map(({ metric, value }) => `${metric}=${value}`);
     const known = this.#live.get(topic);
     if (known === undefined && (states.length === 0 || this.#live.size >= MAX_TOPICS)) return;
-    const live = known ?? { payload: '', states: '', queued: new Set<string>() };
+    const live: LiveTopic = known ?? { payload: '', states: '', queued: new Set<string>() };
     live.payload = fingerprint(payload);
     live.queued = isBacklog === true ? live.queued?.add(live.payload) : undefined;
     if (states.length > 0 && states.join() !== live.states) {
       live.states = states.join();
+      live.hasNumber = readings.some(({ value }) => typeof value === 'number');
       this.#unchecked.add(topic);
     }
     this.#live.set(topic, live);

@@ -52,7 +52,10 @@ export interface SourceMessage {
   /** The retained message differs from the one that the broker had at the last connection. */
   readonly isNewCopy?: boolean | undefined;
   /** The last on/off value that was sent to the platform, with its time in Unix seconds. */
-  readonly storedStateOf?: (sensor: string, metric: string) => { value: boolean; time: number } | undefined;
+  readonly storedStateOf?: (
+    sensor: string,
+    metric: string,
+  ) => { value: boolean; time: number; isDeleted: boolean } | undefined;
   /** The message may have waited in a broker, so its arrival says nothing about its age. */
   readonly isBacklog?: boolean | undefined;
   /** For a capture that does not say so: the message is a backlog if its sensor's trusted clock shows it. */

@@ -17,7 +17,7 @@ export const FLAT_JSON_TOPICS = ['sensors/+'];
 const TOPIC = /^sensors\/([^/]+)$/;
 const IDENTITY_FIELD = /^(?:id|device|device_id)$/i;
 const NOT_AN_OBJECT =
-  'The payload is not a JSON object, such as {"temperature": 0.5}. Each name needs double quotes and a value, and a number starts with a digit and has no decimal comma.';
+  'The payload is not a JSON object, such as {"temperature": 0.5}. Each name needs double quotes and a value, and a number starts with a digit and has no decimal comma. A bare value needs the gateway\'s --mappings.';
 
 export const decodeFlatJson: Source = (message, context) => {
   const hardwareId = TOPIC.exec(message.topic)?.[1] ?? deviceOfPath(message.path);

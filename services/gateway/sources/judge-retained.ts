@@ -1,7 +1,11 @@
 /** The stage that decides, for every format, which values of a retained message are stored. Their age is unknown. */
-import { drop, isPassed, type Candidate, type NormalizeContext, type Verdict } from './verdict.ts';
+import { drop, isPassed, type Candidate, type NormalizeContext, type ReadValue, type Verdict } from './verdict.ts';
 
 const REASON = 'The message is retained, so its age is unknown. Only alarms and changed on/off values are taken.';
+
+/** Many sensors send on and off as 1 and 0. */
+export const isState = ({ value, unit }: ReadValue): boolean =>
+  typeof value === 'boolean' || (unit === null && (value === 0 || value === 1));
 
 export function judgeRetained(
   steps: readonly (Candidate | Verdict)[],
@@ -13,10 +17,12 @@ export function judgeRetained(
   return steps.map((step) => (leftOut.has(step) ? { code: 'retained' } : step));
 }
 
-function isNews({ named, value, time, timeSource }: Candidate, context: NormalizeContext): boolean {
-  if (typeof value !== 'boolean') return false;
+function isNews(candidate: Candidate, context: NormalizeContext): boolean {
+  if (!isState(candidate)) return false;
+  const { named, value, time, timeSource } = candidate;
   const { message, device } = context;
   context.retainedStates.push(named.name);
+  if (typeof value !== 'boolean') return message.isNewCopy === true;
   const stored = message.storedStateOf?.(device.id, named.name);
   if (stored !== undefined && timeSource === 'source' && time < stored.time) return false;
   if (value && named.given.isAlarm === true) return true;

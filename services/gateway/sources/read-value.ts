@@ -4,6 +4,7 @@ import {
   namesStateTexts,
   parseStateTexts,
   STATE_TEXTS_SYNTAX,
+  stateOfText,
 } from '../../../core/telemetry/state-texts.ts';
 import { parseScalar, parseStateWord } from './scalar.ts';
 import { quote, textOf, truncate } from './source.ts';
@@ -17,7 +18,7 @@ export function readValue(named: NamedValue, context: NormalizeContext): ReadVal
   if (given.value instanceof UnreadValue) return dropUnread(given.value, name, context);
   if (unit.spelling === KEEP_AS_TEXT && isText(given.value)) return readText(given.value, named, context);
   const scalar = interpret(named);
-  if (scalar === 'ignored') return { metric: name, code: 'ignored_text' };
+  if (scalar === 'ignored') return repeatState(name, context);
   if (typeof scalar === 'number' && unit.fault !== undefined) return drop(context, 'unit', unit.fault, name);
   const conversion = typeof scalar === 'number' ? unit.conversion : undefined;
   const value = typeof scalar === 'number' && conversion ? parseScalar(conversion.convert(scalar)) : scalar;
@@ -28,6 +29,14 @@ export function readValue(named: NamedValue, context: NormalizeContext): ReadVal
     return drop(context, 'unit', reason, name);
   }
   return { value, unit: conversion?.unit ?? null };
+}
+
+/** A routine text shows that the sensor is alive, and it may send nothing else for months. */
+function repeatState(metric: string, { message, device }: NormalizeContext): ReadValue | Verdict {
+  const stored = message.retained === true ? undefined : message.storedStateOf?.(device.id, metric);
+  return stored === undefined || stored.isDeleted
+    ? { metric, code: 'ignored_text' }
+    : { value: stored.value, unit: null };
 }
 
 /** Ingest takes a number in a text for a mistake, so that stays a number. */
@@ -56,14 +65,7 @@ function interpret({
   const { value, isNumberOnly, mappedUnit } = given;
   const scalar = parseScalar(value);
   if (isNumberOnly === true && typeof scalar === 'boolean') return 'text';
-  if (namesStateTexts(unit)) {
-    const texts = parseStateTexts(unit);
-    const text = textOf(value).trim().toLowerCase();
-    if (texts?.ignore.includes(text) === true) return 'ignored';
-    if (texts?.on.includes(text) === true) return true;
-    if (texts?.off.includes(text) === true) return false;
-    return scalar === 'no_value' ? scalar : 'text';
-  }
+  if (namesStateTexts(unit)) return stateOfText(unit, textOf(value)) ?? (scalar === 'no_value' ? scalar : 'text');
   // A word from a sensor that has a unit is a status, and must not count as 0 or 1.
   const mayBeState = conversion === undefined || (mappedUnit === null && isNumberOnly !== true);
   return scalar === 'text' && mayBeState ? (parseStateWord(value) ?? scalar) : scalar;

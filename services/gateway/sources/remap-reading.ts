@@ -1,10 +1,11 @@
 import type { UnitSource } from '../../../contracts/protocol/gateway.ts';
-import { namesStateTexts } from '../../../core/telemetry/state-texts.ts';
+import { KEEP_AS_TEXT, namesStateTexts, stateOfText } from '../../../core/telemetry/state-texts.ts';
 import { chooseUnit } from './choose-unit.ts';
 import { isPlainSource, type DecodedReading, type FieldMap, type SourceName } from './decoder.ts';
 import { toMappedValue } from './field-mapping.ts';
 import { toMappedPlainValue } from './plain-fields.ts';
 import { checkPlausibility } from './plausibility.ts';
+import { parseStateWord } from './scalar.ts';
 
 interface ReadingOrigin {
   readonly source: SourceName;
@@ -14,7 +15,7 @@ interface ReadingOrigin {
 
 /**
  * Reads a value again that was decoded before its sensor had this mapping. Returns undefined if the mapping gives its
- * metric to another field, or makes it implausible, or needs the text that it was read from.
+ * metric to another field, or makes it implausible, or cannot read it.
  */
 export function remapReading(
   reading: DecodedReading,
@@ -32,7 +33,15 @@ export function remapReading(
     ? toMappedPlainValue({ ...own, metric: reading.metric, guessedUnit: unitFrom('guess') }, target)
     : toMappedValue(own, target);
   const { spelling, conversion, fault } = chooseUnit(given, undefined);
-  if (namesStateTexts(spelling) || fault !== undefined) return undefined;
+  if (namesStateTexts(spelling)) {
+    const value = stateOfText(spelling, String(sent));
+    return typeof value === 'boolean' ? { ...rest, metric: given.metric, value, unit: null } : undefined;
+  }
+  if (fault !== undefined) return undefined;
+  if (typeof sent === 'string' && spelling !== KEEP_AS_TEXT) {
+    const value = conversion === undefined ? parseStateWord(sent) : undefined;
+    return value === undefined || given.isNumberOnly === true ? undefined : { ...rest, metric: given.metric, value };
+  }
   if (typeof sent !== 'number' && given.isNumberOnly === true) return undefined;
   const { metric } = given;
   if (typeof sent !== 'number' || conversion === undefined) return { ...rest, metric, value: sent, unit: null };

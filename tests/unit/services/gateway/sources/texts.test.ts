@@ -46,14 +46,35 @@ test('a field that is kept as text is sent as it is written', () => {
   ]);
 });
 
-test('the text that a waiting sensor has last sent is kept when it is adopted', () => {
+test('a routine text stores the last state again, unless that was deleted', () => {
+  const { read } = openDecoder({ fields: { a: { event: ['water_leak', LEAK] } } });
+  const hear = (isDeleted: boolean) =>
+    read('/sensors/a', { event: 'Test' }, { storedStateOf: () => ({ value: true, time: START_S, isDeleted }) });
+  assert.deepEqual([hear(false), hear(true)], [['water_leak=true'], []]);
+});
+
+test('what a waiting sensor has last sent is read with the mapping that it is adopted with', () => {
   const { decoder } = openDecoder();
   const inventory = new Inventory(decoder);
-  const message = { path: '/sensors/ups', payload: Buffer.from('{"state":"On mains","firmware":"beta"}') };
-  inventory.record(message, START_S, decoder.decode({ ...message, at: START_S }));
-  inventory.remapLatestValues('ups', { state: ['supply', 'text'] });
-  assert.deepEqual(
-    inventory.latestValues('ups').map(({ metric, value }) => [metric, value]),
-    [['supply', 'On mains']],
-  );
+  const sent = [
+    { state: 'On mains', firmware: 'beta', event: 'Button Press', lid: 1, valve: 'open' },
+    { event: 'Water Leak' },
+    { event: 'Battery Report' },
+  ];
+  for (const [index, body] of sent.entries()) {
+    const message = { path: '/sensors/a', payload: Buffer.from(JSON.stringify(body)) };
+    inventory.record(message, START_S + index, decoder.decode({ ...message, at: START_S + index }));
+  }
+  inventory.remapLatestValues('a', {
+    state: ['supply', 'text'],
+    event: ['water_leak', LEAK],
+    lid: ['door', 'on=0,off=1'],
+    valve: ['valve', 'on=closed,off=open'],
+  });
+  assert.deepEqual(Object.fromEntries(inventory.latestValues('a').map(({ metric, value }) => [metric, value])), {
+    supply: 'On mains',
+    water_leak: true,
+    door: false,
+    valve: false,
+  });
 });
