@@ -4,6 +4,7 @@ import { replaceSensor } from '../../../control/fleet/gateways/replace-sensor.ts
 import { newEnrolmentTokenSchema } from '../../../contracts/operations/enrolment.ts';
 import { parseInput } from '../../../control/outcome.ts';
 import { formatFieldEntry } from '../../../core/health/misreadings.ts';
+import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
 import { parseDurationMs } from '../../options/duration.ts';
 import { printConfirmation, printResult, printWarnings, type OutputOptions } from '../../output/print.ts';
@@ -23,6 +24,7 @@ export interface ReplaceOptions extends OutputOptions {
 }
 
 const OPTION_NAMES = { ttl_s: '--ttl', fields: '--field' };
+const CHOICE_HINT = 'Use --field <field>=<metric>[:<unit>] to map a field, or --without <metric> to leave a value out';
 
 /** Implements `devices replace`. */
 export async function replaceDevice(id: string, options: ReplaceOptions): Promise<void> {
@@ -43,6 +45,8 @@ export async function replaceDevice(id: string, options: ReplaceOptions): Promis
     const written = await withGatewayStores((stores) =>
       replaceSensor(stores, localOperator(), id, { ...input, sensor }),
     );
+    if (!written.ok && written.error.code === 'schema-invalid' && written.error.errors === undefined)
+      throw new CommandFailure(`${written.error.detail}. ${CHOICE_HINT}`, { code: written.error.code });
     const { result } = unwrapOutcome(written, OPTION_NAMES);
     const entries = Object.entries(result.fields ?? {}).map(([name, target]) => formatFieldEntry(name, target));
     printConfirmation(options, result, [`${id} now has the sensor ${sensor}`, ...entries].join(', '));

@@ -20,17 +20,12 @@ export async function runListGateways(options: OutputOptions): Promise<void> {
 export async function runShowGateway(id: string, options: OutputOptions): Promise<void> {
   const gateway = unwrapOutcome(await withGatewayStores((stores) => loadGatewayDetails(stores, localOperator(), id)));
   const devices = new Map(gateway.adopted.map(({ sensor, device }) => [sensor, device]));
-  const sensors = gateway.sensors.map(({ sensor, name, source, values, fields = [], station, last_seen: seenS }) => [
-    ...[sensor, name ?? '-', source, devices.get(sensor) ?? '-'],
-    [
-      ...(station && seenS !== null ? [`last_seen=${new Date(seenS * 1000).toISOString()}`] : []),
-      ...formatStation(station),
-      ...formatValues(values),
-      ...(isPlainSender({ source }) && values.length > 0 && fields.length > 0
-        ? [`from the fields ${fields.map(({ field }) => field).join(' ')}`]
-        : fields.map(({ field, value }) => `${field}=${value} (unmapped)`)),
-    ].join(', '),
-  ]);
+  const sensors = gateway.sensors.map((heard) => {
+    const { sensor, name, source, values, station, last_seen: seenS } = heard;
+    const seen = station && seenS !== null ? [`last_seen=${new Date(seenS * 1000).toISOString()}`] : [];
+    const details = [...seen, ...formatStation(station), ...formatValues(values), ...formatFields(heard)];
+    return [sensor, name ?? '-', source, devices.get(sensor) ?? '-', details.join(', ')];
+  });
   const topics = gateway.topics.map(({ topic, readings, dropped }) => [
     topic,
     [...formatValues(readings), ...dropped].join(', '),
@@ -58,6 +53,15 @@ function formatProposal(heard: DiscoveredSensor): string[] {
     ([field, [metric, unit]]) => `--field ${quoteForShell(`${field}=${metric}:${unit}`)}`,
   );
   return options.length === 0 ? [] : [escapeControlChars(`  ${heard.sensor} ${options.join(' ')}`)];
+}
+
+/** A plain sender's fields need no mapping. Those whose values show another name are listed for `--field`. */
+function formatFields({ source, values, fields = [], not_understood: unread = [] }: DiscoveredSensor): string[] {
+  if (!isPlainSender({ source })) return fields.map(({ field, value }) => `${field}=${value} (unmapped)`);
+  if (values.length === 0) return fields.map(({ field, value }) => `${field}=${value}`);
+  const shown = [...values.map(({ metric, label = metric }) => label), ...unread.map(({ field }) => field)];
+  const others = fields.map(({ field }) => field).filter((field) => !shown.includes(field));
+  return others.length === 0 ? [] : [`from the fields ${others.join(' ')}`];
 }
 
 const formatStation = (station: HeardSensor['station']): string[] =>

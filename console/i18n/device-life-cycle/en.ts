@@ -74,7 +74,7 @@ export const lifeCycle = {
   replaceTitle: (name: string) => `Replace the hardware of ${name}?`,
   replaceHint:
     'Readings, alerts and settings are kept. The old hardware’s keys are revoked now, and you get an enrolment token for the new one. Switch the old hardware off. This cannot be undone.',
-  keepCalibration: 'Same sensor: keep any calibration, which otherwise ends',
+  keepCalibration: 'Keep the calibration: the probe is the same',
   replaceConfirm: 'Revoke keys and create token',
   newSensor: {
     legend: 'New hardware',
@@ -93,7 +93,7 @@ export const lifeCycle = {
     unit: 'Unit',
     unitOf: (name: string) => `Unit of ${name}`,
     guessed: 'Guessed: check it',
-    hint: 'Kept: history, limits, labels and active alerts. Reset: the field mapping, the sensor’s units, learned intervals and the last values. Switch the old hardware off.',
+    hint: 'Kept: history, limits, labels and active alerts. Reset: the field mapping, the sensor’s units, learned intervals and the last values. Values are shown in the new sensor’s unit, unless somebody has chosen a display unit. Switch the old hardware off.',
     movedHint: 'This is the same sensor at another gateway. The device moves there, and nothing is reset.',
     confirm: 'Replace',
   },

@@ -74,7 +74,7 @@ export const lifeCycle: typeof en = {
   replaceTitle: (name) => `¿Sustituir el hardware de ${name}?`,
   replaceHint:
     'Se conservan las lecturas, las alertas y los ajustes. Las claves del hardware anterior se revocan ahora y usted recibe un token de alta para el nuevo. Apague el hardware anterior. No se puede deshacer.',
-  keepCalibration: 'Mismo sensor: conservar su calibración, que si no termina',
+  keepCalibration: 'Conservar la calibración: la sonda es la misma',
   replaceConfirm: 'Revocar y crear token',
   newSensor: {
     legend: 'Hardware nuevo',
@@ -93,7 +93,7 @@ export const lifeCycle: typeof en = {
     unit: 'Unidad',
     unitOf: (name) => `Unidad de ${name}`,
     guessed: 'Supuesta: revísela',
-    hint: 'Se conservan el historial, los límites, las etiquetas y las alertas activas. Se restablecen la asignación de campos, las unidades del sensor, los intervalos aprendidos y los últimos valores. Apague el hardware anterior.',
+    hint: 'Se conservan el historial, los límites, las etiquetas y las alertas activas. Se restablecen la asignación de campos, las unidades del sensor, los intervalos aprendidos y los últimos valores. Los valores se muestran en la unidad del sensor nuevo, salvo que alguien haya elegido otra. Apague el hardware anterior.',
     movedHint: 'Es el mismo sensor en otra pasarela. El dispositivo pasa a ella y no se restablece nada.',
     confirm: 'Sustituir',
   },

@@ -86,8 +86,11 @@ export const en = {
   chooseModel: 'Choose a model',
   renameHint: 'Rules find metrics by name. Enter a new name, or leave it empty to keep the sensor’s own.',
   mappingHint: 'Give each field that you want a metric name and a unit, such as temperature and Cel.',
-  textHint:
-    'To store a text as it is, enter “text” as its unit. For a state in unusual words, enter those as its unit, with any to ignore: on=Water Leak,off=Dry,ignore=Battery Report|Test.',
+  textHint: 'To store a text as it is, enter “text” as its unit.',
+  stateHint: 'To read texts as on/off, enter both states as the unit, and any texts to ignore:',
+  stateExample: 'on=Water Leak,off=Dry,ignore=Test|Battery Report',
+  readAsState: 'Read as on/off…',
+  lineProtocol: 'Line protocol',
   keepAsText: 'Keep as text',
   plainHint:
     'Numbers and on/off values are stored without a mapping, and a unit that the message does not state is guessed from the field’s name. To change that, give a field a metric name and a unit, such as temperature and degF. If you give only a name, a unit that the message states still applies.',
@@ -154,6 +157,8 @@ export const en = {
     laterStoredAs: (metric: string) => `Later values are read as ${metric}.`,
     noLimit: 'No limit',
     missedLimit: (metric: string) => `No limit. If it is ${metric}, rename it in Options.`,
+    otherState: 'If its other state has an unusual name, that state is lost.',
+    nameStates: 'Name both states…',
     countsAs: (state: string) => `means “${state}”`,
     full: (count: number) => `A device has at most ${count} metrics, so any further values are cut off.`,
     fullHint: 'Before you adopt it, make it send only those that you need. Afterwards, each metric keeps its place.',

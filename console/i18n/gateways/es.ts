@@ -90,8 +90,11 @@ export const es: typeof en = {
   renameHint:
     'Las reglas buscan las métricas por su nombre. Escriba otro nombre, o déjelo vacío para conservar el del sensor.',
   mappingHint: 'Asigne a cada campo que quiera una métrica y una unidad SenML, por ejemplo temperature y Cel.',
-  textHint:
-    'Para guardar un texto tal cual, escriba «text» como unidad. Para un estado con palabras poco comunes, escríbalas como unidad, con las que deban ignorarse: on=Fuga,off=Seco,ignore=Batería|Prueba.',
+  textHint: 'Para guardar un texto tal cual, escriba «text» como unidad.',
+  stateHint: 'Para leer textos como sí/no, escriba como unidad ambos estados y los textos que deban ignorarse:',
+  stateExample: 'on=Fuga,off=Seco,ignore=Prueba|Batería',
+  readAsState: 'Leer como sí/no…',
+  lineProtocol: 'Protocolo de línea',
   keepAsText: 'Guardar como texto',
   plainHint:
     'Los números y los valores de encendido/apagado se guardan sin asignación, y si el mensaje no indica la unidad, se supone por el nombre del campo. Para cambiarlo, dé al campo un nombre de métrica y una unidad, como temperature y degF. Si solo escribe un nombre, se mantiene la unidad que indique el mensaje.',
@@ -159,6 +162,8 @@ export const es: typeof en = {
     laterStoredAs: (metric) => `Los valores posteriores se leerán como ${metric}.`,
     noLimit: 'Sin límite',
     missedLimit: (metric) => `Sin límite. Si es ${metric}, cambie su nombre en Opciones.`,
+    otherState: 'Si su otro estado tiene un nombre poco común, ese estado se pierde.',
+    nameStates: 'Indicar ambos estados…',
     countsAs: (state) => `es «${state}»`,
     full: (count) => `Un dispositivo tiene como máximo ${count} métricas, así que los demás valores se descartan.`,
     fullHint: 'Antes de adoptarlo, haga que envíe solo los que necesite. Después, cada métrica conserva su lugar.',

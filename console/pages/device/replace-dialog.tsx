@@ -15,6 +15,7 @@ import { exampleReadingFor } from '../devices/commands.ts';
 import { EnrolmentToken, type IssuedToken } from '../devices/enrolment-token.tsx';
 import { HardwareOptions, type OfferedSensor } from './replacement-options.tsx';
 import { ValueRow, type ValueChoices } from './replacement-values.tsx';
+import { useCalibrations } from './use-calibrations.ts';
 
 const POLL_INTERVAL_MS = 2000;
 const NO_CHOICES: ValueChoices = { fields: {}, without: [] };
@@ -42,6 +43,7 @@ export function ReplaceDialog({ device, onChanged, onClose }: ReplaceDialogProps
   const [choices, setChoices] = useState(NO_CHOICES);
   const params = { id: device.id };
   const choice = chosen && { sensor: chosen.sensor, gateway: chosen.gateway, ...choices };
+  const calibrations = useCalibrations(device);
   const check = useResource(
     JSON.stringify(choice ?? null),
     (signal) => callApi(credentialsApi.checkReplacement, { params, body: choice ?? {}, signal }),
@@ -78,6 +80,7 @@ export function ReplaceDialog({ device, onChanged, onClose }: ReplaceDialogProps
       </Dialog>
     );
   }
+  const isCalibrated = calibrations.loaded.current()?.items.some((each) => each.ended_at === null);
   const tokenTexts = isReplacement ? [t.replaceHint, t.replaceConfirm] : [t.newTokenHint, t.newTokenConfirm];
   const sensorHint = values === null ? t.newSensor.movedHint : t.newSensor.hint;
   const [hint, submitLabel = ''] = isToken ? tokenTexts : [chosen && sensorHint, t.newSensor.confirm];
@@ -91,7 +94,7 @@ export function ReplaceDialog({ device, onChanged, onClose }: ReplaceDialogProps
       onClose={() => (issued.current === undefined ? onClose() : setToken(issued.current))}
     >
       <AsyncContent from={check} keepsPrevious>
-        {(loaded) => <HardwareOptions check={loaded} chosen={chosen} onChoose={choose} />}
+        {(loaded) => <HardwareOptions device={device} check={loaded} chosen={chosen} onChoose={choose} />}
       </AsyncContent>
       {chosen?.models && (
         <SelectField
@@ -105,10 +108,10 @@ export function ReplaceDialog({ device, onChanged, onClose }: ReplaceDialogProps
         values
           ?.filter(({ metric, watched, field }) => watched || field !== null || choices.without.includes(metric))
           .map((value) => (
-            <ValueRow key={value.metric} value={value} device={device} choices={choices} onChange={setChoices} />
+            <ValueRow key={value.metric} sensor={chosen} {...{ value, device, choices }} onChange={setChoices} />
           ))}
       {hint !== undefined && <p>{hint}</p>}
-      {isReplacement && hint !== undefined && device.metrics.length > 0 && (
+      {isReplacement && hint !== undefined && (isCalibrated ?? calibrations.probes.length > 0) && (
         <Checkbox name="keep" label={t.keepCalibration} />
       )}
     </Dialog>

@@ -1,10 +1,15 @@
+import type { Device } from '../../../contracts/api/devices.ts';
 import type { ReplacementCheck } from '../../../contracts/api/replacements.ts';
+import { labelOf } from '../../components/metric/metric-actions.ts';
+import { formatValue } from '../../format/values.ts';
 import { texts } from '../../i18n/texts.ts';
 import { formatHeardValue } from '../gateways/gateway-status.tsx';
+import { asSent } from '../gateways/inbox/sent-values.ts';
 
 export type OfferedSensor = NonNullable<ReplacementCheck['sensors']>[number];
 
 interface OptionsProps {
+  readonly device: Device;
   readonly check: ReplacementCheck;
   /** Undefined for a token. */
   readonly chosen: OfferedSensor | undefined;
@@ -13,13 +18,17 @@ interface OptionsProps {
 
 const keyOf = ({ gateway, sensor }: OfferedSensor): string => `${gateway}/${sensor}`;
 
-function describeValues({ values, fields = [] }: OfferedSensor): string {
-  const shown = values.length > 0 ? values : fields.map(({ field, value }) => ({ metric: field, value, unit: null }));
-  return shown.map((each) => `${each.metric} ${formatHeardValue(each)}`).join(' · ');
+/** A guessed unit is left out, because it is chosen below. */
+function describeValues({ values, fields = [], is_own: isOwn }: OfferedSensor, device: Device): string {
+  if (values.length === 0) return fields.map(({ field, value }) => `${field} ${formatValue(value)}`).join(' · ');
+  return values
+    .map((each) => (each.unit_source === 'guess' ? { ...each, value: asSent(each).value, unit: null } : each))
+    .map((each) => `${each.label ?? (isOwn ? labelOf(device, each.metric) : each.metric)} ${formatHeardValue(each)}`)
+    .join(' · ');
 }
 
 /** The new hardware: a waiting sensor, one that reports under the old id, or one that enrols with a token. */
-export function HardwareOptions({ check: { sensors, can_enrol: canEnrol }, chosen, onChoose }: OptionsProps) {
+export function HardwareOptions({ device, check: { sensors, can_enrol: canEnrol }, chosen, onChoose }: OptionsProps) {
   const t = texts.value.lifeCycle.newSensor;
   if (canEnrol && !sensors?.length) return null;
   if (sensors === null) return <p>{t.needsAllZones}</p>;
@@ -41,8 +50,8 @@ export function HardwareOptions({ check: { sensors, can_enrol: canEnrol }, chose
             checked={chosen !== undefined && keyOf(chosen) === keyOf(each)}
             onChange={() => onChoose(each)}
           />
-          <b>{each.is_own ? t.sameId(each.sensor) : t.sensorAt(each.name ?? each.sensor, each.gateway)}</b>
-          <small>{describeValues(each)}</small>
+          <b>{each.is_own ? t.sameId(each.name ?? each.sensor) : t.sensorAt(each.name ?? each.sensor, each.gateway)}</b>
+          <small>{describeValues(each, device)}</small>
         </label>
       ))}
     </fieldset>

@@ -1,6 +1,6 @@
 import type { Device } from '../../../contracts/api/devices.ts';
 import type { ContinuedValue } from '../../../contracts/api/replacements.ts';
-import type { FieldMapping } from '../../../contracts/protocol/gateway.ts';
+import type { FieldMapping, HeardSensor } from '../../../contracts/protocol/gateway.ts';
 import { parseSourceUnit } from '../../../core/telemetry/source-units.ts';
 import { compatibleUnits } from '../../../core/telemetry/unit-conversion.ts';
 import { SelectField } from '../../components/form.tsx';
@@ -34,23 +34,25 @@ function withChoice(
 interface ValueRowProps {
   readonly value: ContinuedValue;
   readonly device: Device;
+  readonly sensor: HeardSensor;
   readonly choices: ValueChoices;
   readonly onChange: (choices: ValueChoices) => void;
 }
 
 /** A stored value with the new sensor's field that continues it, and that field's unit unless the sensor states one. */
-export function ValueRow({ value, device, choices, onChange }: ValueRowProps) {
+export function ValueRow({ value, device, sensor, choices, onChange }: ValueRowProps) {
   const t = texts.value.lifeCycle.newSensor;
   const { metric, field, unit, options } = value;
   const name = labelOf(device, metric);
   const isLeftOut = field === null && (choices.without.includes(metric) || !value.watched);
   const storedUnit = parseSourceUnit(unit ?? '')?.unit;
   const units = unit === null || storedUnit === undefined ? [] : [...new Set([...compatibleUnits(storedUnit), unit])];
+  const nameOf = (own: string): string => sensor.values.find((each) => each.metric === own)?.label ?? own;
   const listed = options.map(
-    (each) => [each.field, `${each.field}: ${formatHeardValue({ ...each, metric })}`] as const,
+    (each) => [each.field, `${nameOf(each.field)}: ${formatHeardValue({ ...each, metric })}`] as const,
   );
   return (
-    <div class="replacement-value">
+    <div class={`replacement-value${value.unit_guessed ? ' guess' : ''}`}>
       <SelectField
         label={name}
         hint={isLeftOut && value.watched ? t.leftOutHint : undefined}

@@ -38,7 +38,7 @@ const COMMON_METRICS = [
 ];
 export const COMMON_UNITS = (
   'Cel degF K %RH % V mV A mA W kW Wh kWh VA Hz Pa hPa kPa bar psi l m3 gal l/min l/h m3/h gal/min ' +
-  'm cm mm in m/s km/h mph kg lx ppm ppb ug/m3 dBm'
+  'm cm mm in m/s km/h mph kg lx ppm ppb ug/m3 dBm B kB MiB'
 ).split(' ');
 
 /** The options of a row in the inbox, and the settings of an adopted sensor. */
@@ -110,6 +110,11 @@ export function SensorDialog({ title, heard, initial, isNew, onSubmit, onClose }
           <p class="small">
             {[fields.some(isRename) && t.renameHint, !fields.every(isRename) && mappingHint].filter(Boolean).join(' ')}
           </p>
+          {!fields.every(isRename) && (
+            <p>
+              {t.stateHint} <code>{t.stateExample}</code>
+            </p>
+          )}
           <div class="mapping">
             {fields.map((field, index) => (
               <Fragment key={field}>

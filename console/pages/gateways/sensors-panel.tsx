@@ -16,11 +16,11 @@ import { gatewayTexts } from '../../i18n/gateways/texts.ts';
 import { hasOnlyFeeds, TimeAgo, ValueList } from './gateway-status.tsx';
 import { adoptionOf, NO_SETTINGS, type SensorSettings } from './inbox/drafts.ts';
 import { isUnreadText } from './inbox/sent-values.ts';
-import { KeepAsText } from './keep-as-text.tsx';
 import { SensorDialog } from './sensor-dialog.tsx';
 import type { Matcher } from './sensor-filter.tsx';
 import { nameOfSource } from './source-name.ts';
 import { StationStatus } from './station-status.tsx';
+import { TextChoices } from './text-choices.tsx';
 
 const MAX_ROWS = 100;
 
@@ -81,7 +81,7 @@ export function SensorsPanel({ gateway, matches, changed }: SensorsPanelProps) {
         <Table class="cards sensors" columns={[t.sensor, t.values, [t.lastSeen, 'num'], null]}>
           {rows.slice(0, MAX_ROWS).map((row) => (
             <tr key={row.sensor}>
-              <SensorCells {...row} onChange={(fields) => saveFields(row, fields)} />
+              <SensorCells {...row} onChange={(fields) => saveFields(row, fields)} onOptions={() => setEditing(row)} />
               <td class="buttons">
                 {gateway.state !== 'revoked' && (
                   <button class="btn" aria-label={t.editTitle(row.name)} onClick={() => setEditing(row)}>
@@ -108,21 +108,20 @@ export function SensorsPanel({ gateway, matches, changed }: SensorsPanelProps) {
   );
 }
 
-function SensorCells({
-  sensor,
-  name,
-  heard,
-  adoption,
-  onChange,
-}: SensorRow & { readonly onChange: (fields: FieldMapping) => void }) {
+interface SensorCellsProps extends SensorRow {
+  readonly onChange: (fields: FieldMapping) => void;
+  readonly onOptions: () => void;
+}
+
+function SensorCells({ sensor, name, heard, adoption, ...actions }: SensorCellsProps) {
   const t = gatewayTexts.value;
   const { values = [], last_seen: lastSeen = null } = heard ?? {};
-  const isRead = isPlainSender(heard) && values.length > 0;
   const mapping = adoption.fields ?? {};
-  const fields =
-    heard?.fields?.filter(({ field }) =>
-      isRead ? isUnreadText(heard, field, mapping) : !Object.hasOwn(mapping, field),
-    ) ?? [];
+  const needsMapping = (field: string): boolean =>
+    heard && isPlainSender(heard) ? isUnreadText(heard, field, mapping) : !Object.hasOwn(mapping, field);
+  // After a restart, a gateway may list the fields of a retained message without any values.
+  const showsAll = isPlainSender(heard) && values.length === 0;
+  const fields = heard?.fields?.filter(({ field }) => showsAll || needsMapping(field)) ?? [];
   const details = [
     name !== sensor && sensor,
     adoption.model ?? heard?.product,
@@ -139,8 +138,8 @@ function SensorCells({
         {heard?.station ? <StationStatus {...heard} station={heard.station} /> : <ValueList values={values} />}
         {fields.map(({ field, value }) => (
           <span key={field} class="value soft">
-            {field} {formatValue(value)} ({t.unmapped}){' '}
-            {heard && <KeepAsText sensor={heard} field={field} fields={mapping} onChange={onChange} />}
+            {field} {formatValue(value)} {needsMapping(field) && `(${t.unmapped}) `}
+            {heard && <TextChoices sensor={heard} field={field} fields={mapping} {...actions} />}
           </span>
         ))}
         {heard !== undefined && values.length + fields.length === 0 && <span class="soft">{t.noValues}</span>}

@@ -1,8 +1,7 @@
-const PLAIN_SOURCE_NAMES = new Map([
-  ['flat-json', 'JSON'],
-  ['json', 'JSON'],
-  ['line-protocol', 'InfluxDB'],
-]);
+import { gatewayTexts } from '../../i18n/gateways/texts.ts';
 
 /** The ids of the other formats are the names of their products. */
-export const nameOfSource = (source: string): string => PLAIN_SOURCE_NAMES.get(source) ?? source;
+export function nameOfSource(source: string): string {
+  if (source === 'line-protocol') return gatewayTexts.value.lineProtocol;
+  return source === 'json' || source === 'flat-json' ? 'JSON' : source;
+}

@@ -2,6 +2,7 @@ import type { ContinuedValue, SensorChoice } from '../../../contracts/api/replac
 import type { FieldMapping, HeardSensor, HeardTopic } from '../../../contracts/protocol/gateway.ts';
 import { RuleIndex } from '../../../core/detection/engine/rule-index.ts';
 import { parseSourceUnit } from '../../../core/telemetry/source-units.ts';
+import { escapeControlChars } from '../../../core/text/printable.ts';
 import { loadRulesSelecting, type Queryable } from '../../alerting/limits/load-limits.ts';
 import { loadTargetsWithSeries } from '../../alerting/rules/watched-devices.ts';
 import { listConfiguredSeries } from '../metrics/metric-settings.ts';
@@ -51,7 +52,7 @@ export async function planReplacement(
     given,
     without: [...without, ...unsent],
   });
-  const lost = values.filter(({ watched, field }) => watched && field === null).map(({ metric }) => metric);
+  const lost = values.filter(({ watched, field }) => watched && field === null);
   const unknown = without.filter((metric) => chosen.includes(metric) || !stored.some(({ name }) => name === metric));
   const faults = [
     ...unknown.map(
@@ -62,16 +63,16 @@ export async function planReplacement(
         `${name} is stored ${unit === null ? 'without a unit' : `in ${unit}`}, which its new field does not fit: choose another field or unit, or correct the stored unit`,
     ),
     ...lost
-      .filter((metric) => !without.includes(metric))
+      .filter(({ metric }) => !without.includes(metric))
       .map(
-        (metric) =>
-          `a limit or rule watches ${metric}, but no field of ${heard.sensor} clearly continues it: map one to it, or leave it out`,
+        ({ metric, options }) =>
+          `a limit or rule watches ${metric}, but no field of ${heard.sensor} clearly continues it: map a field that fits (${listFields(options)}) to it, or leave it out`,
       ),
   ];
   const warnings = [
     ...lost
-      .filter((metric) => without.includes(metric))
-      .map((metric) => `${metric} gets no more readings, so an active alert on it lasts until somebody cancels it`),
+      .filter(({ metric }) => without.includes(metric))
+      .map(({ metric }) => `${metric} gets no more readings, so an active alert on it lasts until somebody cancels it`),
     ...values
       .filter((value) => value.unit_guessed)
       .map(
@@ -84,6 +85,9 @@ export async function planReplacement(
   ];
   return { values, fields, faults, warnings };
 }
+
+const listFields = (options: ContinuedValue['options']): string =>
+  escapeControlChars(options.map(({ field }) => field).join(', ')) || 'none so far';
 
 /** The gateway still lists the old hardware's values under a shared id. Those in its last messages are the new one's. */
 function listUnsent({ sensor, values }: HeardSensor, topics: readonly HeardTopic[]): string[] {

@@ -154,7 +154,10 @@ test('each kind of source gets a mapping that continues the obvious values, and 
 
   const refusalOf = async (body: object) => String((await replace('cellar', { sensor: 'd', ...body })).body['detail']);
   const choice = { fields: { inside: ['temperature', null] }, without: ['water_leak'] };
-  assert.match(await refusalOf({}), /watches temperature, but no field of d .* watches water_leak/);
+  assert.match(
+    await refusalOf({}),
+    /watches temperature, but no field of d .* fits \(inside, outside\).* watches water_leak/,
+  );
   assert.match(await refusalOf({ ...choice, without: ['water_leak', 'typo'] }), /^typo cannot be left out/);
   assert.match(
     await refusalOf({ ...choice, fields: { battery: ['temperature', null] } }),
@@ -265,7 +268,10 @@ test('the command line replaces a sensor with the fields that it is given', asyn
   const run = async (line: string) =>
     (await runTelltale(`devices replace freezer ${line}`.split(' '), settings)).stderr;
   assert.match(await run('--without water_leak'), /--sensor is needed/);
-  assert.match(await run('--sensor esp --field t1=temperature:degF'), /watches water_leak.*leave it out/);
+  assert.match(
+    await run('--sensor esp --field t1=temperature:degF'),
+    /watches water_leak.*leave it out.*--field.*--without/,
+  );
   assert.match(
     await run('--sensor esp --field t1=temperature:degF --without water_leak'),
     /freezer now has the sensor esp, t1=temperature:degF\nwarning: water_leak gets no more readings/,

@@ -182,7 +182,7 @@ test('thirteen sensors are adopted into three new sites with at most 14 clicks, 
   await using gateway = await GatewaySite.open(
     { stores, redisUrl: '', consoleUrl: api.url, folder: folder.path, onStart: endWithTests },
     'home',
-    ['--webhook-port', port, '--webhook-secret-file', join(folder.path, 'secret')],
+    ['--ingest-url', api.url, '--webhook-port', port, '--webhook-secret-file', join(folder.path, 'secret')],
   );
   const send = (sensor: string, body: object) =>
     fetch(`http://127.0.0.1:${port}/sensors/${sensor}?p=${SECRET}`, { method: 'POST', body: JSON.stringify(body) });
@@ -218,7 +218,7 @@ test('thirteen sensors are adopted into three new sites with at most 14 clicks, 
     await clickOn(page, 'dialog[open] .btn.main');
     await page.waitForSelector('dialog[open]', { hidden: true });
   }
-  await send('neighbour', { temperature: null, humidity: 40 });
+  await send('neighbour', { temperature: null, humidity: 40, status: 'Dry' });
   await says(page, '14 new sensors are waiting');
   await press(page, 'Adopt 13 sensors');
   await says(page, 'Adopted 13 sensors');
@@ -262,7 +262,8 @@ test('thirteen sensors are adopted into three new sites with at most 14 clicks, 
   await press(page, 'Stop ignoring');
   await says(page, '1 new sensor is waiting');
 
-  await clickOn(page, '[aria-label="Options for neighbour"]');
+  await press(page, 'Name both states…');
+  await shows(page, 'on=Water Leak,off=Dry', 'dialog[open] code');
   await page.locator('dialog[open] [aria-label="Unit of temperature"]').fill('degF');
   await press(page, 'Done');
   await says(page, 'Later values are read as temperature (degF).');

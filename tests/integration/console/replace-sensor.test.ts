@@ -40,7 +40,7 @@ test('Replace hardware offers a sensor once it reports, and saves the fields and
 
   const values = [{ metric: 'temp', field: 'temp', value: 39, unit: 'Cel', unit_source: 'guess' as const }];
   await gateway.announce(heardSensor('fridge'), heardSensor('esp32', { source: 'flat-json', values }));
-  await shows(page, /esp32 \(gateway home\)\s*temp 39/, 'dialog[open]');
+  await shows(page, /esp32 \(gateway home\)\s*temp 39 New/, 'dialog[open]');
   await clickOn(page, 'dialog[open] [type=radio]');
   await shows(page, /Guessed.*Choose its field, or leave it out/s, 'dialog[open]');
   await assertForEverybody(page);

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { initialDraft, type InboxRow } from '../../../console/pages/gateways/inbox/drafts.ts';
 import { findMissedLimit } from '../../../console/pages/gateways/inbox/missed-limit.ts';
 import {
+  isUnreadState,
   isUnreadText,
   metricOfField,
   sentValuesOf,
@@ -17,12 +18,15 @@ import { createMessageDecoder } from '../../../services/gateway/sources/message-
 
 const AT_S = 1_800_000_000;
 
-/** A gateway that has heard one message of the sensor `s`. */
-function hear(path: string, text: string) {
+/** A gateway that has heard a message of the sensor `s`, after any earlier ones. */
+function hear(path: string, text: string, ...earlier: string[]) {
   const decoder = createMessageDecoder();
   const inventory = new Inventory(decoder);
   const message = { path, payload: Buffer.from(text) };
-  inventory.record(message, AT_S, decoder.decode({ ...message, at: AT_S }));
+  for (const [index, each] of [...earlier, text].entries()) {
+    const sent = { path, payload: Buffer.from(each), at: AT_S + index - earlier.length };
+    inventory.record(sent, sent.at, decoder.decode(sent));
+  }
   const [heard = assert.fail('nothing was heard')] = inventory.report().sensors;
   const sensor: NewSensor = { ...heard, gateway: 'g', resumes: null, state: 'waiting' };
   const describe = ({ metric, value, unit }: NewSensor['values'][number]) => `${metric} ${value} ${unit}`;
@@ -59,6 +63,16 @@ test('a unit chosen in the inbox applies to the kept value and to later ones, un
     const expected = sensor.values.map(({ metric }, index) => `${metric} ${values[index]}`).sort();
     assert.deepEqual(adopt(choose(sensor, units)), { kept: expected, later: expected }, text);
   }
+});
+
+test('a state shows only the word that gave it, and an unread word can be named', () => {
+  const describe = (status: string) => {
+    const { sensor } = hear('/sensors/s', JSON.stringify({ status }), '{"status":"Dry"}');
+    return sentValuesOf(sensor, {}).map(({ value, word }) => [value, word, isUnreadState(sensor, 'status')]);
+  };
+  assert.deepEqual(describe('Wet'), [[true, 'Wet', false]]);
+  assert.deepEqual(describe('Battery Report'), [[false, undefined, true]]);
+  assert.deepEqual(describe('unavailable'), [[false, undefined, false]]);
 });
 
 test('the inbox shows values as they were sent, and saves no guess that the user has left or gone back to', () => {

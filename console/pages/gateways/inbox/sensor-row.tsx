@@ -89,14 +89,14 @@ export function SensorRow({ row, zones, limits, showsGateway, unitOf, onChange, 
           </button>
         </td>
         <td>
-          <Values row={row} limits={draft.resume ? undefined : limits} unitOf={unitOf} edit={edit} />
+          <Values limits={draft.resume ? undefined : limits} {...{ row, unitOf, edit, onOptions }} />
         </td>
       </tr>
       <tr class="notes">
         <td colSpan={4}>
           {draft.resume && <p class="remark">{t.inbox.resumes(draft.device)}</p>}
           {sensor.state === 'retired' && !draft.resume && <p class="remark">{t.inbox.retired}</p>}
-          <UnreadFields row={row} onChange={(fields) => edit({ fields })} />
+          <UnreadFields row={row} onChange={(fields) => edit({ fields })} onOptions={onOptions} />
           {draft.error !== undefined && (
             <p class="remark failure" role="alert">
               <Icon name="cross" /> <b>{t.inbox.notAdopted}</b> {draft.error}
@@ -108,11 +108,11 @@ export function SensorRow({ row, zones, limits, showsGateway, unitOf, onChange, 
   );
 }
 
-interface ValuesProps extends Pick<SensorRowProps, 'row' | 'limits' | 'unitOf'> {
+interface ValuesProps extends Pick<SensorRowProps, 'row' | 'limits' | 'unitOf' | 'onOptions'> {
   readonly edit: SensorRowProps['onChange'];
 }
 
-function Values({ row: { sensor, draft }, limits, unitOf, edit }: ValuesProps) {
+function Values({ row: { sensor, draft }, limits, unitOf, edit, onOptions }: ValuesProps) {
   const t = gatewayTexts.value;
   if (sensor.station !== undefined) return <p class="plain">{t.notSubscribed}</p>;
   if (sensor.models !== undefined && !draft.resume)
@@ -139,10 +139,10 @@ function Values({ row: { sensor, draft }, limits, unitOf, edit }: ValuesProps) {
           key={sent.field}
           sensor={sensor.sensor}
           // A mapping would replace the one that the resumed device has.
-          sent={draft.resume ? { ...sent, unmapped: undefined, isGuessed: false } : sent}
-          limits={limits}
+          sent={draft.resume ? { ...sent, unmapped: undefined, isGuessed: false, word: undefined } : sent}
           missed={limits && findMissedLimit(sent, values, limits)}
           shared={unitOf(sent)}
+          {...{ limits, onOptions }}
         />
       ))}
       {offline !== undefined && (

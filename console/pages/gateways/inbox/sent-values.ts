@@ -77,6 +77,11 @@ export const isUnreadText = (sensor: DiscoveredSensor, field: string, fields: Fi
   (sensor.not_understood ?? []).some((each) => each.field === field) &&
   (sensor.fields ?? []).some((each) => each.field === field && typeof each.value === 'string');
 
+/** The field has been on or off, but its latest text was not understood. */
+export const isUnreadState = ({ values, not_understood: unread = [] }: DiscoveredSensor, field: string): boolean =>
+  values.some((each) => each.field === field && typeof each.value === 'boolean') &&
+  unread.some((each) => each.field === field && each.code !== 'no_value');
+
 /** The metric that a field is read as, or else a valid and unused name. In line protocol, a field's own name comes last. */
 export function metricOfField(sensor: DiscoveredSensor | undefined, field: string, fields: FieldMapping): string {
   const { values = [] } = sensor ?? {};
@@ -110,7 +115,9 @@ function mappableFieldOf(sensor: NewSensor, { field, metric, value }: HeardValue
   return field ?? sensor.fields?.find((each) => each.field === metric && each.value === value)?.field;
 }
 
-function wordOf({ fields = [] }: NewSensor, field: string, { value }: HeardValue): string | undefined {
+/** `fields` has the latest text, which gave the value only if it was understood. */
+function wordOf({ fields = [], not_understood: unread = [] }: NewSensor, field: string, { value }: HeardValue) {
+  if (unread.some((each) => each.field === field)) return undefined;
   const given = fields.find((each) => each.field === field)?.value;
   return typeof value === 'boolean' && typeof given === 'string' ? given : undefined;
 }

@@ -2,7 +2,7 @@ import { isPlainSender } from '../../../../contracts/api/gateways.ts';
 import type { FieldMapping } from '../../../../contracts/protocol/gateway.ts';
 import { formatValue } from '../../../format/values.ts';
 import { gatewayTexts } from '../../../i18n/gateways/texts.ts';
-import { KeepAsText } from '../keep-as-text.tsx';
+import { TextChoices } from '../text-choices.tsx';
 import type { InboxRow } from './drafts.ts';
 
 const MAX_SHOWN = 4;
@@ -31,13 +31,13 @@ const formatField = ({ field, value }: UnreadField): string =>
 
 const isNamedInReason = ({ field, reason }: UnreadField): boolean => reason?.startsWith(`${field} `) === true;
 
-export function UnreadFields({
-  row,
-  onChange,
-}: {
+interface UnreadFieldsProps {
   readonly row: InboxRow;
   readonly onChange: (fields: FieldMapping) => void;
-}) {
+  readonly onOptions: () => void;
+}
+
+export function UnreadFields({ row, ...actions }: UnreadFieldsProps) {
   const t = gatewayTexts.value.inbox;
   const fields = unreadFieldsOf(row);
   const explained = fields.filter(({ reason }) => reason !== undefined).slice(0, MAX_SHOWN);
@@ -48,15 +48,15 @@ export function UnreadFields({
     if (metric === undefined) return '';
     return t.laterStoredAs(unit === null ? metric : `${metric} (${unit})`);
   };
-  const keepAsText = ({ field }: UnreadField) => (
-    <KeepAsText sensor={row.sensor} field={field} fields={row.draft.fields} onChange={onChange} />
+  const choices = ({ field }: UnreadField) => (
+    <TextChoices sensor={row.sensor} field={field} fields={row.draft.fields} {...actions} />
   );
   return (
     <>
       {explained.map((each) => (
         <p key={each.field} class="remark">
           <b>{t.unread}</b> {!isNamedInReason(each) && <code>{formatField(each)}</code>}{' '}
-          <span lang="en">{each.reason}</span> {describeMapping(each)} {keepAsText(each)}
+          <span lang="en">{each.reason}</span> {describeMapping(each)} {choices(each)}
         </p>
       ))}
       {others.length > 0 && (
@@ -64,7 +64,7 @@ export function UnreadFields({
           <b>{t.notStored}</b>
           {others.map((each) => (
             <span key={each.field}>
-              <code>{formatField(each)}</code> {keepAsText(each)}
+              <code>{formatField(each)}</code> {choices(each)}
             </span>
           ))}
         </p>

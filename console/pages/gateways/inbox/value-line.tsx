@@ -17,7 +17,11 @@ interface ValueLineProps {
   readonly limits: readonly Limit[] | undefined;
   readonly missed: string | undefined;
   readonly shared: SharedUnit;
+  readonly onOptions: () => void;
 }
+
+/** Words whose opposite the gateway is sure to know. */
+const PAIRED_WORD = /^\s*(?:on|off|open(?:ed)?|closed?|true|false|yes|no)\s*$/i;
 
 /** The gateway's own unit comes first. `%` has two spellings, of which one is enough. */
 function unitOptionsOf({ unit, unmapped, needsUnit = false }: SentValue): readonly SelectOption[] {
@@ -29,7 +33,7 @@ function unitOptionsOf({ unit, unmapped, needsUnit = false }: SentValue): readon
   return [...unitsByLabel].map(([label, each]) => [each, label]);
 }
 
-export function ValueLine({ sensor, sent, limits, missed, shared }: ValueLineProps) {
+export function ValueLine({ sensor, sent, limits, missed, shared, onOptions }: ValueLineProps) {
   const t = gatewayTexts.value.inbox;
   const { metric, label = metric, field, value, unit, isGuessed, word } = sent;
   const isNumber = typeof value === 'number';
@@ -65,6 +69,14 @@ export function ValueLine({ sensor, sent, limits, missed, shared }: ValueLinePro
         )}
       </span>
       <InheritedLimit limits={limits} sent={sent} missed={missed} />
+      {word !== undefined && !PAIRED_WORD.test(word) && (
+        <p class="remark">
+          {t.otherState}
+          <button type="button" class="link" onClick={onOptions}>
+            {t.nameStates}
+          </button>
+        </p>
+      )}
       {followers > 0 && (
         <p class="remark" role="status">
           {t.alsoSet(followers)}
