@@ -20,6 +20,7 @@ import {
   type SourceMessage,
 } from './sources/decoder.ts';
 import { traitsOf } from './sources/drop-codes.ts';
+import { isState } from './sources/judge-retained.ts';
 import { tooLarge } from './sources/size-limits.ts';
 
 export interface MessageRouterOptions {
@@ -39,10 +40,13 @@ const MAX_TAKEN_OVER_AGE_S = 600;
 
 type EntryFlags = Omit<QueueEntry, 'series'>;
 
-/** A replacement's states and recent values count from when it takes over. Earlier readings are the old hardware's to rules. */
-function asTakenOver(reading: DecodedReading, nowS: number): DecodedReading {
-  const isCurrent = typeof reading.value !== 'number' || nowS - reading.time <= MAX_TAKEN_OVER_AGE_S;
-  return isCurrent ? { ...reading, time: nowS, timeSource: 'arrival' } : reading;
+/** A replacement's states and recent values count from when it takes over. What it measured before that was elsewhere. */
+function takeOver(readings: readonly DecodedReading[], nowS: number): DecodedReading[] {
+  return readings
+    .filter(
+      (reading) => isState(reading) || typeof reading.value === 'string' || nowS - reading.time <= MAX_TAKEN_OVER_AGE_S,
+    )
+    .map((reading) => ({ ...reading, time: nowS, timeSource: 'arrival' }));
 }
 
 /** Decodes each message, records it for the console, and queues the readings of adopted sensors. */
@@ -62,10 +66,7 @@ export class MessageRouter {
     const copy = copies.inspect(message);
     if (copy === 'superseded') return () => Promise.resolve();
     const at = clock.stampUs() / 1e6;
-    const result =
-      message.isTruncated === true
-        ? tooLarge(message.path)
-        : this.#decode({ ...message, at, isNewCopy: copy === 'new' });
+    const result = message.isTruncated === true ? tooLarge(message.path) : this.#decode({ ...message, at, copy });
     copies.record(message, result);
     inventory.record(message, at, result);
     message.onDecoded?.(result, (sensor) => adoptions.deviceOf(sensor) !== undefined);
@@ -113,7 +114,7 @@ export class MessageRouter {
     const latest = inventory.latestValues(sensor);
     // The replaced sensor may have been another gateway's.
     if (isReplacement || latest.some(({ time }) => time < (adopted.replaced_at ?? 0)))
-      return latest.map((reading) => asTakenOver(reading, clock.stampUs() / 1e6));
+      return takeOver(latest, clock.stampUs() / 1e6);
     if (!isPlainSource(source) || Object.keys(metrics).length === 0) return latest;
     // These were named before the gateway knew under which names the device that they continue is stored.
     if (Object.keys(origins).length > 0) return latest.filter(({ metric }) => Object.hasOwn(origins, metric));

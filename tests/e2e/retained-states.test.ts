@@ -31,8 +31,8 @@ test('a change during an outage is stored, and a superseded alarm is not, in eve
     ['gate/events/rpc', { src: 'gate', method: 'NotifyStatus', params: { 'input:0': { state } } }, RETAINED] as const;
   let marks = 0;
   /** Returns each device's states, once a message that was sent after all others has been stored. */
-  const storedStates = async () => {
-    await site.reaches('gateway_broker_catching_up', 0);
+  const storedStates = async (gateway: typeof site) => {
+    await gateway.reaches('gateway_broker_catching_up', 0);
     for (const _roundTrip of [1, 2]) {
       await publish(['sensors/mark', { count: (marks += 1) }]);
       await eventually(async () => {
@@ -42,7 +42,7 @@ test('a change during an outage is stored, and a superseded alarm is not, in eve
         assert.equal(rowCount, 1);
       });
     }
-    await site.reaches('gateway_queue_readings', 0);
+    await gateway.reaches('gateway_queue_readings', 0);
     const { rows } = await database.query<{ device: string; states: boolean[] }>(
       `SELECT device_id AS device, array_agg(coalesce(value_bool, value = 1) ORDER BY time) AS states FROM all_readings
        WHERE device_id <> 'mark' GROUP BY 1`,
@@ -51,8 +51,8 @@ test('a change during an outage is stored, and a superseded alarm is not, in eve
     const changesOf = (states: boolean[]) => states.filter((state, index) => state !== states[index - 1]).join();
     return Object.fromEntries(rows.map(({ device, states }) => [device, changesOf(states)]));
   };
-  const expectStates = async (expected: Record<string, string>) => {
-    await eventually(async () => assert.deepEqual(await storedStates(), expected));
+  const expectStates = async (expected: Record<string, string>, gateway = site) => {
+    await eventually(async () => assert.deepEqual(await storedStates(gateway), expected));
   };
 
   // The hatch has only a retained state from before the gateway knew of it.
@@ -77,6 +77,7 @@ test('a change during an outage is stored, and a superseded alarm is not, in eve
   );
   await publish(['state/floor', 'OFF'], ['state/sink', 'OFF', RETAINED], ['sensors/boiler', { smoke: false }]);
   const before = {
+    hatch: 'false',
     lid: 'false',
     shed: 'false',
     gate: 'false',
@@ -99,12 +100,26 @@ test('a change during an outage is stored, and a superseded alarm is not, in eve
     ['state/hatch', 'ON', RETAINED],
   );
   await site.start();
-  await expectStates({
+  const after = {
     ...before,
     lid: 'false,true',
     shed: 'false,true',
     gate: 'false,true',
     sink: 'true,false,true',
-    hatch: 'true',
-  });
+    hatch: 'false,true',
+  };
+  await expectStates(after);
+
+  await site[Symbol.asyncDispose]();
+  assert.equal((await world.telltale('gateways', 'revoke', 'home', '--yes')).code, 0);
+  await publish(['sensors/shed', { door: 'closed' }, RETAINED], ['sensors/mark', { count: 2.5 }, RETAINED]);
+  await using next = await world.openSite('next');
+  await eventually(async () =>
+    assert.equal((await next.details()).sensors.find(({ sensor }) => sensor === 'mark')?.source, 'flat-json'),
+  );
+  await next.adopt(
+    ['shed', 'mark'].map((sensor) => ({ sensor, resume: true })),
+    () => Promise.resolve(),
+  );
+  await expectStates({ ...after, shed: 'false,true,false' }, next);
 });

@@ -96,7 +96,7 @@ export async function adoptSensor(
       model: heard?.models?.find((model) => model === input.model?.toUpperCase()) ?? input.model ?? kept?.model ?? null,
       fields: kept !== undefined && isMoved ? await withStoredMetricNames(client, id, heard, fields) : fields,
     };
-    const checked = checkSettings(settings, heard, report?.status.version);
+    const checked = checkSettings(settings, heard, { version: report?.status.version, isKept: kept !== undefined });
     if (!checked.ok) return checked;
     const fault =
       heard && input.fields && explainWrongFields(replacement?.fields ?? input.fields, heard, kept?.fields ?? {});
@@ -280,7 +280,7 @@ async function chooseSite(
 function checkSettings(
   { model, fields }: SensorSettings,
   heard: HeardSensor | undefined,
-  version = '',
+  { version = '', isKept }: { readonly version: string | undefined; readonly isKept: boolean },
 ): Outcome<undefined> {
   const [misread] = Object.entries(fields ?? {}).find(([, [, unit]]) => needsNewGateway(unit)) ?? [];
   if (misread !== undefined && isOlderGateway(version))
@@ -290,7 +290,8 @@ function checkSettings(
     );
   if (heard?.models !== undefined && !heard.models.includes(model ?? ''))
     return fieldErrorOutcome('model', `must be one of ${heard.models.join(', ')}`);
-  const unmapped = heard?.values.length === 0 ? (heard.fields ?? []).map(({ field }) => field) : [];
+  // A new gateway may have heard only a retained message, whose numbers it leaves out.
+  const unmapped = heard?.values.length === 0 && !isKept ? (heard.fields ?? []).map(({ field }) => field) : [];
   if (unmapped.length > 0 && Object.keys(fields ?? {}).length === 0)
     return fieldErrorOutcome('fields', `must map at least one of ${unmapped.join(', ')} to a metric and unit`);
   return successResult(undefined);

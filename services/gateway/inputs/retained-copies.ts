@@ -37,8 +37,8 @@ export class RetainedCopies {
     this.#copies = new Map(saved);
   }
 
-  /** `superseded`: it says nothing new. `new`: it has been published since the last connection. */
-  inspect({ topic = '', payload: bytes, retained }: InputMessage): 'superseded' | 'new' | undefined {
+  /** `superseded`: it says nothing new. `known`: it has been read before. Undefined for a live message. */
+  inspect({ topic = '', payload: bytes, retained }: InputMessage): 'superseded' | 'known' | 'new' | undefined {
     if (retained !== true) return undefined;
     const payload = fingerprint(bytes);
     const live = this.#live.get(topic);
@@ -50,8 +50,8 @@ export class RetainedCopies {
       this.#set(topic, isSuperseded || live.hasNumber === true ? { payload, isSuperseded } : undefined);
       return 'superseded';
     }
-    if (isKnown) return known.isSuperseded ? 'superseded' : undefined;
-    return known === undefined ? undefined : 'new';
+    if (!isKnown) return 'new';
+    return known.isSuperseded ? 'superseded' : 'known';
   }
 
   record({ topic, payload, retained, isBacklog }: InputMessage, result: DecodeResult): void {

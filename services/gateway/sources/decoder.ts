@@ -49,8 +49,8 @@ export interface SourceMessage {
   readonly path?: string | undefined;
   readonly payload: Uint8Array | string;
   readonly retained?: boolean | undefined;
-  /** The retained message differs from the one that the broker had at the last connection. */
-  readonly isNewCopy?: boolean | undefined;
+  /** Whether the gateway has read this retained message before. A capture does not say. */
+  readonly copy?: 'known' | 'new' | undefined;
   /** The last on/off value that was sent to the platform, with its time in Unix seconds. */
   readonly storedStateOf?: (
     sensor: string,

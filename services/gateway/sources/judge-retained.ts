@@ -20,11 +20,13 @@ export function judgeRetained(
 function isNews(candidate: Candidate, context: NormalizeContext): boolean {
   if (!isState(candidate)) return false;
   const { named, value, time, timeSource } = candidate;
-  const { message, device } = context;
+  const { message, device, table } = context;
   context.retainedStates.push(named.name);
-  if (typeof value !== 'boolean') return message.isNewCopy === true;
+  // The state of a waiting sensor is stored at its adoption.
+  const isFirst = message.copy === 'new' || (message.copy === 'known' && !table.adopted.has(device.id));
+  if (typeof value !== 'boolean') return isFirst;
   const stored = message.storedStateOf?.(device.id, named.name);
   if (stored !== undefined && timeSource === 'source' && time < stored.time) return false;
   if (value && named.given.isAlarm === true) return true;
-  return stored === undefined ? message.isNewCopy === true : stored.value !== value;
+  return stored === undefined ? isFirst : stored.value !== value;
 }
