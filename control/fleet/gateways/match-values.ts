@@ -34,6 +34,9 @@ const KINDS: readonly (readonly [name: RegExp, kind: string])[] = [
   [/^(?:door|door_open|open)$/i, 'door'],
   [/^(?:motion|occupancy|presence)(?:_detected)?$/i, 'motion'],
 ];
+/** A set point or a chip's temperature has the unit of a probe's, and never replaces one unasked. */
+const OTHER_MEANING =
+  /set_?point|target|device|chip|cpu|mcu|internal|dew|feels|apparent|index|offset|(?:^|_)(?:set|min|max)(?:_|$)/i;
 const RATIO_UNITS: ReadonlySet<string> = new Set(['%', '/']);
 /** The Things Stack's normalized payload, which a mapping cannot rename. */
 const FIXED_NAME = /^normalized_payload\b/;
@@ -76,6 +79,9 @@ function proposeFields(all: readonly StoredValue[], input: MatchInput): Map<stri
   const hasKind = (offer: OfferedValue, stored: StoredValue): boolean => {
     const name = nameOf(offer);
     const kind = kindOf(name, offer.unit ?? storedUnitOf(offer.guessedUnit ?? proposeUnit(name, offer.value)));
+    // The field of that name may only have no value yet.
+    const isAwaited = heard.not_understood?.some(({ field }) => field === stored.name) === true;
+    if (isAwaited || without.includes(name) || OTHER_MEANING.test(`${name}_${stored.name}`)) return false;
     return kind !== undefined && kind === kindOf(stored.name, stored.unit);
   };
   const criteria: readonly (typeof hasKind)[] = [

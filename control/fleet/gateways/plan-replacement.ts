@@ -1,6 +1,8 @@
+import { isPlainSender } from '../../../contracts/api/gateways.ts';
 import type { ContinuedValue, SensorChoice } from '../../../contracts/api/replacements.ts';
 import type { FieldMapping, HeardSensor, HeardTopic } from '../../../contracts/protocol/gateway.ts';
 import { RuleIndex } from '../../../core/detection/engine/rule-index.ts';
+import { proposeUnit } from '../../../core/telemetry/proposed-unit.ts';
 import { parseSourceUnit } from '../../../core/telemetry/source-units.ts';
 import { escapeControlChars } from '../../../core/text/printable.ts';
 import { loadRulesSelecting, type Queryable } from '../../alerting/limits/load-limits.ts';
@@ -34,7 +36,9 @@ export async function planReplacement(
   device: string,
   { heard, gateway, topics, previous, fields: given = {}, without = [] }: Replacement,
 ): Promise<ReplacementPlan | undefined> {
-  if (previous !== undefined && previous.gateway !== gateway && mayBeSameSensor(previous, heard)) return undefined;
+  // A plain sender has only its name, which new hardware may well have been given.
+  const isElsewhere = previous !== undefined && previous.gateway !== gateway && !isPlainSender(heard);
+  if (isElsewhere && mayBeSameSensor(previous, heard)) return undefined;
   // The channels of stations and seismometers have fixed names.
   if (heard.station ?? heard.models) return { values: [], fields: null, faults: [], warnings: [] };
   const former = previous?.fields ?? {};
@@ -64,10 +68,12 @@ export async function planReplacement(
     ),
     ...lost
       .filter(({ metric }) => !without.includes(metric))
-      .map(
-        ({ metric, options }) =>
-          `a limit or rule watches ${metric}, but no field of ${heard.sensor} clearly continues it: map a field that fits (${listFields(options)}) to it, or leave it out`,
-      ),
+      .map(({ metric, options }) => {
+        const cause = unsent.includes(metric)
+          ? `the last message of ${heard.sensor} did not have it`
+          : `no field of ${heard.sensor} clearly continues it`;
+        return `a limit or rule watches ${metric}, but ${cause}: map a field that fits (${listFields(options)}) to it, or leave it out`;
+      }),
   ];
   const warnings = [
     ...lost
@@ -79,11 +85,21 @@ export async function planReplacement(
         ({ field, metric, unit }) =>
           `${field} continues ${metric} in ${unit}, which is a guess: if that is wrong, change the sensor's mapping`,
       ),
+    ...values.flatMap((value) => warnOfUnknownUnit(value, stored)),
     ...Object.keys(given)
       .filter((field) => !offers.some((offer) => offer.field === field))
       .map((field) => `${heard.sensor} has not sent ${field} yet: check its spelling`),
   ];
   return { values, fields, faults, warnings };
+}
+
+/** Without a stored unit, nothing shows that a battery used to be in percent and is now in volts. */
+function warnOfUnknownUnit({ metric, field, watched, options }: ContinuedValue, stored: readonly StoredValue[]) {
+  const value = options.find((each) => each.field === field)?.value;
+  const isUnitless = stored.some(({ name, unit }) => name === metric && unit === null);
+  const likely = watched && isUnitless ? proposeUnit(metric, value) : undefined;
+  if (likely === undefined) return [];
+  return `${metric} is stored without a unit, and its new value ${value} seems to be in ${likely}: check that its limit still fits`;
 }
 
 const listFields = (options: ContinuedValue['options']): string =>

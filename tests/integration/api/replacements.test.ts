@@ -142,6 +142,12 @@ test('each kind of source gets a mapping that continues the obvious values, and 
     ],
     [announced('d', probe('inside'), probe('outside'), { metric: 'battery', value: 3, unit: 'V' }), {}],
     [plain('e', bare('no_leak', true), bare('smoke', false), bare('battery', 3.1)), {}],
+    [announced('f', probe('device_temperature')), {}],
+    [plain('g', guessed('temp_setpoint', 4)), {}],
+    [
+      { ...plain('h', guessed('temp', 30)), not_understood: [{ field: 'temperature', code: 'no_value', reason: '' }] },
+      {},
+    ],
   ];
   await gateway.announce(...cases.map(([sensor]) => sensor));
   for (const [{ sensor }, expected] of cases) {
@@ -188,7 +194,7 @@ test('new hardware under the same id loses the old mapping, and the values that 
   await gateway.sync({ inventory: { sensors, topics } });
   assert.match(
     String((await replace('board', { sensor: 'board' })).body['detail']),
-    /^a limit or rule watches water_leak/,
+    /^a limit or rule watches water_leak, but the last message of board did not have it/,
   );
   await replace('board', { sensor: 'board', without: ['water_leak'] });
   const [adoption] = (await syncOf(gateway)).adopted ?? [];
@@ -201,7 +207,7 @@ test('the new sensor may be at another gateway, and the same sensor only moves t
   await first.announce(plain('shed'), plain('neighbour'), plain('twin', guessed('temp', 5)));
   await adopt('shed', { sensor: 'neighbour' });
   const second = await GatewayClient.enrol(api, 'barn');
-  await second.announce(plain('shed', guessed('temp', 40)), plain('twin', guessed('temp', 5)));
+  await second.announce(heardSensor('shed', { source: 'rtl_433' }), plain('twin', guessed('temp', 5)));
   assert.match(String((await replace('shed', { sensor: 'twin' })).body['detail']), /^gateway is needed.* barn, shed/);
   assert.equal((await replace('shed', { sensor: 'neighbour' })).status, 404);
 
@@ -216,6 +222,17 @@ test('the new sensor may be at another gateway, and the same sensor only moves t
   );
   await replace('shed', { sensor: 'twin', gateway: 'shed' });
   assert.deepEqual([(await syncOf(second)).adopted, await statesAt('barn')], [[], ['shed ignored', 'twin waiting']]);
+});
+
+test('a plain sender of the same name at another gateway is new hardware, and a value without a unit is questioned', async () => {
+  await setUp('silo', { temperature: 'Cel', battery: null }, { temp: ['temperature', 'degF'] });
+  await new Registry(api.stores.database).applyRules([
+    thresholdRule({ id: 'silo', scope: { devices: ['silo'], metrics: ['battery'] } }),
+  ]);
+  await (await GatewayClient.enrol(api, 'yard')).announce(plain('silo', guessed('temp', 20), bare('battery', 3.1)));
+  const { body } = await replace('silo', { sensor: 'silo', gateway: 'yard' });
+  assert.deepEqual(body['fields'], { temp: ['temperature', 'Cel'] });
+  assert.match(String(body['warnings']), /battery is stored without a unit, and its new value 3.1 seems to be in V/);
 });
 
 test("a sensor replaces a device that enrolled itself, but not at the request of a site's operator", async () => {
