@@ -72,7 +72,7 @@ export async function planReplacement(
         const cause = unsent.includes(metric)
           ? `the last message of ${heard.sensor} did not have it`
           : `no field of ${heard.sensor} clearly continues it`;
-        return `a limit or rule watches ${metric}, but ${cause}: map a field that fits (${listFields(options)}) to it, or leave it out`;
+        return `a limit or rule watches ${metric}, but ${cause}: wait until it has sent that value, map a field to it if one measures the same (by unit: ${listFields(options)}), or leave it out`;
       }),
   ];
   const warnings = [

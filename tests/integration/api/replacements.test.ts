@@ -162,7 +162,7 @@ test('each kind of source gets a mapping that continues the obvious values, and 
   const choice = { fields: { inside: ['temperature', null] }, without: ['water_leak'] };
   assert.match(
     await refusalOf({}),
-    /watches temperature, but no field of d .* fits \(inside, outside\).* watches water_leak/,
+    /watches temperature, but no field of d .* wait until .*\(by unit: inside, outside\).* watches water_leak/,
   );
   assert.match(await refusalOf({ ...choice, without: ['water_leak', 'typo'] }), /^typo cannot be left out/);
   assert.match(
