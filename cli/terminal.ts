@@ -15,21 +15,10 @@ export interface CommandIo {
 }
 
 const terminals = new AsyncLocalStorage<CommandIo>();
-let running = 0;
 
-/**
- * Runs a command with its own terminal, so that several can run concurrently in one process. The storage is enabled
- * only while it is needed: before Node 24, it slows down every promise of the process.
- */
+/** Runs a command with its own terminal, so that several can run concurrently in one process. */
 export async function runWithCommandIo<T>(io: CommandIo, run: () => Promise<T>): Promise<T> {
-  if (io === currentCommandIo()) return await run();
-  running += 1;
-  try {
-    return await terminals.run(io, run);
-  } finally {
-    running -= 1;
-    if (running === 0) terminals.disable();
-  }
+  return await terminals.run(io, run);
 }
 
 /** Returns the terminal of the current command, or `process` by default. */

@@ -23,7 +23,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: 20
+          node-version: 26
       - run: .ci/build-release "${GITHUB_REF_NAME#v}"
       - name: Create a draft release
         env:

@@ -61,8 +61,11 @@ export function Field({ label, hint, error, children }: LabelProps & { readonly 
   );
 }
 
+/** Preact types an element's attributes as a union, by its role. `Omit` would merge the members. */
+type OmitFromEach<Props, Key extends PropertyKey> = Props extends unknown ? Omit<Props, Key> : never;
+
 /** An element's attributes, with a callback for its value in place of the raw event handlers. */
-type ControlProps<Tag extends 'input' | 'textarea' | 'select'> = Omit<
+type ControlProps<Tag extends 'input' | 'textarea' | 'select'> = OmitFromEach<
   ComponentProps<Tag>,
   'class' | 'label' | 'ref' | 'onInput' | 'onChange'
 > & {
@@ -93,7 +96,7 @@ export function TextField({
 
 export type SelectOption = readonly [value: string | number, label: string | undefined];
 
-type SelectProps = Omit<ControlProps<'select'>, 'class' | 'defaultValue'> & {
+type SelectProps = OmitFromEach<ControlProps<'select'>, 'class' | 'defaultValue'> & {
   /** Listed after any `<option>` children. */
   readonly options: readonly SelectOption[];
   /** The initially selected option of an uncontrolled select. */

@@ -34,8 +34,8 @@ export const shaded = (geometry: object | undefined): Feature[] =>
   geometry ? [{ type: 'Feature', properties: { shade: 0.15 }, geometry: geometry as Geometry }] : [];
 
 export function AreaMap({ label, view, areas, places, towns, devices = [], labelled, markers, onPick }: AreaMapProps) {
-  const layer = useRef<PolygonLayer>();
-  const shownMap = useRef<MapLibre>();
+  const layer = useRef<PolygonLayer | undefined>(undefined);
+  const shownMap = useRef<MapLibre | undefined>(undefined);
   const pick = useRef(onPick);
   pick.current = onPick;
   // The map's own effect, which creates the layer, runs first.

@@ -64,7 +64,7 @@ function ScaleBar({ map }: { readonly map: MapLibre }) {
     return () => void map.off('move', update);
   }, [map]);
   return (
-    <span class="scale-bar" title={streetMapTexts.value.scale} style={{ width: pixels }}>
+    <span class="scale-bar" title={streetMapTexts.value.scale} style={{ width: `${pixels}px` }}>
       {metres < 1000 ? `${metres}${NBSP}m` : formatKm(metres, userLocale.value.locale)}
     </span>
   );

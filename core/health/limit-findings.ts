@@ -1,7 +1,6 @@
 /** Turns the misfits of a limit's devices into one finding of each kind, with the requests that repair it. */
 import type { DeviceRule } from '../detection/rules/rule.ts';
 import { fixedMarginOf } from '../detection/rules/plan-limits.ts';
-import { groupBy } from '../group-by.ts';
 import { isSameNumber } from '../telemetry/unit-conversion.ts';
 import { valueSymbol } from '../text/unit-symbol.ts';
 import type { DeviceStates } from './device-states.ts';
@@ -42,7 +41,7 @@ export function checkLimitFit(
   const all = devices
     .flatMap(({ device, misfits }) => misfits.map((misfit) => ({ ...misfit, device })))
     .filter(({ code }) => code !== 'limit-wrong-unit' || !isUnitInUse);
-  return [...groupBy(all, ({ code }) => code).values()].flatMap((misfits) => {
+  return [...Map.groupBy(all, ({ code }) => code).values()].flatMap((misfits) => {
     // The texts describe the first, which needs the narrowest margin.
     const [first] = misfits.sort((a, b) => (a.margin ?? 0) - (b.margin ?? 0));
     if (first === undefined) return [];

@@ -1,5 +1,4 @@
 /** Finds the causes that explain the present silence. It knows nothing of earlier checks. */
-import { groupBy } from '../group-by.ts';
 import { MINUTE_MS } from '../time/units.ts';
 import type { GatewayFault } from './gateways.ts';
 import type { WatchedDevice } from './outage-devices.ts';
@@ -33,7 +32,7 @@ function findCohort(scope: readonly WatchedDevice[], nowMs: number, sinceMs?: nu
 /** The devices of each site by its id, and those of the network under ''. Simulated devices do not outvote real ones. */
 export function findScopes(devices: readonly WatchedDevice[]): ReadonlyMap<string, readonly WatchedDevice[]> {
   const actual = devices.filter(({ record }) => record.status === 'Actual');
-  return groupBy(devices, ({ record }) => record.site_id ?? record.site ?? '').set(
+  return Map.groupBy(devices, ({ record }) => record.site_id ?? record.site ?? '').set(
     '',
     actual.length > 0 ? actual : [...devices],
   );

@@ -2,22 +2,22 @@
 #
 #   docker build -f deploy/docker/Dockerfile -t telltale .
 
-# Node 24's native binding of uWebSockets.js needs glibc 2.38, which Debian has from 13 on.
-FROM node:24-trixie-slim AS build
+# The upstream binding of uWebSockets.js needs glibc 2.38, which Debian has from 13 on.
+FROM node:26-trixie-slim AS build
 WORKDIR /src
 COPY package.json package-lock.json .npmrc ./
 RUN --mount=type=cache,target=/root/.npm npm ci --ignore-scripts
 # .dockerignore selects the files.
 COPY . .
 RUN npm run build
-# The URL of an upstream release archive of uWebSockets.js, to use instead of the copy from npm: see docs/security.md.
+# The URL of an upstream release archive of uWebSockets.js, to use instead of node:http: see docs/security.md.
 ARG UWS_ARCHIVE=
 RUN if [ -n "$UWS_ARCHIVE" ]; then \
   npm install --no-save --ignore-scripts --allow-remote=all "uWebSockets.js@$UWS_ARCHIVE" && node -e "require('uWebSockets.js')"; fi
 # Copied files keep the modes of the clone, and no service runs as their owner.
 RUN node scripts/image/build-tree.mjs /app && chmod -R a+rX /app
 
-FROM node:24-trixie-slim
+FROM node:26-trixie-slim
 # Remove the package managers: the container's file system is read-only. The gateway's volume takes its owner from its mount point.
 RUN apt-get update \
   && apt-get install -y --no-install-recommends tini \

@@ -5,7 +5,7 @@ import type { PrivateKeyJwk, FleetDevice } from './fleet-device.ts';
 const COORDINATE_BYTES = 32;
 
 /**
- * Generates a P-256 key. Avoids `generateKeyPairSync`: on Node 20, exporting its key as a JWK deadlocks if garbage
+ * Generates a P-256 key. Avoids `generateKeyPairSync`: exporting its key as a JWK can deadlock if garbage
  * collection runs during the export, because the finished generator waits for the key's lock.
  */
 export function createSigningKey(): PrivateKeyJwk {

@@ -26,7 +26,7 @@ export async function fuzzParsers(targets: readonly FuzzTarget[], run: FuzzRunOp
     let done = 0;
     while (done < run.cases && findings.length === before && !run.stop.aborted) {
       const cases = Math.min(CASES_PER_SEED, run.cases - done);
-      const finding = target.fuzz((run.seed + done / CASES_PER_SEED) % 2 ** 31, cases);
+      const finding = await target.fuzz((run.seed + done / CASES_PER_SEED) % 2 ** 31, cases);
       if (finding !== undefined) findings.push(finding);
       done += cases;
       // Yield, so that asynchronous failures such as unhandled rejections surface.

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { readOwnCpuUs } from '../bench/process-cost.ts';
 
 export interface FuzzFinding {
@@ -12,7 +12,7 @@ export interface FuzzFinding {
 
 export interface FuzzTarget {
   readonly name: string;
-  fuzz(seed: number, cases: number): FuzzFinding | undefined;
+  fuzz(seed: number, cases: number): Promise<FuzzFinding | undefined>;
 }
 
 /**
@@ -30,9 +30,11 @@ export function createFuzzTarget<T>(name: string, inputs: fc.Arbitrary<T>, check
   });
   return {
     name,
-    fuzz: (seed, cases) => {
-      const details = fc.check(property, { seed, numRuns: cases });
-      if (!details.failed) return undefined;
+    fuzz: async (seed, cases) => {
+      let details: fc.RunDetails<[T]> | undefined;
+      const keepDetails: fc.Plugin<[T]> = () => ({ onAllRunsComplete: (found) => void (details = found) });
+      await fc.assert(property, { seed, numRuns: cases, noDefaultPlugins: true, plugins: [keepDetails] });
+      if (details?.failed !== true) return undefined;
       const { counterexample, errorInstance } = details;
       const problem = trimStack(errorInstance);
       return { parser: name, seed, cases, counterexample: describeInput(counterexample?.[0]), problem };

@@ -4,7 +4,7 @@ import { createRequire } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { compileFunction } from 'node:vm';
 import { build, type Plugin } from 'esbuild';
-import fastCheck, { type IAsyncProperty, type IProperty, type Parameters } from 'fast-check';
+import * as fastCheck from 'fast-check';
 import * as recorder from './recorded-tests.ts';
 import type { MutantSamplingOptions } from './sample.ts';
 import { PROBES_VARIABLE, withProbes, type MutationProbes, type MutationRunMode } from './probes.ts';
@@ -29,7 +29,7 @@ function findPackage(name: string): unknown {
 /** fast-check with a fixed seed, fewer runs and no shrinking, because any failure kills the mutant. */
 const fewInputs = {
   ...fastCheck,
-  assert<Inputs>(property: IProperty<Inputs> | IAsyncProperty<Inputs>, given: Parameters<Inputs> = {}): unknown {
+  assert<Inputs>(property: fastCheck.Property<Inputs>, given: fastCheck.Parameters<Inputs> = {}): Promise<void> {
     const numRuns = Math.min(MAX_RUNS, Math.ceil((given.numRuns ?? 100) / 4));
     return fastCheck.assert(property, { ...given, numRuns, seed: 1, endOnFailure: true });
   },

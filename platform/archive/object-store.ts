@@ -81,8 +81,6 @@ export class ObjectStore {
   ): Promise<T> {
     // Loaded on first use, so that an installation without an archive does not pay for it.
     const sdk = await import('@aws-sdk/client-s3');
-    // The warning is about later versions of the SDK, which drop Node 20. That is why package.json pins this one.
-    process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] ??= 'true';
     const { origin, username, password, searchParams } = this.#url;
     // With these given, the SDK looks for neither credentials nor a region, as it would at the instance metadata service.
     this.#client ??= new sdk.S3Client({

@@ -33,7 +33,7 @@ export function readSettingsFile(folder: string): EnvironmentVariables {
   const path = settingsFilePath(folder);
   if (!existsSync(path)) return {};
   const settings = {};
-  // `parseEnv` reports no errors, and on Node 20 a malformed line swallows the next one: validate and parse each line.
+  // `parseEnv` reports no errors: validate and parse each line.
   const lines = readTextFile(path).split(/\r\n?|\n/);
   for (const [index, text] of lines.entries()) {
     const line = text.trim();

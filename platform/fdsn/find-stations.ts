@@ -1,5 +1,4 @@
 /** Finds the stations around a position whose sensors the detector can read. */
-import { groupBy } from '../../core/group-by.ts';
 import { distanceM, KM_PER_DEGREE, type Position } from '../../core/geo/position.ts';
 import { failureResult, successResult, type Result } from '../../core/result.ts';
 import { parseGroundMotionUnit } from '../seismic-files/ground-motion-unit.ts';
@@ -62,7 +61,7 @@ export function stationsOfEpochs(epochs: readonly ChannelEpoch[], atUs: number):
   const current = epochs.filter(
     ({ channel, startUs, endUs }) => startUs <= atUs && atUs < endUs && CHANNEL_ID.test(channel),
   );
-  return [...groupBy(current, ({ channel }) => channel.split('.', 2).join('.'))].flatMap(
+  return [...Map.groupBy(current, ({ channel }) => channel.split('.', 2).join('.'))].flatMap(
     ([id, own]) => toStation(id, own) ?? [],
   );
 }
@@ -72,7 +71,7 @@ function toStation(id: string, epochs: readonly ChannelEpoch[]): PublicStation |
   const channels: SensorChannel[] = [];
   const conflictOfSensor = new Map<string, string>();
   const sensorOf = (channel: SensorChannel): string => channel.id.slice(0, -1);
-  for (const simultaneous of groupBy(epochs, ({ channel }) => channel).values()) {
+  for (const simultaneous of Map.groupBy(epochs, ({ channel }) => channel).values()) {
     const channel = simultaneous.map(toSensorChannel).findLast((each) => each !== undefined);
     if (channel === undefined) continue;
     channels.push(channel);

@@ -18,7 +18,6 @@ const DEPENDENCY = 'uWebSockets.js';
 const UPSTREAM_ALIAS = 'uWebSockets.js-upstream';
 const RUNTIME = `Node ${process.versions.node}, ${process.platform} ${process.arch}`;
 
-/** In Node 20, an error in an imported CommonJS module ends the process even if it is caught. */
 const requirePackage = createRequire(import.meta.url);
 
 /**

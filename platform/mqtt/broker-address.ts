@@ -1,6 +1,6 @@
 import type { IClientOptions } from 'mqtt';
 
-/** Parses the broker URL, because the client's own parsing triggers a deprecation warning in Node 24 and later. */
+/** Parses the broker URL, because the client's own parsing triggers a deprecation warning. */
 export function parseBrokerUrl(
   url: string,
 ): Pick<IClientOptions, 'host' | 'password' | 'path' | 'port' | 'protocol' | 'username'> {

@@ -1,6 +1,4 @@
-import './define-navigator.ts';
 import { PGLiteSocketServer } from '@electric-sql/pglite-socket';
-import { once } from 'node:events';
 import { RunLoop } from '../../platform/lifecycle/run-loop.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { closePostgresPool, openPostgresPool } from '../../platform/postgres/open-postgres.ts';
@@ -26,7 +24,7 @@ await runMain(async () => {
   const [folder, port, flag] = process.argv.slice(2);
   if (folder === undefined || port === undefined)
     throw new CommandFailure('usage: pglite-server <folder> <port> [--small]');
-  const stop = Promise.race([once(process, 'SIGTERM'), once(process, 'SIGINT')]);
+  const stop = new Promise((resolve) => process.once('SIGTERM', resolve).once('SIGINT', resolve));
   freeLibrariesOnceCompiled();
   const db = await openPgliteFolder(folder, { isSmall: flag === '--small', onPanic: exitAtOnce });
   const server = new PGLiteSocketServer({ db, host: '127.0.0.1', port: Number(port), maxConnections: MAX_CONNECTIONS });

@@ -32,16 +32,11 @@ const OPTIONAL_PEERS = ['pg-native', 'bufferutil', 'utf-8-validate'];
 /** Empty source map for dependencies, which keeps the map that Node parses at startup down to our own sources. */
 const EMPTY_SOURCE_MAP =
   '\n//# sourceMappingURL=data:application/json;base64,eyJ2ZXJzaW9uIjozLCJzb3VyY2VzIjpbIiJdLCJtYXBwaW5ncyI6IkEifQ==';
-/**
- * Defines `navigator`, which Node 20 lacks: without it, pg detects its runtime by constructing a Response, which loads
- * the entire fetch implementation.
- */
 const BANNER = [
   `import { createRequire as requireFrom } from 'node:module';`,
   `import { fileURLToPath as pathOfUrl } from 'node:url';`,
   'const require = requireFrom(import.meta.url);',
   `const compiledTree = import.meta.url.slice(0, import.meta.url.lastIndexOf('/${BUNDLES}/') + 1);`,
-  'globalThis.navigator ??= { userAgent: `Node.js/${process.versions.node}` };',
 ].join(' ');
 
 /**
@@ -91,7 +86,7 @@ export async function bundle(dist) {
     bundle: true,
     format: 'esm',
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     sourcemap: true,
     sourcesContent: false,
     minifyWhitespace: true,

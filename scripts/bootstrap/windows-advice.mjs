@@ -5,6 +5,6 @@ export function refuseWindows() {
   if (process.platform !== 'win32') return;
   throw new BootstrapFailure(
     'On Windows, Telltale runs in WSL. Run "wsl --install" in PowerShell as an administrator. ' +
-      'Then install Node 20.19 or newer in the Linux terminal, and install and start Telltale there.',
+      'Then install Node 26 or newer in the Linux terminal, and install and start Telltale there.',
   );
 }

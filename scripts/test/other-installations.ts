@@ -14,7 +14,7 @@ const ENVIRONMENTS: Readonly<Record<string, readonly string[]>> = {
   peers: ['ntfy=2.21.0', 'minio-server=2025.01.20.14.49.07'],
   obspy: ['obspy'],
   python: ['micropython=1.29', 'cryptography', 'pip', 'setuptools', 'ruff=0.16', 'mypy=2.3'],
-  image: ['nodejs=24', 'caddy=2.11'],
+  image: ['nodejs=26', 'caddy=2.11'],
   actionlint: ['actionlint', 'shellcheck'],
 };
 

@@ -21,8 +21,7 @@ async function writeRunner(stem: string, runner: TestProcess): Promise<string> {
   const [tests, starter] = [`${stem}.mjs`, `${stem}.test.mjs`];
   await writeFile(
     tests,
-    `import ${urlOf('tests/support/followed-promises.js')};
-const { runFiles } = await import(${urlOf('tests/support/run-files.js')});
+    `import { runFiles } from ${urlOf('tests/support/run-files.js')};
 runFiles(${JSON.stringify(runner)});
 `,
   );

@@ -59,7 +59,7 @@ export function overMqtt(url: string, deviceIdsOf: (index: number) => readonly s
           resume();
         }
       });
-      socket.on('error', reject).on('data', (chunk) => {
+      socket.on('error', reject).on('data', (chunk: Buffer) => {
         socket.cork();
         incoming.parse(chunk);
         socket.uncork();

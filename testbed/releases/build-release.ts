@@ -158,7 +158,7 @@ async function compile(folder: string): Promise<void> {
     outbase: '.',
     format: 'esm',
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     bundle: true,
     packages: 'external',
     plugins: [asCompiled],

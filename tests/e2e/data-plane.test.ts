@@ -125,7 +125,7 @@ test('a recorded quake is stored as it was recorded, and raises alerts only near
   assert.ok(raised.length > 0, 'no alert was raised');
   for (const { subject, position, at_us } of raised) {
     assert.ok(position !== null && distanceM(position, epicentre) < FELT_WITHIN_M, `${subject} is far away`);
-    const recordedUs = replay.origin_us + (at_us - replay.start_us) * replay.speed;
+    const recordedUs: number = replay.origin_us + (at_us - replay.start_us) * replay.speed;
     assert.ok(recordedUs > originUs, `${subject} raised an alert before the quake`);
   }
 });

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { checkArchive } from '../../cli/system/doctor/storage-check.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Pool } from 'pg';
 import { ADMITTED_PACK_FIELD, serialiseAdmittedPack } from '../../contracts/redis/admitted-pack.ts';
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
@@ -119,7 +119,7 @@ test('archiving changes no answer of any reader, and restoring returns every row
     },
     { requiredKeys: ['limit', 'newest'] },
   );
-  const filters = [{}, ...fc.sample(filter, 80)];
+  const filters = [{}, ...(await fc.sample(filter, { numRuns: 80 }))];
   const read = async () => {
     const series = await loadSeriesAs(database, await listSeries(database, ['dev']), 'stored');
     const answers: unknown[] = [

@@ -1,8 +1,9 @@
+import { AsyncResource } from 'node:async_hooks';
 import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, afterEach, before, describe, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { compiledProgramPath } from '../../runtime/settings/compiled.ts';
 import { groupOf } from '../../scripts/test/groups.ts';
 import { measureIdleCores } from '../../scripts/test/idle-cores.ts';
@@ -10,7 +11,6 @@ import type { TestProcess } from '../../scripts/test/plan-processes.ts';
 import { setDeadlinesFor } from './deadlines.ts';
 import { openFileAccount } from './file-account.ts';
 import { createFileDeadline, failWholeRun, type FileDeadline } from './file-deadline.ts';
-import { followPromises, stopFollowingPromises } from './followed-promises.ts';
 import { requireVariable } from './require-variable.ts';
 import { reseed, SEED } from './seeded.ts';
 
@@ -51,13 +51,16 @@ export function runFiles({ files, isSpare }: TestProcess): void {
     const isAnyLeft = (): boolean => waiting.some((file) => !existsSync(claimPath(file)));
     while (isAnyLeft() && (await measureIdleCores(IDLE_SAMPLE_MS)) < MIN_IDLE_CORES) deadline.end();
   };
-  const goOn = isSpare ? () => void untilIdle().then(runNext) : runNext;
-  goOn();
+  // Bound, or the next file's suite would be part of the previous one's.
+  const goOn = AsyncResource.bind(async (): Promise<void> => {
+    if (isSpare) await untilIdle();
+    runNext();
+  });
+  void goOn();
 }
 
 /** Runs the file as a suite, so that its top-level hooks apply only to its own tests. */
-function runFile(file: string, deadline: FileDeadline, onEnd: () => void): void {
-  followPromises();
+function runFile(file: string, deadline: FileDeadline, onEnd: () => Promise<void>): void {
   reseed(file);
   setDeadlinesFor(groupOf(file));
   describe(file, async () => {
@@ -79,13 +82,12 @@ function runFile(file: string, deadline: FileDeadline, onEnd: () => void): void 
         throw error;
       });
     } finally {
-      after(() => {
+      after(async () => {
         closeAccount([...failed]);
         deadline.end();
-        // Deferred, because tests that are declared in this hook would belong to this file.
-        setImmediate(onEnd);
+        // Node ends its report once no suite is left, so the next one must be declared first.
+        await onEnd();
       });
-      stopFollowingPromises();
     }
   });
 }

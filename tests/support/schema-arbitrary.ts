@@ -1,4 +1,4 @@
-import fc, { type Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 import { unicodeStringArbitrary } from '../../measure/fuzz/arbitraries/any-text.ts';
 
 /** A JSON schema as OpenAPI 3.1 has it, as far as the API uses it. */
@@ -28,7 +28,7 @@ const MOST_ITEMS = 4;
 const MOST_CHARACTERS = 40;
 
 /** What nobody should send: it must be refused as well as anything else. */
-const junk: Arbitrary<unknown> = fc.oneof(
+const junk: fc.Arbitrary<unknown> = fc.oneof(
   unicodeStringArbitrary({ maxLength: MOST_CHARACTERS }),
   fc.constantFrom(
     '',
@@ -47,12 +47,12 @@ const junk: Arbitrary<unknown> = fc.oneof(
 );
 
 /** What fits a schema more often than not, and one time in ten anything else, at any depth. */
-export function arbitraryOf(schema: JsonSchema, find: (ref: string) => JsonSchema): Arbitrary<unknown> {
+export function arbitraryOf(schema: JsonSchema, find: (ref: string) => JsonSchema): fc.Arbitrary<unknown> {
   return fc.oneof({ weight: 9, arbitrary: fitting(schema, find) }, { weight: 1, arbitrary: junk });
 }
 
-function fitting(schema: JsonSchema, find: (ref: string) => JsonSchema): Arbitrary<unknown> {
-  const of = (other: JsonSchema): Arbitrary<unknown> => arbitraryOf(other, find);
+function fitting(schema: JsonSchema, find: (ref: string) => JsonSchema): fc.Arbitrary<unknown> {
+  const of = (other: JsonSchema): fc.Arbitrary<unknown> => arbitraryOf(other, find);
   if (schema.$ref !== undefined) return of(find(schema.$ref));
   if ('const' in schema) return fc.constant(schema.const);
   if (schema.enum !== undefined) return fc.constantFrom(...schema.enum);
@@ -65,7 +65,11 @@ function fitting(schema: JsonSchema, find: (ref: string) => JsonSchema): Arbitra
   return fc.oneof(...types.map((type) => ofType(type, schema, of)));
 }
 
-function ofType(type: string, schema: JsonSchema, of: (other: JsonSchema) => Arbitrary<unknown>): Arbitrary<unknown> {
+function ofType(
+  type: string,
+  schema: JsonSchema,
+  of: (other: JsonSchema) => fc.Arbitrary<unknown>,
+): fc.Arbitrary<unknown> {
   switch (type) {
     case 'string':
       return text(schema);
@@ -92,16 +96,16 @@ function ofType(type: string, schema: JsonSchema, of: (other: JsonSchema) => Arb
   }
 }
 
-const byPattern = new Map<string, Arbitrary<string>>();
+const byPattern = new Map<string, fc.Arbitrary<string>>();
 
 /** Cached, because compiling a pattern is slow and many fields share one. */
-function matching(pattern: string): Arbitrary<string> {
+function matching(pattern: string): fc.Arbitrary<string> {
   const arbitrary = byPattern.get(pattern) ?? fc.stringMatching(new RegExp(pattern));
   byPattern.set(pattern, arbitrary);
   return arbitrary;
 }
 
-function text({ format, pattern, minLength = 0, maxLength = MOST_CHARACTERS }: JsonSchema): Arbitrary<unknown> {
+function text({ format, pattern, minLength = 0, maxLength = MOST_CHARACTERS }: JsonSchema): fc.Arbitrary<unknown> {
   if (format === 'date-time') {
     const range = { min: new Date('1970-01-01'), max: new Date('2100-01-01'), noInvalidDate: true };
     return fc.date(range).map((date) => date.toISOString());

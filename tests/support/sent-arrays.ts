@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Pool } from 'pg';
 import {
   encodeBoolArray,
@@ -31,7 +31,7 @@ interface Returned {
 /** Any arrays, which have to come back as they were. */
 export async function sendArrays(through: Pool, numRuns: number): Promise<void> {
   await fc.assert(
-    fc.asyncProperty(columns, async ({ text, repeated, float8, int2, bool, timesUs }) => {
+    fc.property(columns, async ({ text, repeated, float8, int2, bool, timesUs }) => {
       const { rows } = await through.query<Returned>(
         `SELECT $1::text[] AS text, $2::text[] AS repeated, $3::float8[] AS float8, $4::smallint[] AS int2,
                 $5::boolean[] AS bool,

@@ -1,6 +1,6 @@
 /** Plays voids, calibrations and late uploads in any order, and compares every reader with a list of readings. */
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Pool } from 'pg';
 import { readingsResponseSchema } from '../../contracts/api/devices.ts';
 import { reportSchema } from '../../contracts/api/records.ts';
@@ -264,7 +264,9 @@ class History {
 
 export async function checkVoidHistories(api: RunningApi, token: string, form: StorageForm): Promise<void> {
   const steps = fc.tuple(upload, fc.array(step, { minLength: 8, maxLength: 12 }));
-  for (const [run, [first, rest]] of fc.sample(steps, { seed: form.name.length, numRuns: HISTORIES }).entries()) {
+  for (const [run, [first, rest]] of (
+    await fc.sample(steps, { seed: form.name.length, numRuns: HISTORIES })
+  ).entries()) {
     const history = new History(api, token, form, `${form.name}-${run}`);
     await new Registry(api.stores.database).registerDevices(history.devices.map((id) => deviceRegistration(id)));
     for (const [index, each] of [first, ...rest].entries()) {

@@ -54,7 +54,7 @@ export function TimeChart({ lanes, spans, range, onZoom, laneHeightPx, overlay }
   const [host, width] = useElementWidth();
   const [pointer, setPointer] = useState<{ readonly x: number; readonly y: number }>();
   const [dragFromX, setDragFromX] = useState<number>();
-  const draggedMetric = useRef<string>();
+  const draggedMetric = useRef<string | undefined>(undefined);
   const layout = useMemo(
     () => layOut(lanes, spans, range, { width, laneHeightPx }, locale),
     [lanes, spans, range, width, laneHeightPx, locale],

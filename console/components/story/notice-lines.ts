@@ -1,7 +1,6 @@
 /** The lines of a story that say who was notified, and who was not. */
 import type { Notice } from '../../../contracts/api/alert-notices.ts';
 import { isEarthquakeAlert } from '../../../core/alerts/is-earthquake.ts';
-import { groupBy } from '../../../core/group-by.ts';
 import { MINUTE_MS } from '../../../core/time/units.ts';
 import { formatNumber } from '../../format/measures.ts';
 import { formatDateTime, formatExactDuration } from '../../format/times.ts';
@@ -33,7 +32,7 @@ function describeWho({ names, unnamed }: Notice, { words, settings: { locale } }
 
 /** Joins the rounds of the same message, so that two unnamed recipients at different times count as two. */
 function joinRounds(notices: readonly Notice[]): Notice[] {
-  const kinds = groupBy(notices, ({ alert, occasion, outcome, via }) => [alert, occasion, outcome, via].join());
+  const kinds = Map.groupBy(notices, ({ alert, occasion, outcome, via }) => [alert, occasion, outcome, via].join());
   return [...kinds.values()].map((rounds) =>
     rounds.reduce((all, { repeat, names, unnamed }) => {
       if (repeat) return all;

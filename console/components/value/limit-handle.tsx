@@ -34,7 +34,7 @@ interface LimitHandleProps {
 /** One side of a draft limit, as a slider across its parent, which must cover the chart's value axis. */
 export function LimitHandle({ side, bound, unit, scale, onMove, onDragChange }: LimitHandleProps) {
   const t = valueTexts.value.handles;
-  const grabbed = useRef<{ readonly y: number; readonly value: number }>();
+  const grabbed = useRef<{ readonly y: number; readonly value: number } | undefined>(undefined);
   const { low, high } = scale;
   const span = high - low;
   const step = 10 ** Math.floor(Math.log10(span / MIN_STEPS));

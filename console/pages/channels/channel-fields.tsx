@@ -90,8 +90,10 @@ function Control({ input, field, settings, errors, choose }: ControlProps) {
       </Field>
     );
   }
-  const plainType = type === 'number' || type === 'url' ? type : 'text';
-  return <TextField {...attributes} {...notes} type={plainType} {...(isCredential && PASSWORD)} />;
+  if (isCredential) return <TextField {...attributes} {...notes} {...PASSWORD} />;
+  if (type === 'number') return <TextField {...attributes} {...notes} type="number" />;
+  if (type === 'url') return <TextField {...attributes} {...notes} type="url" />;
+  return <TextField {...attributes} {...notes} type="text" />;
 }
 
 /** Browsers must not fill in the user's own login. */

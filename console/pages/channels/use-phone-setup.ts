@@ -51,7 +51,7 @@ export function usePhoneSetup(app: PhoneApp, { channels, routes, reload }: Phone
   const [outcome, setOutcome] = useState<TestOutcome>();
   const [extras] = useState(() => extrasOf(app, channels));
   const [unavailable, setUnavailable] = useState<Partial<Record<Extra, string>>>({});
-  const saved = useRef<Channel>();
+  const saved = useRef<Channel | undefined>(undefined);
   const needsRoute = useRef(false);
 
   const saveChannel = async (form: FormData): Promise<Channel> => {

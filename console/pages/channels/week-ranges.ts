@@ -42,12 +42,10 @@ export class LocalWeek {
   }
 
   rangesOf(spans: RouteCoverage['nobody']): readonly WeekRange[] {
-    return (
-      spans
-        .map(({ from, to }) => ({ from: this.minuteAt(Date.parse(from)), to: this.minuteAt(Date.parse(to)) }))
-        // A span can end before it began when the clock is put back.
-        .filter(({ from, to }) => from < to)
-    );
+    return spans
+      .map(({ from, to }) => ({ from: this.minuteAt(Date.parse(from)), to: this.minuteAt(Date.parse(to)) }))
+      // A span can end before it began when the clock is put back.
+      .filter(({ from, to }) => from < to);
   }
 }
 

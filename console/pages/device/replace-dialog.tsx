@@ -36,7 +36,7 @@ export function ReplaceDialog({ device, onChanged, onClose }: ReplaceDialogProps
   const [isReplacement] = useState(hasValidKey(device) || device.gateway !== undefined);
   const [example] = useState(exampleReadingFor(device.metrics));
   const [hasHistory] = useState(device.metrics.length > 0);
-  const issued = useRef<IssuedToken>();
+  const issued = useRef<IssuedToken | undefined>(undefined);
   const [token, setToken] = useState<IssuedToken>();
   const name = device.name ?? device.id;
   const [chosen, setChosen] = useState<OfferedSensor>();

@@ -33,7 +33,7 @@ interface PositionMapProps {
 /** Starts at the position, or else around the other devices. The coordinate fields are its keyboard equivalent. */
 export function PositionMap({ device, point, onPick }: PositionMapProps) {
   const t = texts.value.lifeCycle;
-  const map = useRef<MapLibre>();
+  const map = useRef<MapLibre | undefined>(undefined);
   const pick = useRef(onPick);
   pick.current = onPick;
   const loaded = useResource(device, (signal) =>

@@ -4,7 +4,6 @@ import type { TimelineIncident, TimelineLane } from '../../../contracts/api/aler
 import type { CapStatus, EndReason } from '../../../core/alerts/alert.ts';
 import { byGravity, concernOf } from '../../../core/alerts/concern.ts';
 import { isRuleKind } from '../../../core/detection/rules/rule-kinds.ts';
-import { groupBy } from '../../../core/group-by.ts';
 import { DAY_MS } from '../../../core/time/units.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import {
@@ -146,7 +145,7 @@ export async function findIncidents(database: Pool, actor: Actor, scope: Timelin
   const recurrences = new Map(
     rows.filter((row) => row.recurrence !== null).map((row) => [row.incident, row.recurrence]),
   );
-  const found = [...groupBy(rows, ({ incident }) => recurrences.get(incident) ?? incident).values()].flatMap(
+  const found = [...Map.groupBy(rows, ({ incident }) => recurrences.get(incident) ?? incident).values()].flatMap(
     toIncident,
   );
   return {

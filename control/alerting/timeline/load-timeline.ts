@@ -7,7 +7,6 @@ import {
   type timelineQuerySchema,
 } from '../../../contracts/api/alert-timeline.ts';
 import { byGravity, type Gravity } from '../../../core/alerts/concern.ts';
-import { groupBy } from '../../../core/group-by.ts';
 import { successResult } from '../../../core/result.ts';
 import { HOUR_MS } from '../../../core/time/units.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
@@ -72,7 +71,7 @@ export async function loadTimeline(
   if (scope.isByCause) incidents.push(...(await findOutages(stores, actor, scope)));
   const fleet = await loadFleet(database, actor, zone);
   incidents.sort(byUrgency);
-  const byLane = groupBy(incidents, ({ lane }) => keyOf(lane));
+  const byLane = Map.groupBy(incidents, ({ lane }) => keyOf(lane));
   const alerted = [...byLane.values()].flatMap(([first]) => first?.lane ?? []);
   const quiet = fleet.listed.filter((lane) => !byLane.has(keyOf(lane)));
   const shown = [...alerted.slice(0, maxLanes), ...quiet].sort(bySiteAndName);
@@ -84,7 +83,7 @@ export async function loadTimeline(
     limit: MAX_MAINTENANCE_PERIODS,
   });
   if (!maintenance.ok) return maintenance;
-  const paused = groupBy(maintenance.value.items, (each) => `device ${each.device}`);
+  const paused = Map.groupBy(maintenance.value.items, (each) => `device ${each.device}`);
   const lanes = await withIncidents(database, actor, shown, byLane);
   const members = incidents.flatMap(({ outage }) => (outage?.cause === 'telltale' ? [] : (outage?.devices ?? [])));
   const affected = new Set([...alerted.filter(({ kind }) => kind === 'device'), ...members].map(({ id }) => id));

@@ -1,6 +1,5 @@
 import type { Pool } from 'pg';
 import type { DeviceActivity } from '../../../contracts/api/devices.ts';
-import { groupBy } from '../../../core/group-by.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { readSeriesBuckets } from '../../../platform/postgres/readings/aggregate-series.ts';
 import type { NamedSeries, SeriesAs } from '../../../platform/postgres/readings/read-series.ts';
@@ -80,7 +79,7 @@ export async function loadRecentDevicePeaks(
     unit,
     steps: steps[index] ?? [],
   }));
-  const byDevice = groupBy(rows, ({ device }) => device);
+  const byDevice = Map.groupBy(rows, ({ device }) => device);
   return [...byDevice].flatMap(([device, metrics]) => {
     const [first] = metrics;
     if (first === undefined) return [];
@@ -135,7 +134,7 @@ async function loadMinutes(
 function findAxes(
   metrics: readonly ActivityRow[],
 ): { readonly measure: string; readonly metrics: readonly ActivityRow[] } | undefined {
-  for (const [name, axes] of groupBy(metrics, ({ metric }) => AXES.exec(metric)?.[1] ?? '')) {
+  for (const [name, axes] of Map.groupBy(metrics, ({ metric }) => AXES.exec(metric)?.[1] ?? '')) {
     if (name !== '' && axes.length === 3) return { measure: 'acceleration', metrics: axes };
   }
   return undefined;

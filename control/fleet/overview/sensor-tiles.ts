@@ -8,7 +8,6 @@ import {
 } from '../../../contracts/api/overview.ts';
 import { severitySchema } from '../../../core/alerts/alert.ts';
 import { sideOfBand } from '../../../core/detection/rules/allowed-band.ts';
-import { groupBy } from '../../../core/group-by.ts';
 import { inferFirstContactMs } from '../../../core/telemetry/first-contact.ts';
 import { groupNamesOf } from '../../../core/telemetry/sensor-groups.ts';
 import type { Actor } from '../../actor.ts';
@@ -94,7 +93,7 @@ export class SensorTileService {
       ...displayFieldsOf({ ...metric, label }),
       stale: stale[index] ?? true,
     }));
-    const valuesByDevice = groupBy(values, ({ device }) => device);
+    const valuesByDevice = Map.groupBy(values, ({ device }) => device);
     const items = page.map(({ device: { id, name, site, tags, maintenance }, state, alert, faults }): SensorTile => {
       const shown = valuesByDevice.get(id) ?? [];
       const timesMs = shown.flatMap(({ at }) => (at === null ? [] : Date.parse(at)));

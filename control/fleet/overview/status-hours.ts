@@ -1,7 +1,6 @@
 import type { Pool } from 'pg';
 import { STATUS_HOURS, hourStatusSchema, type HourStatus } from '../../../contracts/api/overview.ts';
 import type { CapStatus, Severity } from '../../../core/alerts/alert.ts';
-import { groupBy } from '../../../core/group-by.ts';
 import { HOUR_S } from '../../../core/time/units.ts';
 import { alertVisibleSql, unixMsSql } from '../../alerting/alerts/stored-alert.ts';
 import { TtlCache } from '../../ttl-cache.ts';
@@ -78,7 +77,7 @@ export class StatusSpanReader {
       const spans = rows.map(({ severity, status, ...span }): DeviceSpan => {
         return { ...span, status: status === 'Actual' ? (severity.toLowerCase() as Lowercase<Severity>) : 'exercise' };
       });
-      return groupBy(spans, ({ device }) => device);
+      return Map.groupBy(spans, ({ device }) => device);
     });
   }
 
@@ -86,7 +85,7 @@ export class StatusSpanReader {
   async readPresence(devices: readonly string[], fromMs: number): Promise<SpansByDevice> {
     return await this.#presence.get(JSON.stringify([devices, fromMs]), async () => {
       const { rows } = await this.#database.query<DeviceSpan>(SELECT_PRESENCE, [devices, new Date(fromMs)]);
-      return groupBy(rows, ({ device }) => device);
+      return Map.groupBy(rows, ({ device }) => device);
     });
   }
 }

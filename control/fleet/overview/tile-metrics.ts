@@ -1,7 +1,6 @@
 import type { TileMetric } from '../../../contracts/api/overview.ts';
 import { sideOfBand } from '../../../core/detection/rules/allowed-band.ts';
 import { POSITION_METRIC } from '../../../core/detection/state/reading-evaluation.ts';
-import { groupBy } from '../../../core/group-by.ts';
 import { readLatestReadings } from '../../../platform/postgres/readings/read-series.ts';
 import { TtlCache } from '../../ttl-cache.ts';
 import { loadSeriesAs } from '../readings/series-views.ts';
@@ -82,7 +81,7 @@ export class TileMetricLoader {
       return { ...metric, watched: isWatched, value: reading.value ?? reading.sum, at };
     });
     const watched = new Set([...fenced, ...read.flatMap((metric) => (metric.watched ? metric.device : []))]);
-    const byDevice = [...groupBy(read, ({ device }) => device).values()].map(choice.toShow);
+    const byDevice = [...Map.groupBy(read, ({ device }) => device).values()].map(choice.toShow);
     const plotted = byDevice.flatMap((metrics) =>
       choice.toPlot(metrics.filter(({ value }) => typeof value === 'number')),
     );
@@ -104,7 +103,7 @@ export class TileMetricLoader {
   async #listCandidates(ids: readonly string[], choice: MetricChoice) {
     const { database, rules } = this.#stores;
     const series = await listConfiguredSeries(database, ids);
-    const listed = groupBy(await withoutUnlisted(database, series), ({ device }) => device);
+    const listed = Map.groupBy(await withoutUnlisted(database, series), ({ device }) => device);
     const candidates: KeyedMetric[] = [];
     const counts = new Map<string, number>();
     const fenced = new Set<string>();

@@ -1,5 +1,4 @@
 import type { Calibration } from '../../../contracts/api/calibrations.ts';
-import { groupBy } from '../../../core/group-by.ts';
 import type { VoidPeriod } from '../../../core/records/voids.ts';
 import { loadWindows, type WindowRequest } from '../../../platform/postgres/readings/load-windows.ts';
 import {
@@ -59,5 +58,5 @@ async function loadVoids(database: Queryable, series: readonly KnownSeries[]) {
 
 async function queryBySeries<Row>(database: Queryable, sql: string, series: readonly SeriesKey[]) {
   const devices = [...new Set(series.map(({ device }) => device))];
-  return groupBy(devices.length === 0 ? [] : (await database.query<SeriesKey & Row>(sql, [devices])).rows, keyOf);
+  return Map.groupBy(devices.length === 0 ? [] : (await database.query<SeriesKey & Row>(sql, [devices])).rows, keyOf);
 }

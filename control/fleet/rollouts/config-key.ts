@@ -11,7 +11,7 @@ export async function loadConfigKey(database: Pool, keyRing: KeyRing): Promise<K
     const [stored] = (await database.query<{ sealed: string }>('SELECT sealed FROM device_config_key')).rows;
     if (stored !== undefined) return createPrivateKey(keyRing.open(stored.sealed, SEAL_CONTEXT));
     const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'prime256v1' });
-    const sealed = keyRing.seal(privateKey.export({ type: 'pkcs8', format: 'pem' }).toString(), SEAL_CONTEXT);
+    const sealed = keyRing.seal(privateKey.export({ type: 'pkcs8', format: 'pem' }), SEAL_CONTEXT);
     await inTransaction(database, (client) =>
       client.query('INSERT INTO device_config_key VALUES ($1, $2) ON CONFLICT DO NOTHING', [SEAL_CONTEXT.row, sealed]),
     );

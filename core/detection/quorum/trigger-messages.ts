@@ -1,5 +1,5 @@
 /**
- * Builds the messages of the trigger stream. An added field precedes a spread in these hot paths: Node 20 gives each
+ * Builds the messages of the trigger stream. An added field precedes a spread in these hot paths: V8 can give each
  * `{ ...a, b }` a hidden class of its own, which slows down all code that reads it.
  */
 import type { MotionReport } from '../../seismology/motion.ts';

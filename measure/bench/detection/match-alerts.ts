@@ -1,7 +1,6 @@
 import type { ReplayDevice, ReplayTransition } from '../../../core/detection/engine/detection-replay.ts';
 import type { QuorumTransition } from '../../../core/detection/quorum/quorum-event.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
-import { groupBy } from '../../../core/group-by.ts';
 import type { CataloguedQuake } from './network-folder.ts';
 import { MATCH_WINDOW } from './replay-recording.ts';
 
@@ -60,7 +59,7 @@ export function matchAlertsToQuakes(
 
 export function alertHistories(transitions: readonly ReplayTransition[]): readonly AlertHistory[] {
   const ofQuorums = transitions.filter((decided) => decided.of === 'quorum');
-  const byAlert = groupBy(ofQuorums, ({ rule, transition }) => `${rule.id}|${transition.subject}`);
+  const byAlert = Map.groupBy(ofQuorums, ({ rule, transition }) => `${rule.id}|${transition.subject}`);
   return [...byAlert.values()].map((all) =>
     all.map(({ nowUs, transition }) => ({ ...transition, publishedUs: nowUs })),
   );

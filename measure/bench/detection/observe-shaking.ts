@@ -2,7 +2,6 @@
 import { HighPassFilter } from '../../../core/detection/signal/high-pass.ts';
 import { intensityOfMotion } from '../../../core/seismology/intensity.ts';
 import type { RecordedSecond } from '../../../firmware-sim/replay/recording.ts';
-import { groupBy } from '../../../core/group-by.ts';
 import type { CataloguedQuake, SiteIntensityObservation } from './network-folder.ts';
 import type { Recording } from './replay-recording.ts';
 
@@ -11,7 +10,7 @@ const HIGH_PASS_HZ = 0.1;
 const CLASSES = [3, 4, 5, 6, 7];
 
 export function observeShaking(recording: Recording, quake: CataloguedQuake): readonly SiteIntensityObservation[] {
-  return [...groupBy(recording, ({ device_id: device }) => device)].map(([device, seconds]) => {
+  return [...Map.groupBy(recording, ({ device_id: device }) => device)].map(([device, seconds]) => {
     const axes = (['x', 'y', 'z'] as const).map((axis) => observeAxis(seconds, axis, quake.originUs / 1e6));
     const firstS = CLASSES.map((level, index) => {
       const atS = Math.min(...axes.map(({ reachedS }) => reachedS[index] ?? Infinity));

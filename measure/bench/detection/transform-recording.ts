@@ -2,7 +2,6 @@
 import { gaussianAt } from '../../../firmware-sim/random.ts';
 import type { RecordedSecond } from '../../../firmware-sim/replay/recording.ts';
 import { interpolatedQuantile } from '../../../testbed/report/statistics.ts';
-import { groupBy } from '../../../core/group-by.ts';
 import type { Recording } from './replay-recording.ts';
 
 const AXES = ['x', 'y', 'z'] as const;
@@ -96,7 +95,7 @@ export function recordedDeviceIds(recording: Recording): string[] {
 }
 
 function byDevice(recording: Recording): Map<string, RecordedSecond[]> {
-  return groupBy(recording, ({ device_id: device }) => device);
+  return Map.groupBy(recording, ({ device_id: device }) => device);
 }
 
 /** @param change receives the true time of the sample, also where the device's clock is wrong */

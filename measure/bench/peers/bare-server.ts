@@ -2,7 +2,7 @@
  * The least that a server can do for a signed message: verify it, sync it to Redis before the 202, compare it with one
  * threshold, and store it. It has no API keys, replay check, rate limits, rollups, evidence or recovery.
  */
-import { createPublicKey, hash, verify, type JsonWebKey } from 'node:crypto';
+import { createPublicKey, hash, verify, type webcrypto } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { Redis } from 'ioredis';
 import pg from 'pg';
@@ -44,7 +44,7 @@ function parseReadings(text: string): Reading[] {
 }
 
 function parseKeys(text: string) {
-  const pairs = JSON.parse(text) as [string, JsonWebKey][];
+  const pairs = JSON.parse(text) as [string, webcrypto.JsonWebKey][];
   return new Map(pairs.map(([name, key]) => [name, createPublicKey({ key, format: 'jwk' })]));
 }
 

@@ -1,7 +1,6 @@
 /** Turns a recording into evenly sampled traces, which can be added to each other. */
 import type { ReplayDevice } from '../../../core/detection/engine/detection-replay.ts';
 import { median, sum } from '../../../testbed/report/statistics.ts';
-import { groupBy } from '../../../core/group-by.ts';
 import type { RecordedQuake } from '../detection/network-folder.ts';
 import { loadRecording, type Recording } from '../detection/replay-recording.ts';
 import { LEAD_S, type Shock, type Trace } from './shock.ts';
@@ -14,7 +13,7 @@ const OFFSET_WINDOW_S = 10;
 const MAX_HELD_SAMPLES = 3;
 
 export async function loadShock(quake: RecordedQuake, devices: readonly ReplayDevice[]): Promise<Shock> {
-  const byDevice = groupBy(await loadRecording(quake), ({ device_id: device }) => device);
+  const byDevice = Map.groupBy(await loadRecording(quake), ({ device_id: device }) => device);
   const traces = [...byDevice].flatMap(([id, messages]) => {
     const position = devices.find(({ device }) => device === id)?.position;
     const trace = traceOf(messages, quake.originUs / 1e6);

@@ -1,7 +1,6 @@
 import { checkFigures } from '../../../testbed/report/figures.ts';
 import { mergeReports, type Report } from '../../../testbed/report/report.ts';
 import { sum } from '../../../testbed/report/statistics.ts';
-import { groupBy } from '../../../core/group-by.ts';
 import { formatValue, roundOrNull, withoutNulls } from '../detection/report-values.ts';
 import type { SequenceScore, Timing } from './score-sequence.ts';
 import type { SequenceKind } from './sequence-case.ts';
@@ -23,7 +22,7 @@ const LIMITS = {
 /** @param caseCount the limits are counts over this many sequences, and are not checked for fewer */
 export function buildSequencesReport(results: readonly SequenceResult[], caseCount: number): Report {
   const total = totalOf(results);
-  const groups = [...groupBy(results, ({ kind }) => kind), ...groupBy(results, ({ source }) => source)].map(
+  const groups = [...Map.groupBy(results, ({ kind }) => kind), ...Map.groupBy(results, ({ source }) => source)].map(
     ([group, members]) => ({ group, ...totalOf(members) }),
   );
   const figures = {

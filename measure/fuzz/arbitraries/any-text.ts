@@ -1,4 +1,4 @@
-import fc, { type Arbitrary, type StringSharedConstraints } from 'fast-check';
+import * as fc from 'fast-check';
 
 const FIRST_SURROGATE = 0xd800;
 const SURROGATES = 0x800;
@@ -12,6 +12,6 @@ const character = fc
  * Strings of any code points except lone surrogates. Equivalent to fast-check's `binary` unit, which spends a second
  * per process enumerating a million characters.
  */
-export function unicodeStringArbitrary(constraints: StringSharedConstraints = {}): Arbitrary<string> {
+export function unicodeStringArbitrary(constraints: fc.StringSharedConstraints = {}): fc.Arbitrary<string> {
   return fc.string({ ...constraints, unit: character });
 }

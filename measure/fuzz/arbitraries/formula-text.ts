@@ -1,4 +1,4 @@
-import fc, { type Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 import { MAX_FORMULA_LENGTH } from '../../../core/detection/formula/mistakes.ts';
 import { type FormulaTree, OF_ONE_VALUE, PRECEDENCE } from '../oracles/reference-formula.ts';
 import { unicodeStringArbitrary } from './any-text.ts';
@@ -11,25 +11,25 @@ export const HOST_NAMES = [
 ];
 const CONSTANTS = ['0', '1', '2', '10', '0.1', '0.3', '2.5', '7.', '1e3', '1E-7', '1e+308', '5e-324', 'pi'];
 
-const words = (texts: readonly string[]): Arbitrary<FormulaTree> =>
+const words = (texts: readonly string[]): fc.Arbitrary<FormulaTree> =>
   fc.constantFrom(...texts).map((text) => ({ kind: 'word', text }));
 
-const unary = (operators: readonly string[], operand: Arbitrary<FormulaTree>): Arbitrary<FormulaTree> =>
+const unary = (operators: readonly string[], operand: fc.Arbitrary<FormulaTree>): fc.Arbitrary<FormulaTree> =>
   fc.record({ kind: fc.constant('unary'), operator: fc.constantFrom(...operators), operand });
 
-const binary = (operators: readonly string[], side: Arbitrary<FormulaTree>): Arbitrary<FormulaTree> =>
+const binary = (operators: readonly string[], side: fc.Arbitrary<FormulaTree>): fc.Arbitrary<FormulaTree> =>
   fc.record({ kind: fc.constant('binary'), operator: fc.constantFrom(...operators), left: side, right: side });
 
-const choice = (test: Arbitrary<FormulaTree>, branch: Arbitrary<FormulaTree>): Arbitrary<FormulaTree> =>
+const choice = (test: fc.Arbitrary<FormulaTree>, branch: fc.Arbitrary<FormulaTree>): fc.Arbitrary<FormulaTree> =>
   fc.record({ kind: fc.constant('choice'), test, ifTrue: branch, ifFalse: branch });
 
-function call(names: readonly string[], operands: Arbitrary<FormulaTree[]>): Arbitrary<FormulaTree> {
+function call(names: readonly string[], operands: fc.Arbitrary<FormulaTree[]>): fc.Arbitrary<FormulaTree> {
   return fc.record({ kind: fc.constant('call'), name: fc.constantFrom(...names), operands });
 }
 
 interface Grammar {
-  readonly number: Arbitrary<FormulaTree>;
-  readonly condition: Arbitrary<FormulaTree>;
+  readonly number: fc.Arbitrary<FormulaTree>;
+  readonly condition: fc.Arbitrary<FormulaTree>;
 }
 
 /** Trees of at most this depth in which each operator has operands of a type that it takes. */
@@ -148,7 +148,7 @@ const anyText = fc.oneof(
   nested,
 );
 
-export const formulaArbitrary: Arbitrary<GeneratedFormula> = fc.oneof(
+export const formulaArbitrary: fc.Arbitrary<GeneratedFormula> = fc.oneof(
   valid,
   anyText.map((text) => ({ text })),
 );

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { mutatedBytes } from './mutated.ts';
 import { withRareCases } from './rarely.ts';
 import { envelopeVector, possessionVector } from '../../../testbed/protocol/vectors.ts';

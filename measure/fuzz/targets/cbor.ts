@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { Tagged } from 'cborg';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseCbor } from '../../../contracts/protocol/cbor.ts';
 import { coseVector } from '../../../testbed/protocol/vectors.ts';
 import { cborItems, deeplyNestedCbor } from '../arbitraries/cbor-bytes.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isValidChunk, decodeChunkTimestamps, decodeChunkValues } from '../../../core/telemetry/chunk/chunk.ts';
 import { encodeChunk } from '../../../core/telemetry/chunk/encode-chunk.ts';
 import { mutatedBytes } from '../arbitraries/mutated.ts';

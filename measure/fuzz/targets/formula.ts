@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { compileFormula, type CompiledFormula } from '../../../core/detection/formula/compile.ts';
 import { explainMistake, type FormulaMistake, MAX_FORMULA_LENGTH } from '../../../core/detection/formula/mistakes.ts';
 import { programOf } from '../../../core/detection/formula/program.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { MAX_HEADER_BYTES } from '../../../contracts/protocol/http-signature.ts';
 import { envelopeFormatOf } from '../../../services/ingest/http/parse-request-envelope.ts';
 import { readHeaders } from '../../../services/ingest/http/read-headers.ts';

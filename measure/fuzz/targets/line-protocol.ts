@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseDeviceId } from '../../../core/identity/ids.ts';
 import { parseMetricName } from '../../../core/telemetry/reading.ts';
 import { createMessageDecoder } from '../../../services/gateway/sources/message-decoder.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseAdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { enrolmentRequestSchema, keyRotationRequestSchema } from '../../../contracts/protocol/enrolment.ts';
 import { parseRegistryRequest, parseRegistryRequestStatus } from '../../../contracts/redis/registry-request.ts';

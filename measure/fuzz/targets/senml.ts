@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { SENML_CBOR, SENML_JSON } from '../../../contracts/protocol/unverified-envelope.ts';
 import { encodeSenmlCbor, parseSenmlCbor } from '../../../contracts/protocol/senml-cbor.ts';
 import { parsePack } from '../../../testbed/readings/parse-pack.ts';

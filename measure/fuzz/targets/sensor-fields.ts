@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { DecoderSettings, SourceMessage } from '../../../services/gateway/sources/decoder.ts';
 import { createMessageDecoder } from '../../../services/gateway/sources/message-decoder.ts';
 import { assertEachFieldOnce } from '../field-coverage.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseStructuredDictionary } from '../../../contracts/protocol/structured-fields.ts';
 import { oracleAnswer, plainOurs } from '../../../testbed/protocol/dictionary-oracle.ts';
 import { envelopeVector } from '../../../testbed/protocol/vectors.ts';

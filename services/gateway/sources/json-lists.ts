@@ -47,7 +47,7 @@ export const isInList = ({ path }: Leaf): boolean => path.some((step) => typeof 
 
 export function readLists(leaves: readonly Leaf[], options: ListOptions): ReadLists {
   const read: ReadLists = { fields: [], warnings: [], misreadings: [] };
-  for (const [list, members] of groupBy(leaves, ({ path }) => formatFieldPath(path.slice(0, depthOfList(path))))) {
+  for (const [list, members] of Map.groupBy(leaves, ({ path }) => formatFieldPath(path.slice(0, depthOfList(path))))) {
     const warnings: DropReason[] = [];
     const positional = members.map(byPosition);
     const current = readEntries(list, members, options, warnings);
@@ -90,7 +90,7 @@ function readEntries(list: string, leaves: readonly Leaf[], options: ListOptions
   const { json, at } = options;
   const takenIds = new Set<string>();
   const textsById = new Map<string, string>();
-  const entries = groupBy(leaves, ({ path }) => String(path[depthOfList(path)]));
+  const entries = Map.groupBy(leaves, ({ path }) => String(path[depthOfList(path)]));
   return [...entries.values()].flatMap((members): PlainField[] => {
     const path = members[0]?.path ?? [];
     const depth = depthOfList(path) + 1;
@@ -145,13 +145,4 @@ function withEntryUnits(fields: readonly PlainField[]): PlainField[] {
   return fields.map((each) =>
     statements.has(each) ? { ...each, ignoredAs: 'metadata' } : { ...each, unit: each.unit ?? units.get(each) },
   );
-}
-
-function groupBy(leaves: readonly Leaf[], keyOf: (leaf: Leaf) => string): Map<string, Leaf[]> {
-  const groups = new Map<string, Leaf[]>();
-  for (const leaf of leaves) {
-    const key = keyOf(leaf);
-    if (groups.get(key)?.push(leaf) === undefined) groups.set(key, [leaf]);
-  }
-  return groups;
 }

@@ -108,7 +108,7 @@ export class VerifierThreadPool {
   }
 
   async close(): Promise<void> {
-    // Node 20 aborts the whole process when a thread is terminated while it loads its modules.
+    // Node can abort the whole process when a thread is terminated while it loads its modules.
     await this.#threads?.ready.catch(() => undefined);
     await this.#threads?.piscina.destroy();
   }
@@ -153,6 +153,7 @@ export class VerifierThreadPool {
     const task = taskFor(index, batch, this.chunksEnabled);
     const startedMs = performance.now();
     try {
+      // @ts-expect-error Piscina infers this list's type from the wrong overload of Node's `postMessage`.
       const verified = await this.#requireThreads().piscina.run(task, { transferList: [task.bytes.buffer] });
       this.#observers.observeSeconds((performance.now() - startedMs) / 1000);
       const verifications = decodeVerificationResults(verified);

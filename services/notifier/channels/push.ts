@@ -11,7 +11,7 @@ import {
   type ChannelTypeSender,
 } from './type-definition.ts';
 
-/** The package web-push is an ES module, which `lazyPackage` cannot load before Node 22.12. */
+/** Loaded on first use, because few installations need it. */
 export const loadWebPush = async () => await import('../../../platform/sending/web/web-push.ts');
 
 /** Fewer failures may just be one person's stale subscriptions rather than an outage. */

@@ -1,5 +1,4 @@
 import { describeFinding, deviceNamesIn, type RuleNames } from '../../../core/health/describe-finding.ts';
-import { groupBy } from '../../../core/group-by.ts';
 import type { Finding } from '../../../core/health/finding.ts';
 import type { FoundOutage } from '../../../core/health/outage.ts';
 import { describeOutage } from '../../../core/notifications/group-facts.ts';
@@ -67,7 +66,7 @@ export function buildHealthNotice(
     .slice(0, MAX_LISTED)
     .map((finding) => ({ ...describeFinding(finding, language, ruleNames), names: deviceNamesIn(finding) }));
   if (listed[0] === undefined) return { title: texts.recovered, text: texts.recoveredText, action };
-  const paragraphs = [...groupBy(listed, ({ fix }) => fix)].map(([fix, sharing]) => {
+  const paragraphs = [...Map.groupBy(listed, ({ fix }) => fix)].map(([fix, sharing]) => {
     const statements = sharing.map(
       ({ title, cause, names }) => `${capitaliseClause(title, names)}. ${capitaliseClause(cause, names)}.`,
     );

@@ -20,7 +20,7 @@ export class MapRenderer {
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    // Node 20 aborts the process if a thread is terminated while it loads its modules.
+    // Node can abort the process if a thread is terminated while it loads its modules.
     await this.#first;
     await this.#pool?.destroy();
   }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import fc, { type Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 import { numberReading } from '../../../testbed/readings/packs.ts';
 import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
 import { ObservedRegion } from '../../support/observed-region.ts';
@@ -53,7 +53,7 @@ const KNOWN = fc.constantFrom('north-1', 'north', 'requester', 'south-1');
 
 function requestsOf(path: string, method: string, { parameters = [], requestBody }: Operation, document: Document) {
   const find = (ref: string): JsonSchema => document.components.schemas?.[ref.split('/').at(-1) ?? ''] ?? {};
-  const given = (place: string): Arbitrary<Record<string, unknown>> => {
+  const given = (place: string): fc.Arbitrary<Record<string, unknown>> => {
     const here = parameters.filter((parameter) => parameter.in === place);
     const values = here.map(({ name, schema }) => {
       const any = arbitraryOf(schema, find);
@@ -85,7 +85,7 @@ test(`${REQUESTS} requests made from the API’s own document bring no fault`, a
   const requests = Object.entries(document.paths).flatMap(([path, methods]) =>
     Object.entries(methods).map(([method, operation]) => requestsOf(path, method.toUpperCase(), operation, document)),
   );
-  const made = fc.sample(fc.oneof(...requests), { numRuns: REQUESTS, seed: SEED });
+  const made = await fc.sample(fc.oneof(...requests), { numRuns: REQUESTS, seed: SEED });
   const token = await api.signInAs({ handle: 'requester', role: 'admin' });
   const statuses = new Map<number, number>();
   const ask = async ({ method, path, body }: Request): Promise<void> => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ALL, type AlertSubscriber } from '../../support/alert-subscriber.ts';
 import type { TestAlertLog } from '../../support/alert-log.ts';
 import type { RunningBroadcaster } from '../../support/running-broadcaster.ts';
@@ -134,7 +134,7 @@ test('whatever a client sends, it ends with a code that fits or not at all, and 
       .map((value) => JSON.stringify(value)),
   );
   await fc.assert(
-    fc.asyncProperty(fc.array(message, { minLength: 1, maxLength: 5 }), fc.boolean(), async (messages, isAbrupt) => {
+    fc.property(fc.array(message, { minLength: 1, maxLength: 5 }), fc.boolean(), async (messages, isAbrupt) => {
       const client = await broadcaster.open();
       for (const each of messages) client.socket.send(each);
       if (isAbrupt) client.socket.terminate();

@@ -128,7 +128,7 @@ test('a device page in the browser cache shows a key that was added since', asyn
   await page.setCacheEnabled(true);
   await browser.go(page, '/devices/north-1');
   const { publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
-  const key = { key_id: 'second-key', public_key: publicKey.export({ type: 'spki', format: 'pem' }).toString() };
+  const key = { key_id: 'second-key', public_key: publicKey.export({ type: 'spki', format: 'pem' }) };
   expectOk(await addKey(api.stores, operator, 'north-1', key));
   await browser.load(page, '/devices/north-1');
   assert.match(await textOf(page, '[aria-labelledby=keys]'), /second-key/);

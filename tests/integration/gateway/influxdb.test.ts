@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { startProcess } from '../../../runtime/process/running-process.ts';
 import { parseLines, PRECISIONS } from '../../../services/gateway/sources/line-protocol.ts';
@@ -89,7 +89,7 @@ const cases = fc.record({
 test('the parser accepts the lines that InfluxDB accepts, and reads the same names, values and times', async () => {
   await using influx = await startInfluxDb();
   let accepted = 0;
-  for (const [index, each] of fc.sample(cases, { seed: SEED, numRuns: CASES }).entries()) {
+  for (const [index, each] of (await fc.sample(cases, { seed: SEED, numRuns: CASES })).entries()) {
     const nsPerUnit = PRECISIONS.get(each.precision) ?? assert.fail();
     const series = [`m${index}_${each.measurement}`, ...each.tags.map(([key, text]) => `t${key}=v${text}`)].join();
     const fields = each.fields.map(([key, text], position) => `f${position}${key}=${text}`).join();

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { connect } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { after, before, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { mutatedBytes } from '../../../measure/fuzz/arbitraries/mutated.ts';
 import { assertNoStack } from '../../support/assert-nothing-unusual.ts';
@@ -141,7 +141,7 @@ test('requests damaged in every way leave the process as it was, and nothing in 
     cuts: fc.oneof(fc.constant([]), fc.array(fc.nat(2000), { maxLength: 8 })),
     halfClosed: fc.boolean(),
   });
-  await inParallel(fc.sample(attempts, { seed: SEED, numRuns: REQUESTS }), attempt);
+  await inParallel(await fc.sample(attempts, { seed: SEED, numRuns: REQUESTS }), attempt);
   await assertSound(device, before);
   await assertOnlySigned();
 });
@@ -169,7 +169,7 @@ test('every message that is damaged in any way has a receipt, and the process st
     return sealed.payload;
   });
   const before = await rssMb();
-  const payloads = fc.sample(fc.oneof(mutatedBytes(envelopes), fc.uint8Array({ maxLength: 60 })), {
+  const payloads = await fc.sample(fc.oneof(mutatedBytes(envelopes), fc.uint8Array({ maxLength: 60 })), {
     seed: SEED,
     numRuns: MESSAGES,
   });

@@ -35,7 +35,7 @@ import { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 import { atKm, packsOf, quakeAt, SPARSE_NETWORK } from '../../support/simulated-stations.ts';
 
 const MIB = 1024 * 1024;
-/** Most of it is packages, 7 MiB of them the binding of uWebSockets.js, and the map of the world that the console brings. */
+/** Most of it is packages, and the map of the world that the console brings. */
 const LARGEST_TREE_BYTES = 90 * MIB;
 const LARGEST_SITE_BYTES = 25 * MIB;
 const LARGEST_DIST_BYTES = 5 * MIB;
@@ -132,10 +132,9 @@ describe('the image under Docker Compose', { skip }, () => {
       ),
       [],
     );
-    const modules = await project.run('admin', ['node', '-p', 'process.versions.modules']);
     assert.deepEqual(
       files.filter((file) => file.includes('uWebSockets.js/uws_')),
-      [`node_modules/uWebSockets.js/uws_linux_${process.arch}_${modules}.node`],
+      [],
     );
     assert.deepEqual((await readdir(folder)).sort(), ['LICENSE', 'deploy', 'dist', 'node_modules', 'package.json']);
     assert.deepEqual(await readdir(join(rootfs, 'usr/local/bin')), ['node']);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { AdmissionResult, EnvelopeToAdmit } from '../../../services/ingest/admit/admit-script.ts';
 import {
@@ -49,7 +49,7 @@ for (const window of WINDOWS) {
     const script = createAdmitScript(logs, window);
     const batches = fc.array(fc.array(step, { minLength: 1, maxLength: 12 }), { minLength: 1, maxLength: 12 });
     await fc.assert(
-      fc.asyncProperty(batches, async (run) => {
+      fc.property(batches, async (run) => {
         const shard = await logs.begin();
         const models = [0, 1, 2].map(() => new ReplayModel(window));
         const log: string[] = [];
@@ -78,7 +78,7 @@ for (const window of [8, 16, 64]) {
     const script = createAdmitScript(logs, window);
     const jitters = fc.array(fc.integer({ min: -2 * window, max: window }), { minLength: 200, maxLength: 200 });
     await fc.assert(
-      fc.asyncProperty(jitters, fc.nat({ max: window }), async (run, start) => {
+      fc.property(jitters, fc.nat({ max: window }), async (run, start) => {
         const shard = await logs.begin();
         const model = new ReplayModel(window);
         const nonces = run.map((jitter, index) => Math.max(0, start + index + jitter));
@@ -146,7 +146,7 @@ for (const [smaller, larger] of [
     const scripts = [createAdmitScript(logs, smaller), createAdmitScript(logs, larger)];
     const steps = fc.array(fc.tuple(fc.constantFrom(...scripts), step), { minLength: 2, maxLength: 60 });
     await fc.assert(
-      fc.asyncProperty(steps, async (run) => {
+      fc.property(steps, async (run) => {
         const shard = await logs.begin();
         const accepted = new Set<number>();
         let highest = -1;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ADMITTED_PACK_FIELD } from '../../../contracts/redis/admitted-pack.ts';
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
@@ -130,7 +130,7 @@ test('a detector that is stopped or killed between any two entries and made anew
   const connections = { reader: stores.openRedis('test-detect'), redis: stores.redis };
   let transitions = 0;
   await fc.assert(
-    fc.asyncProperty(input, async ({ packs, cuts }) => {
+    fc.property(input, async ({ packs, cuts }) => {
       const entries = entriesOf(packs);
       const uncut = await detect(connections, entries, []);
       transitions += uncut.length;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { Registry } from 'prom-client';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { CHECKPOINT_CURSOR_FIELD } from '../../../contracts/redis/detect-checkpoint.ts';
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
@@ -52,7 +52,7 @@ test('what is stored and evaluated is deleted, and nothing else, whatever was re
     detected: fc.integer({ min: 0, max: 12 }),
   });
   await fc.assert(
-    fc.asyncProperty(history, async ({ entries, delivered, acknowledged, detected }) => {
+    fc.property(history, async ({ entries, delivered, acknowledged, detected }) => {
       const ids = await beginLog(entries);
       if (delivered > 0) await read(delivered);
       const acked = acknowledged
@@ -127,7 +127,7 @@ test('the lag of the group becomes what it is again, however wrong the count of 
     believed: fc.integer({ min: 0, max: 30 }),
   });
   await fc.assert(
-    fc.asyncProperty(history, async ({ entries, read: count, acknowledge, believed }) => {
+    fc.property(history, async ({ entries, read: count, acknowledge, believed }) => {
       const ids = await beginLog(entries);
       const delivered = Math.min(count, entries);
       if (count > 0) await read(count);

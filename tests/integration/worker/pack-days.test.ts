@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { checkHealth } from '../../../cli/system/doctor/health-check.ts';
 import { countReceivedReadings } from '../../../platform/postgres/readings/aggregate-series.ts';
 import { readRollups } from '../../../platform/postgres/readings/minutes.ts';
@@ -66,7 +66,7 @@ test('packing any readings changes no answer of any reader', async () => {
   let [run, packed] = [0, 0];
   const history = fc.array(message, { minLength: 60, maxLength: 90 });
   await fc.assert(
-    fc.asyncProperty(history, fc.array(filter, { minLength: 8 }), async (messages, filters) => {
+    fc.property(history, fc.array(filter, { minLength: 8 }), async (messages, filters) => {
       const device = `dev-${(run += 1)}`;
       let timeUs = CLOSED_DAY_US + 86_400e6 - 3600e6;
       const packs = messages.map(({ gapUs, samples, ageUs, transitUs, metrics, value, hasSum }) => {

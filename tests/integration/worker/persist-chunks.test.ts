@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Pool } from 'pg';
 import { serialiseAdmittedPack, parseAdmittedPack, type AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
@@ -57,7 +57,7 @@ test('any mix of chunks and rows stores the same readings and finds the same con
   });
   let run = 0;
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(fc.array(message, { minLength: 1, maxLength: 4 }), { minLength: 2, maxLength: 4 }),
       async (batches) => {
         run += 1;

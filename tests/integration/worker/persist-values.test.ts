@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Reading } from '../../../core/telemetry/reading.ts';
 import { DAY_US } from '../../../core/time/units.ts';
 import { metricName } from '../../../testbed/readings/packs.ts';
@@ -57,7 +57,7 @@ test('every value, type, unit and microsecond of a pack is in its row', async ()
   await createPersistGroups(stores.redis);
   const { loop } = createPersisting(stores);
   await fc.assert(
-    fc.asyncProperty(packs, async (generated) => {
+    fc.property(packs, async (generated) => {
       const device = `urn:dev:test:${seededUuid()}`;
       const seen = new Set<string>();
       const distinct: Reading[] = [];

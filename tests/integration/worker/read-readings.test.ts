@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { QueryResult } from 'pg';
 import { countReceivedReadings, readSeriesBuckets } from '../../../platform/postgres/readings/aggregate-series.ts';
 import {
@@ -83,7 +83,7 @@ test('every filter and limit selects the same readings from chunks and rows', as
     { requiredKeys: [] },
   );
   await fc.assert(
-    fc.asyncProperty(filters, async (filter) => {
+    fc.property(filters, async (filter) => {
       const expected = series.map((each) => {
         const matching = expectedReadings(each).filter(
           ({ timeUs, receivedUs, late, value }) =>
@@ -102,7 +102,7 @@ test('every filter and limit selects the same readings from chunks and rows', as
 
 test('buckets and arrival counts are the same from chunks and rows', async () => {
   await fc.assert(
-    fc.asyncProperty(rangeArbitrary, async (range) => {
+    fc.property(rangeArbitrary, async (range) => {
       const [chunked, rows] = [series.slice(0, 3), series.slice(3)];
       const query = { ...range, originUs: at(3), widthUs: 7 * SECOND_US };
       const buckets = await readSeriesBuckets(stores.database, chunked, query);

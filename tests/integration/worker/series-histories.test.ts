@@ -1,5 +1,5 @@
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import { ADMITTED_PACK_FIELD, serialiseAdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
@@ -105,8 +105,8 @@ test('alerts follow the readings through Redis, whenever workers are killed', as
   await using stores = await openWorkerStores('postgres://unused');
   using clock = new ManualClock('performance.now');
   const check = async (drawn: ReturnType<typeof histories>, numRuns: number) =>
-    fc.assert(
-      fc.asyncProperty(drawn, async (events) => {
+    await fc.assert(
+      fc.property(drawn, async (events) => {
         await stores.redis.flushdb();
         const shard = shardInRedis(stores.redis, clock);
         try {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { ReadingsFileOptions } from '../../../cli/alerting/backtest/readings/options.ts';
 import { parseReadingsFile } from '../../support/readings-file.ts';
 
@@ -203,8 +203,8 @@ function bySensor(readings: readonly { sensor: string; ms: number; value: number
   return sensors.map(lineOf).sort();
 }
 
-test('a file of any layout, unit, separator and time format is read exactly, if need be with the option that it asks for', () => {
-  fc.assert(
+test('a file of any layout, unit, separator and time format is read exactly, if need be with the option that it asks for', async () => {
+  await fc.assert(
     fc.property(files, (file) => {
       // An unknown word at the end of a name cannot be told from the rest of the name.
       fc.pre(!(file.unitPlace === 'suffix' && file.unit.spelling === 'pies'));

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { CommandFailure } from '../../../runtime/process/failure.ts';
 import { parseFuzzOptions } from '../../../measure/fuzz/fuzz-options.ts';
 import { fuzzParsers } from '../../../measure/fuzz/fuzz-parsers.ts';
@@ -43,7 +43,7 @@ test('a parser that fails is found, with its smallest input and the seed that re
   assert.equal(finding.counterexample, 'hex ff');
   assert.match(finding.problem, /it has 0xff/);
   assert.ok((parsers.brittle ?? 0) < 50_000);
-  assert.equal(brittle.fuzz(finding.seed, finding.cases)?.counterexample, finding.counterexample);
+  assert.equal((await brittle.fuzz(finding.seed, finding.cases))?.counterexample, finding.counterexample);
   assert.match(formatFinding(finding), /npm run fuzz -- --only brittle --seed \d+ --cases 1000/);
 });
 
@@ -57,12 +57,12 @@ test('one parser that fails does not keep the others from their cases', async ()
   );
 });
 
-test('a parser that takes seconds of a processor for one input fails', (t) => {
+test('a parser that takes seconds of a processor for one input fails', async (t) => {
   let usedUs = 0;
   t.mock.method(process, 'cpuUsage', () => ({ user: usedUs, system: 0 }));
   const target = (eachUs: number) => createFuzzTarget('slow', fc.constant('x'), () => void (usedUs += eachUs));
-  assert.match(target(2_100_000).fuzz(1, 1)?.problem ?? '', /takes 2100 ms/);
-  assert.equal(target(1_900_000).fuzz(1, 3), undefined);
+  assert.match((await target(2_100_000).fuzz(1, 1))?.problem ?? '', /takes 2100 ms/);
+  assert.equal(await target(1_900_000).fuzz(1, 3), undefined);
 });
 
 test('memory that grows beyond its bound is a failure', () => {

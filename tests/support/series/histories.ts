@@ -1,5 +1,5 @@
 /** Random histories of one device with two metrics. Times are even seconds, so that the timers' second of grace never decides. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 type Input = number | undefined;
 

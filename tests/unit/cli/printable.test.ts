@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { formatTerminalSafeJson, escapeControlChars, escapeControlCharsPerLine } from '../../../core/text/printable.ts';
 import { unicodeStringArbitrary } from '../../../measure/fuzz/arbitraries/any-text.ts';
 
@@ -10,8 +10,8 @@ test('control characters are shown and not obeyed', () => {
   assert.equal(escapeControlCharsPerLine('one\ntwo\u001b'), 'one\ntwo\\x1b');
 });
 
-test('no text has a control character then, and to do it twice changes nothing', () => {
-  fc.assert(
+test('no text has a control character then, and to do it twice changes nothing', async () => {
+  await fc.assert(
     fc.property(unicodeStringArbitrary(), (text) => {
       const shown = escapeControlChars(text);
       assert.doesNotMatch(shown, /\p{Cc}/u);
@@ -20,8 +20,8 @@ test('no text has a control character then, and to do it twice changes nothing',
   );
 });
 
-test('JSON means the same, and has no control character either', () => {
-  fc.assert(
+test('JSON means the same, and has no control character either', async () => {
+  await fc.assert(
     fc.property(unicodeStringArbitrary(), (text) => {
       const json = formatTerminalSafeJson({ [text]: text });
       assert.doesNotMatch(json, /\p{Cc}/u);

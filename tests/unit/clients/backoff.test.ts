@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Backoff } from '../../../clients/js/src/backoff.ts';
 
-test('the time is anywhere below a bound that doubles up to the longest, and begins anew after a good connection', () => {
+test('the time is anywhere below a bound that doubles up to the longest, and begins anew after a good connection', async () => {
   const upper = new Backoff(1000, 30_000, () => 0.999_999);
   assert.deepEqual(
     Array.from({ length: 8 }, () => Math.ceil(upper.next())),
@@ -16,7 +16,7 @@ test('the time is anywhere below a bound that doubles up to the longest, and beg
   assert.deepEqual([upper.next(), upper.next(), upper.next()].map(Math.ceil), [10, 20, 20]);
   const lower = new Backoff(1000, 30_000, () => 0);
   assert.equal(lower.next(), 0);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(200), (failures) => {
       const backoff = new Backoff(1000, 30_000);
       for (let count = 0; count < failures; count += 1) backoff.next();

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { placeWarning, shakingAt, type PlaceWarningOptions } from '../../../clients/js/src/index.ts';
 import { intensityClass } from '../../../core/seismology/intensity.ts';
 import { shakingAt as serverShakingAt } from '../../../core/seismology/shaking.ts';
@@ -11,11 +11,11 @@ import { shakingOfSites } from '../../support/shaking-of-sites.ts';
 const hundredths = (min: number, max: number) =>
   fc.integer({ min: min * 100, max: max * 100 }).map((value) => value / 100);
 
-test('the client expects the same shaking as the server', () => {
+test('the client expects the same shaking as the server', async () => {
   const centres = fc.record({ lat: hundredths(-80, 80), lon: hundredths(-180, 180) });
   const offsets = fc.tuple(hundredths(-4, 4), hundredths(-4, 4), fc.constantFrom(0.05, 1));
   const magnitudes = fc.tuple(hundredths(3, 8), hundredths(3, 8));
-  fc.assert(
+  await fc.assert(
     fc.property(
       centres,
       offsets,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { BADGE_RADIUS, placeBadges } from '../../../console/map/badges.ts';
 import { earthquakeBounds } from '../../../console/map/bounds.ts';
 import { intensityAreas, intensityContours } from '../../../console/map/intensity-rings.ts';
@@ -138,7 +138,7 @@ test('each circle is labelled once, with its highest class', () => {
   assert.deepEqual(classesOf(shakingOfMagnitude(EPICENTRE, 6.2)), [3, 4, 5, 6, 7, 8]);
 });
 
-test('a place lies inside the outline of exactly the classes that are estimated for it', () => {
+test('a place lies inside the outline of exactly the classes that are estimated for it', async () => {
   const windings = (loop: readonly Position[], { lat, lon }: Position): number =>
     loop.reduce((sum, to, index) => {
       const from = loop.at(index - 1) ?? to;
@@ -153,7 +153,7 @@ test('a place lies inside the outline of exactly the classes that are estimated 
     size: 'max',
   });
   const centres = fc.constantFrom(EPICENTRE, { lat: 61, lon: -150 }, { lat: -17, lon: 179.9 });
-  fc.assert(
+  await fc.assert(
     fc.property(centres, parts, (centre, others) => {
       const sites = others.flatMap(([[north, east], tenths, isMeasured]) => {
         const at = { lat: centre.lat + north / 10, lon: wrapLongitude(centre.lon + east / 10) };

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseDeviceId } from '../../../core/identity/ids.ts';
 import { parsePack } from '../../../testbed/readings/parse-pack.ts';
 import { encodeSenml } from '../../../firmware-sim/envelope/encode-senml.ts';
@@ -17,8 +17,8 @@ const samples = fc.uniqueArray(
   { minLength: 1, maxLength: 40, selector: ({ timeUs }) => timeUs },
 );
 
-test('the server reads exactly the microseconds and values that the ledger notes', () => {
-  fc.assert(
+test('the server reads exactly the microseconds and values that the ledger notes', async () => {
+  await fc.assert(
     fc.property(samples, (measured) => {
       const pack = createAccelerationPack(deviceId, measured);
       const json = Buffer.from(encodeSenml(pack)).toString();

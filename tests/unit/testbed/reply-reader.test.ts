@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { HttpResponseParser } from '../../../testbed/load/reply-reader.ts';
 
 const ACCEPTED = Buffer.from(
   'HTTP/1.1 202 Accepted\r\nContent-Type: application/json\r\nuWebSockets: 20\r\nContent-Length: 14\r\n\r\n{"accepted":1}',
 );
 
-test('a reply is read once it is complete, however it is cut', () => {
-  fc.assert(
+test('a reply is read once it is complete, however it is cut', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 1, max: ACCEPTED.length - 1 }), { maxLength: 6 }), (cuts) => {
       const edges = [0, ...cuts.toSorted((a, b) => a - b), ACCEPTED.length];
       const pieces = edges.slice(1).map((end, index) => ACCEPTED.subarray(edges[index], end));

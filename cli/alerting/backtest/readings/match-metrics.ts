@@ -1,5 +1,4 @@
 /** Decides which of a logger's series stands for each metric of the rules, and as which device it is tested. */
-import { groupBy } from '../../../../core/group-by.ts';
 import { parseDeviceId } from '../../../../core/identity/ids.ts';
 import { slugifyName } from '../../../../core/text/slugify-name.ts';
 import { CommandFailure } from '../../../../platform/lifecycle/command-failure.ts';
@@ -87,7 +86,7 @@ export function matchMetrics(
   // Only a name can tell which of a formula's temperatures a probe has measured.
   const temperatures = [...formulaInputs].filter((metric) => wantsTemperature(metric, wanted.get(metric)));
   const needsName = (metric: string): boolean => temperatures.length > 1 && temperatures.includes(metric);
-  for (const ofSensor of groupBy(selectSensor(all, options.sensor), sensorKeyOf).values()) {
+  for (const ofSensor of Map.groupBy(selectSensor(all, options.sensor), sensorKeyOf).values()) {
     const open = new Map(wanted);
     for (const fit of FITS) {
       for (const [metric, ruleUnit] of open) {
@@ -154,7 +153,7 @@ function listNames(names: readonly string[]): string {
 /** The device of each series. Several series of one metric become several devices, named by what tells them apart. */
 export function nameDevices(metrics: ReadonlyMap<Series, string>, options: ReadingsFileOptions) {
   const devices = new Map<Series, string>();
-  for (const [metric, group] of groupBy(metrics.keys(), (series) => metrics.get(series) ?? '')) {
+  for (const [metric, group] of Map.groupBy(metrics.keys(), (series) => metrics.get(series) ?? '')) {
     const names = distinguishingNamesOf(group);
     const taken = new Set<string>();
     for (const [index, series] of group.entries()) {
@@ -180,9 +179,9 @@ export function joinFormulaInputs(
 ): void {
   const metricOf = (series: Series): string => metrics.get(series) ?? '';
   const inputs = [...metrics.keys()].filter((series) => formulaInputs.has(metricOf(series)));
-  const byMetric = groupBy(inputs, metricOf);
+  const byMetric = Map.groupBy(inputs, metricOf);
   const countOf = (series: Series): number => byMetric.get(metricOf(series))?.length ?? 0;
-  for (const ofSensor of groupBy(inputs, sensorKeyOf).values()) {
+  for (const ofSensor of Map.groupBy(inputs, sensorKeyOf).values()) {
     // Several columns that were chosen for one metric are separate devices.
     if (new Set(ofSensor.map(metricOf)).size < ofSensor.length) continue;
     const [commonest] = ofSensor.toSorted((a, b) => countOf(b) - countOf(a));

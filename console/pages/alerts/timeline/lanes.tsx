@@ -1,6 +1,5 @@
 import { useMemo } from 'preact/hooks';
 import type { Timeline, TimelineLane } from '../../../../contracts/api/alert-timeline.ts';
-import { groupBy } from '../../../../core/group-by.ts';
 import { serverNowMs } from '../../../api/clock.ts';
 import { describePeriod } from '../../../components/period-control.tsx';
 import { useElementWidth } from '../../../components/plot.tsx';
@@ -53,7 +52,7 @@ function laneHeadingOf({ kind, site, outages, devices_hidden: areDevicesHidden }
 
 function Sites({ timeline, scale, endsNow, selected, onSelect }: LanesProps & { readonly scale: Scale }) {
   const nowMs = endsNow ? scale.toMs : serverNowMs();
-  const groups = [...groupBy(timeline.lanes, (lane) => `${lane.kind} ${laneHeadingOf(lane)}`)];
+  const groups = [...Map.groupBy(timeline.lanes, (lane) => `${lane.kind} ${laneHeadingOf(lane)}`)];
   // All crowded lanes have the same cells, and formatting times is slow.
   const cellNames = cellsOf(scale).map(({ period }) => describePeriod(period, nowMs));
   return (

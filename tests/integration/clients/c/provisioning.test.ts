@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { createPublicKey, randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { before, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { createApiKey } from '../../../../core/identity/api-key.ts';
 import { buildCProgram, cSourcesIn } from '../../../support/c-build.ts';
 import { openCertificates } from '../../../support/certificates.ts';
@@ -142,12 +142,12 @@ test('a setting that could not be stored is reported and not shown as set', () =
   assert.match(output, /^device: \(not set\)$/m);
 });
 
-test('the console still answers after arbitrary input', () => {
+test('the console still answers after arbitrary input', async () => {
   const words = ['ca ', '-----BEGIN CERTIFICATE-----', '-----END ', 'server http://', 'device ', 'api-key ', 'status'];
   const piece = fc.oneof(
     fc.constantFrom(...words, '\n', '\n', '\r', '\b', ':', 'A'.repeat(1270)),
     fc.string({ unit: 'binary', maxLength: 4 }),
   );
-  const noise = fc.sample(piece, { numRuns: 2000, seed: 1 }).join('');
+  const noise = (await fc.sample(piece, { numRuns: 2000, seed: 1 })).join('');
   assert.match(type([...STARTED, noise, '', '', 'device last', 'status']).slice(-600), /^device: last$/m);
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { LATE_READING_THRESHOLD_US } from '../../../../core/telemetry/reading.ts';
 import type { DeviceRequest } from '../../../support/c-device.ts';
 import { ACCEPTED, httpReply, recordsOf, startRegisteredDevice, valuesOf } from '../../../support/c-replies.ts';
@@ -65,7 +65,7 @@ test('damaged or unreadable storage never replaces the identity', async () => {
 
 test('numbers keep 15 digits, and integers all of theirs', async () => {
   await using device = await startRegisteredDevice();
-  const doubles = fc.sample(fc.double({ noNaN: true, min: -1e308, max: 1e308 }), 200);
+  const doubles = await fc.sample(fc.double({ noNaN: true, min: -1e308, max: 1e308 }), { numRuns: 200 });
   const exact = [0, 21.5, -0.001, 1013.25, 19.040236, 1e-9, 6.02e23, 2 ** 53 - 1, 999.999999999999];
   for (const value of [...exact, ...doubles]) await device.add(value);
   await device.runFor();
@@ -150,7 +150,7 @@ test('rejected readings are isolated, counted and logged, and the others arrive'
 
 test('readings added during requests, with overflow and lost replies, are each delivered or counted', async () => {
   await using device = await startRegisteredDevice(3001);
-  const choices = fc.sample(fc.noBias(fc.nat(99)), 997);
+  const choices = await fc.sample(fc.noBias(fc.nat(99)), { numRuns: 997 });
   let [turn, added] = [0, 0];
   const choose = () => choices[turn++ % choices.length] ?? 0;
   const addSome = async () => {

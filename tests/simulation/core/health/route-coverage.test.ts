@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { LocalWeek, scheduleFor } from '../../../../console/pages/channels/week-ranges.ts';
 import { notificationRouteSchema } from '../../../../contracts/operations/routes.ts';
 import { toNotificationRoutingState } from '../../../../control/system/health/read-routing.ts';
@@ -65,7 +65,7 @@ function isSentAtOnce(routes: readonly object[], atMs: number, severity: 'Modera
 const contains = (spans: readonly Span[], atMs: number): boolean =>
   spans.some(({ fromMs, toMs }) => fromMs <= atMs && atMs < toMs);
 
-test('the strip marks exactly the minutes in which the notifier tells nobody, across midnight and summer time', () => {
+test('the strip marks exactly the minutes in which the notifier tells nobody, across midnight and summer time', async () => {
   const property = fc.property(routesIn(TIME_ZONES), fc.constantFrom(...WEEKS), (routes, day) => {
     const { span, nobody, partly } = coverageOf(routes, new LocalWeek(Date.parse(day), 'America/New_York'));
     const edges = [span, ...nobody, ...partly].flatMap(({ fromMs, toMs }) => [
@@ -80,10 +80,10 @@ test('the strip marks exactly the minutes in which the notifier tells nobody, ac
       assert.deepEqual(marked, sent, new Date(atMs).toISOString());
     }
   });
-  fc.assert(property, { numRuns: 15, seed: 1 });
+  await fc.assert(property, { numRuns: 15, seed: 1 });
 });
 
-test('a route for the uncovered hours leaves none', () => {
+test('a route for the uncovered hours leaves none', async () => {
   const week = new LocalWeek(Date.parse('2026-07-08'), 'Europe/Rome');
   const property = fc.property(routesIn(['Europe/Rome']), (routes) => {
     const { nobody } = coverageOf(routes, week);
@@ -92,5 +92,5 @@ test('a route for the uncovered hours leaves none', () => {
     const covered = coverageOf([{ schedule: scheduleFor(gaps, week.timeZone) }, ...routes], week);
     assert.deepEqual([covered.routes.get('0'), covered.nobody], [nobody, []]);
   });
-  fc.assert(property, { numRuns: 30, seed: 1 });
+  await fc.assert(property, { numRuns: 30, seed: 1 });
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { detectionTimeS, type EligibleStation } from '../../../../core/detection/quorum/detection-time.ts';
 import { quorumRuleSchema } from '../../../../core/detection/rules/rule.ts';
 import { planBatch, type BatchRequest, type LiveQuorum } from '../../../../core/rollouts/plan-batch.ts';
@@ -65,9 +65,9 @@ const networks = fc
     return { quorums, request: { ...request, ready: inState('voting', 'faulty'), busy, allowQuorumGap: false } };
   });
 
-test('no batch takes the last vote from the place of any station, under any rule', () => {
+test('no batch takes the last vote from the place of any station, under any rule', async () => {
   let largest = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(networks, ({ quorums, request }) => {
       const batch = planBatch(request, quorums);
       largest = Math.max(largest, batch.length);
@@ -87,8 +87,8 @@ test('no batch takes the last vote from the place of any station, under any rule
   assert.ok(largest >= 5);
 });
 
-test('with the override, a rollout always progresses, and adds one station only when no other is out', () => {
-  fc.assert(
+test('with the override, a rollout always progresses, and adds one station only when no other is out', async () => {
+  await fc.assert(
     fc.property(networks, ({ quorums, request }) => {
       const safe = planBatch(request, quorums);
       const forced = planBatch({ ...request, allowQuorumGap: true }, quorums);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ChannelEncoder } from '../../../../core/seismic-formats/miniseed/channel-encoder.ts';
 import { uniformAt } from '../../../../firmware-sim/random.ts';
 import { readTraces, worstTimeError } from '../../../support/miniseed-traces.ts';
@@ -83,11 +83,11 @@ test('isolated samples stay isolated, at the nominal rate', () => {
   assert.equal(encode([]).bytes.length, 0);
 });
 
-test('a steady rate with jitter gives one trace between gaps, all at one rate', () => {
+test('a steady rate with jitter gives one trace between gaps, all at one rate', async () => {
   const gaps = fc.array(fc.record({ kept: fc.integer({ min: 1, max: 3000 }), lost: fc.constantFrom(1, 2, 50, 5000) }), {
     maxLength: 5,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 10_000, max: 250_000 }), gaps, fc.nat(), (milliHz, parts, seed) => {
       const rateHz = milliHz / 1000;
       const timesUs: number[] = [];
@@ -111,7 +111,7 @@ test('a steady rate with jitter gives one trace between gaps, all at one rate', 
   );
 });
 
-test('whatever the clock does, every sample is written once and within half a sample of its time', () => {
+test('whatever the clock does, every sample is written once and within half a sample of its time', async () => {
   const episode = fc.record({
     samples: fc.integer({ min: 1, max: 1500 }),
     rateHz: fc.constantFrom(100, 100.004, 100.02, 99.7, 50, 125),
@@ -119,7 +119,7 @@ test('whatever the clock does, every sample is written once and within half a sa
     jitter: fc.constantFrom(0, 0, 0.1, 0.6, 0.99),
     stepUs: fc.constantFrom(0, 0, 3000, -4000, 5100, 8000, -9000, 10_000, -2e6, 1e9),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(episode, { maxLength: 8 }), fc.constantFrom(512, undefined), (episodes, lookAhead) => {
       const timesUs: number[] = [];
       let clockUs = 0;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   canonicalFilterKey,
   decideFilterMatchChange,
@@ -11,10 +11,10 @@ import { FilterSetIndex, type FilterSet } from '../../../../services/broadcaster
 import { alerts, earthquakes, limitedSets } from '../../../support/alert-filters.ts';
 import { EntryStream } from '../../../support/stream-entries.ts';
 
-test('the index finds exactly the sets that a look at each of them finds, while sets come and go', () => {
+test('the index finds exactly the sets that a look at each of them finds, while sets come and go', async () => {
   const step = fc.record({ filters: limitedSets, isGoing: fc.boolean() });
   const anyAlert = fc.oneof(alerts, earthquakes);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 30 }), anyAlert, fc.option(anyAlert), (steps, alert, later) => {
       const sets = new FilterSetIndex();
       const held: FilterSet[] = [];

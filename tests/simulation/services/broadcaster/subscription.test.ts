@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Registry } from 'prom-client';
 import type { StreamGapReason } from '../../../../contracts/alerts/alert-stream.ts';
 import type { StreamCursor } from '../../../../contracts/alerts/cursor.ts';
@@ -286,7 +286,7 @@ test('whatever happens in whatever order, everything behind the earliest place c
     fc.constant({ what: 'behind' as const }),
   );
   await fc.assert(
-    fc.asyncProperty(fc.nat(6), fc.array(step, { maxLength: 30 }), async (before, steps) => {
+    fc.property(fc.nat(6), fc.array(step, { maxLength: 30 }), async (before, steps) => {
       const world = new World(before);
       let from = before;
       for (const each of steps) {

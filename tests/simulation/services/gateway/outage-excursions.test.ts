@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { toApiExcursion } from '../../../../control/alerting/excursions/excursion.ts';
 import { DetectionReplay } from '../../../../core/detection/engine/detection-replay.ts';
 import type { RuleTransition } from '../../../../core/detection/state/reading-evaluation.ts';
@@ -162,7 +162,7 @@ function describe({ device, isPast, raised, cleared }: ObservedAlert, durationS:
 }
 
 test('across any outages, each excursion raises one timely alert with its true start, end and peak', async () => {
-  const property = fc.asyncProperty(scenarios, async (scenario) => {
+  const property = fc.property(scenarios, async (scenario) => {
     const { alerts, startMs } = await simulate(scenario);
     const { durationS } = scenario;
     const knownAtS = (atS: number): number => periodAt(scenario.outages, atS)?.toS ?? atS;

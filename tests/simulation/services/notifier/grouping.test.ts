@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isScheduleOpen, mutesAt, weeklyScheduleSchema } from '../../../../core/detection/rules/active-hours.ts';
 import { isSeverityAtLeast } from '../../../../core/notifications/route-match.ts';
 import type { AlertChange } from '../../../../core/notifications/tracked-alert.ts';
@@ -209,11 +209,11 @@ const sentToProgram = (world: GroupingWorld): string[] =>
     .map(({ alert, version, kind, atMs, group }) => JSON.stringify([alert, version, kind, atMs, group]))
     .sort();
 
-test('grouping hides nothing from people, and changes nothing for programs', () => {
+test('grouping hides nothing from people, and changes nothing for programs', async () => {
   const routes = fc.array(route, { minLength: 1, maxLength: 2 });
   const events = fc.array(event, { minLength: 8, maxLength: 30, size: 'max' });
   let groupMessages = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(30, 300), routes, events, (offlineS, policies, night) => {
       const world = open(true, offlineS, policies);
       const ungrouped = open(false, offlineS, policies);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isScheduleOpen, mutesAt, weeklyScheduleSchema } from '../../../../core/detection/rules/active-hours.ts';
 import { isSeverityAtLeast } from '../../../../core/notifications/route-match.ts';
 import type { AlertChange } from '../../../../core/notifications/tracked-alert.ts';
@@ -208,9 +208,9 @@ function assertNoEscalationDoubled(world: NotificationWorld): void {
   }
 }
 
-test('whatever happens, messages are in order, allowed, and complete in the end', () => {
+test('whatever happens, messages are in order, allowed, and complete in the end', async () => {
   const start = fc.constantFrom('2026-03-29T00:40:00Z', '2026-10-24T23:45:00Z', '2026-10-25T00:55:00Z');
-  fc.assert(
+  await fc.assert(
     fc.property(start, route, route, fc.array(event, { minLength: 10, maxLength: 50 }), (at, first, second, events) => {
       const world = new NotificationWorld(at);
       world.addPerson('eva', { zones: ['south'] });

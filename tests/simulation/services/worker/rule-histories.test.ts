@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ruleSchema, type Rule } from '../../../../core/detection/rules/rule.ts';
 import { HARBOUR } from '../../../support/harbour.ts';
 import { tellHistory, type HistoryManner, type HistoryStep } from '../../../support/shard-history.ts';
@@ -46,7 +46,7 @@ function byDevice(told: readonly string[]): readonly string[] {
 for (const [index, rule] of RULES.entries()) {
   test(`${rule.kind} ${rule.id}: whatever comes, it is told the same when all is in the log twice, and when workers change`, async () => {
     await fc.assert(
-      fc.asyncProperty(histories, async (steps) => {
+      fc.property(histories, async (steps) => {
         const rules = RULES.slice(index, index + 1);
         const tell = async (manner: HistoryManner): Promise<readonly string[]> =>
           byDevice(await tellHistory(rules, steps, manner, WORLD));

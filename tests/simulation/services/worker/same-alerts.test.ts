@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { toNumericReadings } from '../../../../contracts/redis/pack-readings.ts';
 import { DetectionReplay } from '../../../../core/detection/engine/detection-replay.ts';
 import { ruleSchema, type Rule } from '../../../../core/detection/rules/rule.ts';
@@ -132,7 +132,7 @@ let alerts = 0;
 for (const [index, rule] of RULES.entries()) {
   test(`${rule.kind} ${rule.id}: the same alerts from who reads at once, late, or after a kill, and from a back-test`, async () => {
     await fc.assert(
-      fc.asyncProperty(histories, async (steps) => {
+      fc.property(histories, async (steps) => {
         const tell = async (manner: Parameters<typeof tellHistory>[2]): Promise<readonly string[]> =>
           alertsOf(await tellHistory([rule], steps, manner, WORLD), rule);
         const told = await tell({ lookEvery: 0.9 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { createPublicKey, verify } from 'node:crypto';
 import { test } from 'node:test';
 import { encode, Tagged } from 'cborg';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   coseSigStructure,
   formatCoseEnvelope,
@@ -155,7 +155,7 @@ test('what is no tagged COSE_Sign1 is malformed', () => {
   assert.equal(codeOf(new Uint8Array(200_000).fill(0x81)), 'malformed-body');
 });
 
-test('any bytes, and any damage to an envelope, are read or refused, never thrown', () => {
+test('any bytes, and any damage to an envelope, are read or refused, never thrown', async () => {
   const good = sign1(encode(header()));
   const damaged = fc
     .array(fc.tuple(fc.nat(good.length - 1), fc.nat(255)), { minLength: 1, maxLength: 4 })
@@ -164,7 +164,7 @@ test('any bytes, and any damage to an envelope, are read or refused, never throw
       for (const [at, value] of changes) bytes[at] = value;
       return bytes;
     });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(fc.uint8Array({ maxLength: 200 }), damaged), (message) => {
       const parsed = parseCoseEnvelope(message);
       if (parsed.ok) assert.equal(parsed.value.signature.length, 64);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   formatSignatureParams,
   parseStructuredSignatureHeaders,
@@ -66,10 +66,10 @@ const damaged = (text: string): fc.Arbitrary<string> => {
     );
 };
 
-test('the short way for the usual request reads what the grammar reads, and nothing else', () => {
+test('the short way for the usual request reads what the grammar reads, and nothing else', async () => {
   const usual = formatSignatureParams({ createdS: 1734567891, keyId: 'dev-1/1', nonce: 7 });
   const digest = good.contentDigest;
-  fc.assert(
+  await fc.assert(
     fc.property(
       damaged(`sig1=${usual}`),
       damaged(good.signature),

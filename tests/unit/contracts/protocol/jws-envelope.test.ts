@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createPrivateKey, createPublicKey, verify } from 'node:crypto';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { CompactSign } from 'jose';
 import {
   formatJwsEnvelope,
@@ -157,14 +157,14 @@ test('base64url with stray bits at the end is another spelling of the same bytes
   assert.equal(codeOf(Buffer.from(`${head}.YR.${signature}`)), 'malformed-body');
 });
 
-test('any bytes are read or refused, never thrown', () => {
+test('any bytes are read or refused, never thrown', async () => {
   const part = fc.stringMatching(/^[A-Za-z0-9_-]{0,80}$/);
   const arbitrary = fc.oneof(
     fc.uint8Array({ maxLength: 200 }),
     fc.tuple(part, part, part).map((parts) => Buffer.from(parts.join('.'))),
     fc.tuple(fc.json(), part).map(([json, rest]) => Buffer.from(`${encode(json)}.${rest}.${rest}`)),
   );
-  fc.assert(fc.property(arbitrary, (message) => assert.notEqual(codeOf(message), 'accepted')));
+  await fc.assert(fc.property(arbitrary, (message) => assert.notEqual(codeOf(message), 'accepted')));
 });
 
 test('a header or a signature of a length that base64 cannot have is malformed', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { describe, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { enrolmentRequestSchema, keyRotationRequestSchema } from '../../../../contracts/protocol/enrolment.ts';
 import { formatEnrolmentChallenge, formatKeyPossessionChallenge } from '../../../../contracts/protocol/possession.ts';
 import { createEnrolmentToken, parseEnrolmentToken } from '../../../../core/identity/enrolment-token.ts';
@@ -79,8 +79,8 @@ const keys = fc.record({
   nonce: fc.nat(),
 });
 
-test('two different enrolments have two different challenges', () => {
-  fc.assert(
+test('two different enrolments have two different challenges', async () => {
+  await fc.assert(
     fc.property(enrolments, enrolments, (one, other) => {
       const same = JSON.stringify(one) === JSON.stringify(other);
       assert.equal(formatEnrolmentChallenge(one) === formatEnrolmentChallenge(other), same);
@@ -89,8 +89,8 @@ test('two different enrolments have two different challenges', () => {
   );
 });
 
-test('two different new keys have two different challenges, and none is that of an enrolment', () => {
-  fc.assert(
+test('two different new keys have two different challenges, and none is that of an enrolment', async () => {
+  await fc.assert(
     fc.property(keys, keys, enrolments, (one, other, enrolment) => {
       assert.equal(
         formatKeyPossessionChallenge(one) === formatKeyPossessionChallenge(other),
@@ -102,8 +102,8 @@ test('two different new keys have two different challenges, and none is that of 
   );
 });
 
-test('no id can bring a line of its own into a challenge', () => {
-  fc.assert(
+test('no id can bring a line of its own into a challenge', async () => {
+  await fc.assert(
     fc.property(fc.string(), fc.string(), (before, after) => {
       const text = `${before}\n${after}`;
       assert.equal(parseDeviceId(text), undefined);
@@ -113,22 +113,22 @@ test('no id can bring a line of its own into a challenge', () => {
   );
 });
 
-test('a token that is made can be read, and no other text is a token', () => {
-  fc.assert(
+test('a token that is made can be read, and no other text is a token', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ minLength: 32, maxLength: 32 }), (secret) => {
       const token = createEnrolmentToken(() => secret);
       assert.equal(parseEnrolmentToken(token), token);
     }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string(), (text) => {
       assert.equal(parseEnrolmentToken(text) === undefined, !/^te_[A-Za-z0-9_-]{43}$/.test(text));
     }),
   );
 });
 
-test('whatever a request holds, reading it is an answer and never an exception', () => {
-  fc.assert(
+test('whatever a request holds, reading it is an answer and never an exception', async () => {
+  await fc.assert(
     fc.property(fc.jsonValue(), (value) => {
       assert.equal(enrolmentRequestSchema.safeParse(value).success, false);
       assert.equal(keyRotationRequestSchema.safeParse(value).success, false);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { encode, Tagged } from 'cborg';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { encodeSenmlCbor, parseSenmlCbor } from '../../../../contracts/protocol/senml-cbor.ts';
 import { unicodeStringArbitrary } from '../../../../measure/fuzz/arbitraries/any-text.ts';
 
@@ -131,7 +131,7 @@ test('an indefinite pack is read like a definite one', () => {
   assert.deepEqual(parsed('9fbf00616e0201ffff'), [{ n: 'n', v: 1 }]);
 });
 
-test('what is written is read back', () => {
+test('what is written is read back', async () => {
   const record = fc.record(
     {
       n: unicodeStringArbitrary(),
@@ -144,15 +144,15 @@ test('what is written is read back', () => {
     },
     { requiredKeys: [], noNullPrototype: true },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(record), (records) => {
       assert.deepEqual(parseSenmlCbor(encodeSenmlCbor(records))?.json, records);
     }),
   );
 });
 
-test('any bytes are read or refused, never thrown', () => {
-  fc.assert(fc.property(fc.uint8Array({ maxLength: 100 }), (bytes) => void parseSenmlCbor(bytes)));
+test('any bytes are read or refused, never thrown', async () => {
+  await fc.assert(fc.property(fc.uint8Array({ maxLength: 100 }), (bytes) => void parseSenmlCbor(bytes)));
 });
 
 test('what is no list of records is handed on as it is, so that the refusal can say what it is', () => {

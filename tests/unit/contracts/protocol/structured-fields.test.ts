@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseStructuredDictionary } from '../../../../contracts/protocol/structured-fields.ts';
 import { oracleAnswer, plainOurs } from '../../../../testbed/protocol/dictionary-oracle.ts';
 import { unicodeStringArbitrary } from '../../../../measure/fuzz/arbitraries/any-text.ts';
@@ -40,8 +40,8 @@ const pieces = [
   'é',
 ];
 
-test('a dictionary parses to what an independent implementation makes of it', () => {
-  fc.assert(
+test('a dictionary parses to what an independent implementation makes of it', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.constantFrom(...pieces), { maxLength: 14 }), (parts) => {
       const text = parts.join('');
       fc.pre(!hasNewerType(text));
@@ -55,7 +55,7 @@ test('a dictionary parses to what an independent implementation makes of it', ()
   );
 });
 
-test('well-formed dictionaries of every type parse to what an independent implementation makes of them', () => {
+test('well-formed dictionaries of every type parse to what an independent implementation makes of them', async () => {
   const key = fc.stringMatching(/^[a-z*][a-z0-9_.*-]{0,8}$/);
   const bare = fc.oneof(
     fc.integer({ min: -999_999_999_999_999, max: 999_999_999_999_999 }).map(String),
@@ -72,7 +72,7 @@ test('well-formed dictionaries of every type parse to what an independent implem
     .tuple(fc.array(item, { maxLength: 4 }), parameters)
     .map(([items, p]) => `(${items.join(' ')})${p}`);
   const member = fc.tuple(key, fc.oneof(item, innerList)).map(([k, v]) => `${k}=${v}`);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(member, { maxLength: 4 }), (members) => {
       const text = members.join(', ');
       const ours = parseStructuredDictionary(text);
@@ -83,8 +83,8 @@ test('well-formed dictionaries of every type parse to what an independent implem
   );
 });
 
-test('any text is answered without an exception', () => {
-  fc.assert(
+test('any text is answered without an exception', async () => {
+  await fc.assert(
     fc.property(unicodeStringArbitrary({ maxLength: 200 }), (text) => {
       parseStructuredDictionary(text);
     }),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   ADMITTED_PACK_FIELD,
   parseAdmittedPack,
@@ -11,7 +11,7 @@ import { serialiseReadingsAsPack } from '../../../../testbed/readings/serialise-
 
 const origin = { device: 'dev-1', key: 'thumbprint', nonce: 2 ** 53 - 1, createdUs: 1.8e15, receivedUs: 1.8e15 + 1 };
 
-test('readings survive the log unchanged', () => {
+test('readings survive the log unchanged', async () => {
   const reading = fc.record(
     {
       metric: fc.constantFrom('x', 'y', 'constructor').map((name) => parseMetricName(name)!),
@@ -26,7 +26,7 @@ test('readings survive the log unchanged', () => {
     },
     { noNullPrototype: true },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(reading, { minLength: 1, maxLength: 20 }), (readings: Reading[]) => {
       const pack = parseAdmittedPack(serialiseReadingsAsPack(origin, readings));
       assert.ok(pack !== undefined);

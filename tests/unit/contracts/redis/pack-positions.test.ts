@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseAdmittedPack } from '../../../../contracts/redis/admitted-pack.ts';
 import { reportedPositionsOf, type ReportedPosition } from '../../../../contracts/redis/pack-positions.ts';
 import { parseDeviceId } from '../../../../core/identity/ids.ts';
@@ -43,7 +43,7 @@ const position = fc.record({
 });
 const distinct = { minLength: 1, maxLength: 20, selector: ({ offsetUs }: { offsetUs: number }) => offsetUs };
 
-test('whatever positions a device reports, in whatever order its records stand, come out of the log as they were', () => {
+test('whatever positions a device reports, in whatever order its records stand, come out of the log as they were', async () => {
   const packs = fc.uniqueArray(position, distinct).chain((positions) => {
     const records = positions.flatMap(({ offsetUs, lat, lon, altM }) => {
       const t = offsetUs / 1e6;
@@ -57,7 +57,7 @@ test('whatever positions a device reports, in whatever order its records stand, 
     const shuffled = fc.shuffledSubarray(records, { minLength: records.length });
     return fc.record({ positions: fc.constant(positions), records: shuffled });
   });
-  fc.assert(
+  await fc.assert(
     fc.property(packs, ({ positions, records }) => {
       const byTime = (a: ReportedPosition, b: ReportedPosition) => a.timeUs - b.timeUs;
       assert.deepEqual(

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   ADMITTED_PACK_FIELD,
   parseAdmittedPack,
@@ -36,10 +36,10 @@ function entryOf(readings: readonly ResolvedReading[], number: number): string[]
   return relative === '' ? pack : [...pack, TIME_OFFSET_FIELD, `${number} ${relative}`];
 }
 
-test('relative readings are moved by the number of their envelope, and absolute ones stay', () => {
+test('relative readings are moved by the number of their envelope, and absolute ones stay', async () => {
   const reading = fc.record({ timeUs: fc.integer({ min: 0, max: 2e15 }), isRelative: fc.boolean() });
   const readings = fc.array(reading, { minLength: 1, maxLength: 1000 });
-  fc.assert(
+  await fc.assert(
     fc.property(readings, fc.integer({ min: 1, max: 1_048_575 }), (given, number) => {
       const metric = parseMetricName('x')!;
       const pack = parsePackLogEntry(

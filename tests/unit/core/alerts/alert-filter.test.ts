@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   alertFiltersSchema,
   boundingBoxesOfFilter,
@@ -205,7 +205,7 @@ test('a box is its own, in two parts where it goes across the antimeridian, and 
   assert.equal(boxes({ zones: ['a'] }), undefined);
 });
 
-test('filters that are said in another order are the same, and let the same through', () => {
+test('filters that are said in another order are the same, and let the same through', async () => {
   const set = parse({ zones: ['b', 'a', 'a'], kinds: ['rate', 'quorum'] }, { min_severity: 'Unknown' });
   const same = parse(
     { min_severity: 'Unknown', status: ['Actual'] },
@@ -213,7 +213,7 @@ test('filters that are said in another order are the same, and let the same thro
     { zones: ['a', 'b'], kinds: ['quorum', 'rate'] },
   );
   assert.equal(canonicalFilterKey(set), canonicalFilterKey(same));
-  fc.assert(
+  await fc.assert(
     fc.property(limitedSets, limitedSets, alerts, (one, other, alert) => {
       if (canonicalFilterKey(one) === canonicalFilterKey(other)) {
         assert.equal(matchesFilters(one, alert), matchesFilters(other, alert));
@@ -224,8 +224,8 @@ test('filters that are said in another order are the same, and let the same thro
   );
 });
 
-test('whoever may hear of some zones hears what filters let through and what lies in one of them, and nothing else', () => {
-  fc.assert(
+test('whoever may hear of some zones hears what filters let through and what lies in one of them, and nothing else', async () => {
+  await fc.assert(
     fc.property(filterSets, ownZones, alerts, (filters, zones, alert) => {
       const mayHear = zones === undefined || alert.zones.some((zone) => zones.has(zone));
       assert.equal(
@@ -268,8 +268,8 @@ test('zones of whoever asks make other filters, and nobody can ask for them', ()
   }
 });
 
-test('the boxes of a filter have every place that it lets through', () => {
-  fc.assert(
+test('the boxes of a filter have every place that it lets through', async () => {
+  await fc.assert(
     fc.property(filterSets, alerts, (filters, alert) => {
       for (const filter of filters) {
         const boxes = boundingBoxesOfFilter(filter);

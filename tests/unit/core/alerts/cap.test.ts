@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DOMParser, type Document, type Element } from '@xmldom/xmldom';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   formatCapTime,
   circleAsPolygon,
@@ -164,14 +164,14 @@ test('times are whole seconds of UTC, rounded down', () => {
   assert.equal(formatCapTime(0), '1970-01-01T00:00:00-00:00');
 });
 
-test('whatever people write comes out of a parser as it went in, but for what XML cannot hold', () => {
+test('whatever people write comes out of a parser as it went in, but for what XML cannot hold', async () => {
   const text = fc.string({
     unit: fc.oneof(
       fc.constantFrom('&', '<', '>', '"', "'", ']]>', '\0', '\u{1F}', '\u{FFFE}', '\uD800', '\n'),
       unicodeStringArbitrary({ minLength: 1, maxLength: 1 }),
     ),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(text, text, (headline, description) => {
       const xml = renderCapXml({ transition: transition(1, { headline }), earlier: [] }, { ...SOURCE, description }, [
         AREA,

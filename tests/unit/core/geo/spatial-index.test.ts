@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { distanceM, type Position } from '../../../../core/geo/position.ts';
 import { SpatialIndex } from '../../../../core/geo/spatial-index.ts';
 
@@ -18,8 +18,8 @@ for (const [name, around, degrees] of [
   ['near a pole', { lat: 88, lon: 40 }, 180],
   ['everywhere', { lat: 0, lon: 0 }, 180],
 ] as const) {
-  test(`${name}, what is found is what lies within the radius, each once`, () => {
-    fc.assert(
+  test(`${name}, what is found is what lies within the radius, each once`, async () => {
+    await fc.assert(
       fc.property(
         fc.array(near(around, degrees), { maxLength: 60 }),
         near(around, degrees),

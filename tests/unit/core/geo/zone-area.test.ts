@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { areaContainsPoint, type ZoneArea } from '../../../../core/geo/zone-area.ts';
 
 const square = (west: number, south: number, size: number): [number, number][] => [
@@ -38,14 +38,14 @@ test('an area without a ring covers nothing', () => {
   assert.equal(areaContainsPoint({ type: 'MultiPolygon', coordinates: [[]] }, { lat: 0, lon: 0 }), false);
 });
 
-test('a polygon around a place covers what is nearer than its sides, and not what is farther than its corners', () => {
+test('a polygon around a place covers what is nearer than its sides, and not what is farther than its corners', async () => {
   const polygon = fc.record({
     corners: fc.integer({ min: 3, max: 12 }),
     turn: fc.double({ min: 0, max: 1, noNaN: true }),
     angle: fc.double({ min: 0, max: 2 * Math.PI, noNaN: true }),
     distance: fc.double({ min: 0, max: 2, noNaN: true }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(polygon, ({ corners, turn, angle, distance }) => {
       const ring = Array.from({ length: corners }, (_, corner): [number, number] => {
         const at = (2 * Math.PI * (corner + turn)) / corners;

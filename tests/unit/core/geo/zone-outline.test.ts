@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { distanceToBoxM, type BoundingBox } from '../../../../core/geo/box.ts';
 import type { ZoneArea } from '../../../../core/geo/zone-area.ts';
 import { ZoneOutline } from '../../../../core/geo/zone-outline.ts';
@@ -35,12 +35,12 @@ test('a zone around a pole, and one smaller than the tolerance, keep their place
   assert.equal(kmTo(outlineOf([ring(1, 0, 1.0001, 0.0001)]), 0, 0), 111);
 });
 
-test('the distances to a rectangular zone and to its box, computed in different ways, agree', () => {
+test('the distances to a rectangular zone and to its box, computed in different ways, agree', async () => {
   const tenths = (min: number, max: number) => fc.integer({ min: min * 10, max: max * 10 }).map((value) => value / 10);
   const boxes = fc
     .tuple(tenths(-180, 160), tenths(-85, 65), tenths(1, 20), tenths(1, 20))
     .map(([west, south, width, height]): BoundingBox => ({ west, south, east: west + width, north: south + height }));
-  fc.assert(
+  await fc.assert(
     fc.property(boxes, fc.record({ lat: tenths(-89, 89), lon: tenths(-180, 180) }), (box, from) => {
       const expectedM = distanceToBoxM(box, from);
       const actualM = outlineOf([ring(box.west, box.south, box.east, box.north)]).distanceM(from);

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { DAYS, isScheduleOpen } from '../../../../core/detection/rules/active-hours.ts';
 import { openMinutes } from '../../../../core/health/week-minutes.ts';
 
 const MONDAY_MS = Date.UTC(2026, 6, 6);
 
-test('a minute is in the set exactly when the notifier finds the schedule open', () => {
+test('a minute is in the set exactly when the notifier finds the schedule open', async () => {
   const times = ['00:00', '00:01', '08:30', '23:59'];
   const window = fc
     .record({
@@ -19,7 +19,7 @@ test('a minute is in the set exactly when the notifier finds the schedule open',
     time_zone: fc.constantFrom('UTC', 'Asia/Kathmandu', 'America/Los_Angeles'),
     windows: fc.array(window, { minLength: 1, maxLength: 3 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(schedules, (schedule) => {
       const open = openMinutes(schedule, MONDAY_MS).toString(2).padStart(10_080, '0');
       const edges = [...open.matchAll(/0+|1+/g)].flatMap(({ 0: run, index }) => [

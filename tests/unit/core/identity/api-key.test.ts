@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { createApiKey, parseApiKey } from '../../../../core/identity/api-key.ts';
 import { unicodeStringArbitrary } from '../../../../measure/fuzz/arbitraries/any-text.ts';
 import { seededBytes } from '../../../support/seeded.ts';
@@ -11,9 +11,9 @@ test('a created key has the documented form and parses to its id', () => {
   assert.deepEqual(parseApiKey(key.text), key);
 });
 
-test('one wrong character is caught by the checksum', () => {
+test('one wrong character is caught by the checksum', async () => {
   const { text } = createApiKey(seededBytes);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 3, max: text.length - 1 }), fc.stringMatching(/^[0-9A-Za-z]$/), (at, other) => {
       fc.pre(text[at] !== other && text[at] !== '_');
       assert.equal(parseApiKey(text.slice(0, at) + other + text.slice(at + 1)), undefined);
@@ -21,6 +21,6 @@ test('one wrong character is caught by the checksum', () => {
   );
 });
 
-test('anything else is refused without an exception', () => {
-  fc.assert(fc.property(unicodeStringArbitrary(), (text) => assert.equal(parseApiKey(text), undefined)));
+test('anything else is refused without an exception', async () => {
+  await fc.assert(fc.property(unicodeStringArbitrary(), (text) => assert.equal(parseApiKey(text), undefined)));
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { deriveDeviceId, RESERVED_DEVICE_IDS } from '../../../../core/identity/derive-device-id.ts';
 import { parseDeviceId } from '../../../../core/identity/ids.ts';
 
@@ -26,8 +26,8 @@ test('a taken id gets a number', () => {
   );
 });
 
-test('any name gives a valid id that is not reserved', () => {
-  fc.assert(
+test('any name gives a valid id that is not reserved', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'grapheme', maxLength: 100 }), (name) => {
       const id = deriveDeviceId(name);
       return parseDeviceId(id) === id && !RESERVED_DEVICE_IDS.has(id);

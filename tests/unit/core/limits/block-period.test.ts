@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   isBlockAhead,
   nextBlockPeriod,
@@ -30,8 +30,8 @@ test('after a quiet day the next block is a first one', () => {
   assert.deepEqual(nextBlockPeriod(before, POLICY, 1000 + DAY_MS), { offence: 1, untilMs: 1000 + DAY_MS + MINUTE_MS });
 });
 
-test('whatever the clock does, a block lasts from the shortest to the longest time, and one that is in force stays', () => {
-  fc.assert(
+test('whatever the clock does, a block lasts from the shortest to the longest time, and one that is in force stays', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: -2 * DAY_MS, max: 3 * DAY_MS })), (moves) => {
       let nowMs = 1.8e12;
       let term: BlockPeriod | undefined;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   addFailurePoints,
   hasReachedFailureLimit,
@@ -23,8 +23,8 @@ test('the failure that reaches the limit is one too many, and all are forgotten 
   assert.equal(failurePointsAt(score, POLICY, 1000 + POLICY.forgetMs), 0);
 });
 
-test('who fails no faster than failures are forgotten is never over the limit, however long it goes on', () => {
-  fc.assert(
+test('who fails no faster than failures are forgotten is never over the limit, however long it goes on', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 0, max: 100_000 }), { maxLength: 300 }), (extraMs) => {
       let nowMs = 0;
       let score: FailureScore | undefined;
@@ -37,9 +37,9 @@ test('who fails no faster than failures are forgotten is never over the limit, h
   );
 });
 
-test('a score is between nothing and the limit whatever the clock does, and a clock that is set back forgets nothing', () => {
+test('a score is between nothing and the limit whatever the clock does, and a clock that is set back forgets nothing', async () => {
   const step = fc.record({ points: fc.double({ min: 0, max: 50, noNaN: true }), moveMs: fc.integer() });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step), (steps) => {
       let nowMs = 1.8e12;
       let score: FailureScore | undefined;

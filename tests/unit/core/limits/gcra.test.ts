@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { checkRateLimit, emissionIntervalUs, type RateLimitPolicy } from '../../../../core/limits/gcra.ts';
 
 const policy: RateLimitPolicy = { name: 'burst', quota: 5, windowS: 1 };
@@ -29,14 +29,14 @@ test('the whole quota passes at once, and the next request is told when to come 
   assert.equal(checkRateLimit(policy, arrivalUs, 10 + refused.retryAfterUs).allowed, true);
 });
 
-test('no window sees more than twice the quota, and no run more than quota and refill', () => {
+test('no window sees more than twice the quota, and no run more than quota and refill', async () => {
   const limits = fc.record({
     name: fc.constant('x'),
     quota: fc.integer({ min: 1, max: 50 }),
     windowS: fc.integer({ min: 1, max: 10 }),
   });
   const gapsUs = fc.array(fc.integer({ min: 0, max: 500_000 }), { maxLength: 300 });
-  fc.assert(
+  await fc.assert(
     fc.property(limits, gapsUs, (limit, gaps) => {
       let nowUs = 1.8e15;
       const timesUs = gaps.map((gapUs) => (nowUs += gapUs));

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { checkRateLimit, emissionIntervalUs, type RateLimitPolicy } from '../../../../core/limits/gcra.ts';
 import { RateLimitQuota, consumeQuotas, type RateLimitVerdict } from '../../../../core/limits/rate-limit-quota.ts';
 import { HOUR_S } from '../../../../core/time/units.ts';
@@ -71,8 +71,8 @@ const policySets = fc.array(policy, { minLength: 1, maxLength: 3 });
 const clocksAheadUs = fc.integer({ min: -1e9, max: 1e9 });
 const gapUs = fc.oneof({ weight: 9, arbitrary: fc.nat({ max: 20_000 }) }, fc.nat({ max: 2_000_000 }));
 
-test('without reports of others a process passes exactly what checkRateLimit would', () => {
-  fc.assert(
+test('without reports of others a process passes exactly what checkRateLimit would', async () => {
+  await fc.assert(
     fc.property(policySets, fc.array(gapUs, { maxLength: 200, size: 'max' }), (policies, gapsUs) => {
       const allowance = allowanceOf(...policies);
       const model = new Model(policies);
@@ -85,13 +85,13 @@ test('without reports of others a process passes exactly what checkRateLimit wou
   );
 });
 
-test('whatever is reported, when and by whom, a process never passes more than checkRateLimit would', () => {
+test('whatever is reported, when and by whom, a process never passes more than checkRateLimit would', async () => {
   const step = fc.record({
     gapUs,
     what: fc.constantFrom('request', 'request', 'request', 'send', 'receive', 'other process', 'restart'),
     requests: fc.nat({ max: 5 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(
       policySets,
       clocksAheadUs,
@@ -124,9 +124,9 @@ test('whatever is reported, when and by whom, a process never passes more than c
   );
 });
 
-test('processes that report after every request pass together what one would, whatever clock Redis has', () => {
+test('processes that report after every request pass together what one would, whatever clock Redis has', async () => {
   const requests = fc.array(fc.record({ gapUs, process: fc.nat({ max: 2 }) }), { maxLength: 200, size: 'max' });
-  fc.assert(
+  await fc.assert(
     fc.property(policySets, clocksAheadUs, requests, (policies, aheadUs, steps) => {
       const shared = new SharedState(aheadUs);
       const processes = [0, 1, 2].map(() => allowanceOf(...policies));

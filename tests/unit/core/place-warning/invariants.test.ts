@@ -1,7 +1,7 @@
 /** The promises of a place's warning, over random alerts that a recipient sees with gaps, duplicates and restarts. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Transition } from '../../../../contracts/alerts/alert-transition.ts';
 import { earthquakeOfAlert } from '../../../../contracts/api/alert-earthquake.ts';
 import { toPublicAlert } from '../../../../control/notifications/subscribers/public-alert.ts';
@@ -180,9 +180,9 @@ function assertAnnouncements(steps: readonly Step[]): void {
   assert.ok(ends.every((each) => each.announce === 'withdrawal' || each.loudness === 'silent'));
 }
 
-test('a warning is steady, announced once for each class, and closed', () => {
+test('a warning is steady, announced once for each class, and closed', async () => {
   const seen = new Set<string>();
-  fc.assert(
+  await fc.assert(
     fc.property(scenario, (given) => {
       const steps = follow(given, { isSilencing: true });
       assertSteady(steps);
@@ -202,8 +202,8 @@ test('a warning is steady, announced once for each class, and closed', () => {
   assert.equal(seen.size, 7 + 3 + 4, `the scenarios reach only ${[...seen].join()}`);
 });
 
-test('what a recipient has been told changes nothing on the screen, and forgetting it suppresses no warning', () => {
-  fc.assert(
+test('what a recipient has been told changes nothing on the screen, and forgetting it suppresses no warning', async () => {
+  await fc.assert(
     fc.property(scenario, (given) => {
       const [kept, lost] = [follow(given), follow(given, { isForgetful: true })];
       const screenOf = ({ phase, level, seconds, endsMs }: Step) => [phase, level, seconds, endsMs].join();
@@ -217,8 +217,8 @@ test('what a recipient has been told changes nothing on the screen, and forgetti
   );
 });
 
-test('one version gives the same answer everywhere, covers the points of a cell, and outranks lesser warnings', () => {
-  fc.assert(
+test('one version gives the same answer everywhere, covers the points of a cell, and outranks lesser warnings', async () => {
+  await fc.assert(
     fc.property(scenario, fc.nat(), tenths(0, 60), tenths(0, 359), (given, pick, laterS, bearing) => {
       const versions = publishAll(given);
       const version = versions[pick % versions.length]!;

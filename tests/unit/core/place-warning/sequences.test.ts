@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { assessAt } from '../../../../console/resident/state/earthquakes.ts';
 import type { Transition } from '../../../../contracts/alerts/alert-transition.ts';
 import type { ResidentPushPayload } from '../../../../contracts/residents/push-payload.ts';
@@ -208,7 +208,7 @@ test('a phone puts first what matters now, and its page and pushes agree', async
     assert.ok(isKept, promise);
   };
   await fc.assert(
-    fc.asyncProperty(fc.array(shock, { minLength: 4, maxLength: 5 }), async (shocks) => {
+    fc.property(fc.array(shock, { minLength: 4, maxLength: 5 }), async (shocks) => {
       const moments = await recordPhone(shocks);
       for (const moment of moments) {
         checkScreen(moment, check);

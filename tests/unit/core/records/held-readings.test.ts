@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { holdReadings } from '../../../../core/records/held-readings.ts';
 
 const DAY = 1440;
@@ -69,7 +69,7 @@ const every = (step: number, from: number, to: number): number[] =>
   Array.from({ length: Math.ceil((to - from) / step) }, (_, index) => from + index * step);
 
 for (const [name, sensors] of Object.entries(SENSORS)) {
-  test(`${name}: the figures follow the true temperature, and only withheld reports are a gap`, () => {
+  test(`${name}: the figures follow the true temperature, and only withheld reports are a gap`, async () => {
     const property = fc.property(fridges, sensors, fc.integer({ min: 300, max: END - 900 }), (truth, sensor, lost) => {
       const minutes = reportsOf(truth, sensor);
       // A heartbeat of over an hour that never occurs cannot be learned.
@@ -99,7 +99,7 @@ for (const [name, sensors] of Object.entries(SENSORS)) {
       const last = received.findLastIndex((minute) => minute < lost);
       assert.deepEqual(broken.gaps, [[received[last]! + broken.weights[last]!, received[last + 1]]]);
     });
-    fc.assert(property, { endOnFailure: true, numRuns: 8 });
+    await fc.assert(property, { endOnFailure: true, numRuns: 8 });
   });
 }
 

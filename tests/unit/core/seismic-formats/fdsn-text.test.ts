@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { matchesCode } from '../../../../core/seismic-formats/code-patterns.ts';
 import { parseFdsnTime } from '../../../../core/seismic-formats/fdsn-time.ts';
 import { estimateRateHz } from '../../../../core/seismic-formats/sample-rate.ts';
@@ -15,10 +15,10 @@ test('a time without a zone is UTC, and keeps its microseconds', () => {
     assert.equal(parseFdsnTime(text), undefined, text);
 });
 
-test('wildcards match like their regular expression', () => {
+test('wildcards match like their regular expression', async () => {
   const textOf = (letters: string, maxLength: number) =>
     fc.string({ unit: fc.constantFrom(...letters.split('')), maxLength });
-  fc.assert(
+  await fc.assert(
     fc.property(textOf('AB?*', 8), textOf('AB', 5), (pattern, code) => {
       const expected = new RegExp(`^${pattern.replaceAll('?', '.').replaceAll('*', '.*')}$`).test(code);
       assert.equal(matchesCode([pattern], code), expected);

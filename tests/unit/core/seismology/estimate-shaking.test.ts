@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { LocalPlaneProjection } from '../../../../core/geo/local-plane.ts';
 import { intensityAt, type ShakingEstimate } from '../../../../core/seismology/shaking.ts';
 import { estimateShaking } from '../../../../core/seismology/estimate-shaking.ts';
 
-test('however the estimate moves, no place falls back to a lower class, and the alert stays small', () => {
+test('however the estimate moves, no place falls back to a lower class, and the alert stays small', async () => {
   const plane = new LocalPlaneProjection({ lat: 16, lon: -98 });
   const place = (km: number) =>
     fc
@@ -21,7 +21,7 @@ test('however the estimate moves, no place falls back to a lower class, and the 
       { maxLength: 12 },
     ),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(version, { minLength: 15, maxLength: 25 }),
       fc.array(place(400), { minLength: 40, maxLength: 40 }),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { StationAligner, type Axis, type AxisRecord } from '../../../../core/seismology/station-aligner.ts';
 
 const START_US = 1_800_000_000e6;
@@ -45,10 +45,10 @@ const seconds = (axis: Axis, from: number, to: number, value?: number): AxisReco
     record(axis, (from + at) * 100, (from + at + 1) * 100, value ? { samples: Array<number>(100).fill(value) } : {}),
   );
 
-test('repeated and reordered records release each sample once, when its last axis arrives', () => {
+test('repeated and reordered records release each sample once, when its last axis arrives', async () => {
   const cut = fc.record({ length: fc.integer({ min: 50, max: 721 }), delayMs: fc.nat(1900), twice: fc.boolean() });
   const cuts = fc.array(cut, { minLength: 4, maxLength: 8 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.tuple(cuts, cuts, cuts), (plans) => {
       const completeUs: number[] = [];
       const ends = [0, 0, 0];

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   addClockSample,
   estimateClockOffset,
@@ -55,8 +55,8 @@ const sampleMs = fc.integer({ min: -60_000, max: 300_000 });
 const honestMs = fc.integer({ min: 20_000, max: 21_500 });
 const window = fc.array(sampleMs, { minLength: 1, maxLength: MAX_CLOCK_SAMPLES });
 
-test('the offset is the error of the clock and at most the delay and one second more, and never less', () => {
-  fc.assert(
+test('the offset is the error of the clock and at most the delay and one second more, and never less', async () => {
+  await fc.assert(
     fc.property(behindUs, fc.array(sending, { minLength: 1, maxLength: 40 }), (behind, sendings) => {
       const { offsetMs, lowestMs, highestMs } = estimate(
         collect(sendings.map((one) => sampleClockOffset(witness(behind, one)))),
@@ -69,8 +69,8 @@ test('the offset is the error of the clock and at most the delay and one second 
   );
 });
 
-test('a reading that was taken just before the envelope was signed leaves its age in place of up to a second', () => {
-  fc.assert(
+test('a reading that was taken just before the envelope was signed leaves its age in place of up to a second', async () => {
+  await fc.assert(
     fc.property(behindUs, sending, (behind, one) => {
       const seen = witness(behind, { ...one, readingAgeUs: 5000 });
       const sample = sampleClockOffset(seen);
@@ -82,7 +82,7 @@ test('a reading that was taken just before the envelope was signed leaves its ag
   );
 });
 
-test('fewer than half of the samples cannot move the offset out of what the others say, however wrong they are', () => {
+test('fewer than half of the samples cannot move the offset out of what the others say, however wrong they are', async () => {
   const mixed = fc
     .integer({ min: 0, max: (MAX_CLOCK_SAMPLES - 1) / 2 })
     .chain((count) =>
@@ -97,7 +97,7 @@ test('fewer than half of the samples cannot move the offset out of what the othe
         shuffled: fc.shuffledSubarray([...honest, ...wrong], { minLength: MAX_CLOCK_SAMPLES }),
       }),
     );
-  fc.assert(
+  await fc.assert(
     fc.property(mixed, ({ honest, shuffled }) => {
       const { offsetMs } = estimate(collect(shuffled));
       assert.ok(offsetMs >= Math.min(...honest) && offsetMs <= Math.max(...honest), String(offsetMs));
@@ -124,8 +124,8 @@ test('readings of another second than created say nothing about the clock', () =
   assert.equal(sampleClockOffset({ createdUs, receivedUs, newestReadingUs: createdUs + 600_000 }), 100);
 });
 
-test('a clock that is set again is believed after eight samples, and the old error is forgotten after fifteen', () => {
-  fc.assert(
+test('a clock that is set again is believed after eight samples, and the old error is forgotten after fifteen', async () => {
+  await fc.assert(
     fc.property(window, sampleMs, (before, now) => {
       let samples = collect(before);
       for (let count = 1; count <= MAX_CLOCK_SAMPLES; count += 1) {
@@ -138,8 +138,8 @@ test('a clock that is set again is believed after eight samples, and the old err
   );
 });
 
-test('the order of the samples does not matter, and moving all of them moves the offset', () => {
-  fc.assert(
+test('the order of the samples does not matter, and moving all of them moves the offset', async () => {
+  await fc.assert(
     fc.property(window, fc.integer({ min: -1e6, max: 1e6 }), (samples, shift) => {
       const offset = estimate(samples);
       assert.deepEqual(estimate([...samples].reverse()), offset);
@@ -148,8 +148,8 @@ test('the order of the samples does not matter, and moving all of them moves the
   );
 });
 
-test('a sample that is delivered again keeps the offset within the samples', () => {
-  fc.assert(
+test('a sample that is delivered again keeps the offset within the samples', async () => {
+  await fc.assert(
     fc.property(window, fc.nat(), (samples, which) => {
       const again = samples[which % samples.length] ?? 0;
       const { offsetMs, lowestMs, highestMs } = estimate(addClockSample(samples, again));

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { hasDuplicateJsonKey } from '../../../../core/telemetry/json-duplicate-keys.ts';
 import { unicodeStringArbitrary } from '../../../../measure/fuzz/arbitraries/any-text.ts';
 
@@ -29,8 +29,8 @@ test('the same name in other objects and the same text as a value are no duplica
   }
 });
 
-test('no JSON that was written by JSON.stringify has a duplicate, and one that is added is found', () => {
-  fc.assert(
+test('no JSON that was written by JSON.stringify has a duplicate, and one that is added is found', async () => {
+  await fc.assert(
     fc.property(fc.dictionary(unicodeStringArbitrary(), fc.jsonValue(), { minKeys: 1 }), fc.nat(), (object, seed) => {
       const json = JSON.stringify(object);
       assert.equal(hasDuplicateJsonKey(json), false, json);

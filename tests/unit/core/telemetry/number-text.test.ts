@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { suggestJsonNumber, isMissingValueText, parseLocalisedNumber } from '../../../../core/telemetry/number-text.ts';
 import { explainNumericString } from '../../../../core/telemetry/senml/errors/text-value.ts';
 
@@ -59,10 +59,10 @@ test('what is no number is none', () => {
   assert.ok(!['nano', 'info', '', '0'].some(isMissingValueText));
 });
 
-test('a number in the way of one country is read back by that of JSON', () => {
+test('a number in the way of one country is read back by that of JSON', async () => {
   // Adding 0 takes the sign off of -0.
   const numbers = fc.double({ min: -1e6, max: 1e6, noNaN: true }).map((value) => Number(value.toFixed(2)) + 0);
-  fc.assert(
+  await fc.assert(
     fc.property(numbers, (value) => {
       const german = value.toFixed(2).replace('.', ',');
       const swiss = new Intl.NumberFormat('de-CH', { minimumFractionDigits: 2 }).format(value);

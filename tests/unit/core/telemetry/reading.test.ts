@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isDelayedEnvelope, isLateReading, isStaleReading } from '../../../../core/telemetry/reading.ts';
 
 const NOW_US = 1_795_250_000_000_000;
@@ -21,10 +21,10 @@ test('an envelope was held when it took over five minutes, and makes all its rea
   assert.equal(isLateReading(NOW_US, onTheWay(300 * SECOND_US + 1)), true);
 });
 
-test('a clock that is up to 300 s behind or 30 s ahead makes nothing late', () => {
+test('a clock that is up to 300 s behind or 30 s ahead makes nothing late', async () => {
   const errorUs = fc.integer({ min: -30 * SECOND_US, max: 300 * SECOND_US });
   const ageUs = fc.integer({ min: 0, max: 60 * SECOND_US });
-  fc.assert(
+  await fc.assert(
     fc.property(errorUs, ageUs, (behindUs, age) => {
       const createdUs = NOW_US - behindUs;
       assert.equal(isLateReading(createdUs - age, { createdUs, receivedUs: NOW_US }), false);

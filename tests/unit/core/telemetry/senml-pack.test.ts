@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseDeviceId } from '../../../../core/identity/ids.ts';
 import { MAX_READINGS_PER_PACK } from '../../../../core/telemetry/reading.ts';
 import type { PackValidationError } from '../../../../core/telemetry/senml/resolver.ts';
@@ -184,7 +184,7 @@ test('a pack has at most 1,000 records, and at most 16 errors are reported', () 
   assert.equal(errors(Array.from({ length: 500 }, () => ({ n: '!', v: 1, u: 'furlong', x_: 1 }))).length, 16);
 });
 
-test('any JSON value is answered without an exception, and what is accepted is storable', () => {
+test('any JSON value is answered without an exception, and what is accepted is storable', async () => {
   const label = fc.constantFrom(
     'bn',
     'bt',
@@ -212,7 +212,7 @@ test('any JSON value is answered without an exception, and what is accepted is s
     fc.constantFrom('dev-1:', 'pga', 'm/s2', null),
   );
   const pack = fc.array(fc.dictionary(label, value, { maxKeys: 6 }), { maxLength: 5 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(pack, fc.jsonValue()), (input) => {
       const parsed = parsePack(input, context);
       if (!parsed.ok) {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   converterBetween,
   isKnownUnit,
@@ -47,11 +47,11 @@ test('units of different quantities have nothing between them', () => {
   assert.equal(converterBetween('Pa', 'no unit'), undefined);
 });
 
-test('what a person has typed in any unit comes back as it was, whatever it was stored in', () => {
+test('what a person has typed in any unit comes back as it was, whatever it was stored in', async () => {
   const typed = fc
     .tuple(fc.integer({ min: -999_999, max: 999_999 }), fc.integer({ min: 0, max: 3 }))
     .map(([digits, places]) => Number(`${digits}e-${places}`));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...SENML_UNITS), typed, (unit, value) => {
       const primary = primaryUnitOf(unit);
       assert.ok(primary !== undefined);

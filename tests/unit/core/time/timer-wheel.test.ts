@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { TimerWheel } from '../../../../core/time/timer-wheel.ts';
 
 const START_US = 1_700_000_000_000_000;
@@ -40,7 +40,7 @@ test('timers of one time fire in the order of their keys', () => {
   assert.deepEqual(wheel.advance(START_US + 3), ['d', 'a', 'b', 'c']);
 });
 
-test('whatever is set, moved and deleted in whatever order, what fires is what a list of all timers would fire', () => {
+test('whatever is set, moved and deleted in whatever order, what fires is what a list of all timers would fire', async () => {
   const step = fc.oneof(
     fc.record({
       kind: fc.constant('set' as const),
@@ -54,7 +54,7 @@ test('whatever is set, moved and deleted in whatever order, what fires is what a
       byMs: fc.oneof(fc.integer({ min: -500, max: 500 }), fc.integer({ min: 0, max: 250_000 })),
     }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
       const wheel = new TimerWheel();
       const model = new Map<string, number>();

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { nameBasedUuid } from '../../../../platform/crypto/name-based-uuid.ts';
 
-test('an id is a UUID of version 8 that has all other bits of the digest of its name', () => {
-  fc.assert(
+test('an id is a UUID of version 8 that has all other bits of the digest of its name', async () => {
+  await fc.assert(
     fc.property(fc.string(), (name) => {
       const id = nameBasedUuid(name);
       assert.match(id, /^[0-9a-f]{8}-[0-9a-f]{4}-8[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$/);

@@ -26,7 +26,7 @@ const sshBlob = Buffer.concat([
   ...[text(19), Buffer.from('ecdsa-sha2-nistp256'), text(8), Buffer.from('nistp256'), text(65)],
   point,
 ]).toString('base64');
-const pkcs8 = privateKey.export({ type: 'pkcs8', format: 'pem' }).toString();
+const pkcs8 = privateKey.export({ type: 'pkcs8', format: 'pem' });
 
 test('a public key is read in every form that tools write', () => {
   for (const [form, content] of Object.entries({

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createPrivateKey, generateKeyPairSync, sign, type KeyObject } from 'node:crypto';
 import { describe, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { createSignatureVerifier } from '../../../../platform/crypto/create-verifier.ts';
 import { parsePublicKey } from '../../../../platform/crypto/p256-key.ts';
 import { envelopeVector, rfcVector } from '../../../../testbed/protocol/vectors.ts';
@@ -86,8 +86,8 @@ for (const name of ['node', 'noble'] as const) {
       assert.equal(verifier.verify(vectorPoint, vectorBase, sign('sha256', vectorBase, privateKey)), false);
     });
 
-    test('answers false, and does not throw, for any bytes in place of key or signature', () => {
-      fc.assert(
+    test('answers false, and does not throw, for any bytes in place of key or signature', async () => {
+      await fc.assert(
         fc.property(
           fc.uint8Array({ maxLength: 80 }),
           fc.uint8Array({ minLength: 64, maxLength: 64 }),
@@ -112,11 +112,11 @@ for (const name of ['node', 'noble'] as const) {
   });
 }
 
-test('both verifiers give the same answer for signatures with one bit changed', () => {
+test('both verifiers give the same answer for signatures with one bit changed', async () => {
   const node = createSignatureVerifier('node', 10);
   const noble = createSignatureVerifier('noble', 10);
   const { privateKey, point } = keyPair();
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 100 }), fc.option(fc.integer({ min: 0, max: 511 })), (message, bit) => {
       const signature = sign('sha256', message, { key: privateKey, dsaEncoding: 'ieee-p1363' });
       if (bit !== null) signature[bit >> 3]! ^= 1 << (bit & 7);

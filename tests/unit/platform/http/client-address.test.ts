@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   ClientAddressResolver,
   parseIpAddress,
@@ -74,8 +74,8 @@ test('IPv4 counts by address and IPv6 by /64', () => {
   assert.equal(source('2001:db8:1:2:ffff::1'), '2001:db8:1:2::/64');
 });
 
-test('any text is an address or none, never an exception', () => {
-  fc.assert(
+test('any text is an address or none, never an exception', async () => {
+  await fc.assert(
     fc.property(unicodeStringArbitrary(), fc.ipV6(), fc.ipV4Extended(), (text, v6, v4) => {
       for (const peer of [text, v6, v4]) behindProxies.find(peer, text);
       parseCidr(text);

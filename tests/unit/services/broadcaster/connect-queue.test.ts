@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ConnectQueue } from '../../../../services/broadcaster/access/connect-queue.ts';
 import { ConnectionLimiter } from '../../../../services/broadcaster/access/connection-limits.ts';
 import { MessageRateLimiter } from '../../../../services/broadcaster/access/message-rate-limiter.ts';
@@ -120,7 +120,7 @@ test('one address that comes and goes as fast as it can keeps nobody out', () =>
   queue.close();
 });
 
-test('however lines grow and are left, everyone is let in, refused, gone or waiting, once', () => {
+test('however lines grow and are left, everyone is let in, refused, gone or waiting, once', async () => {
   const storm = fc.array(
     fc.record({
       address: fc.integer({ max: 5, min: 0 }),
@@ -128,7 +128,7 @@ test('however lines grow and are left, everyone is let in, refused, gone or wait
       leaves: fc.boolean(),
     }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(storm, (rounds) => {
       const queue = new ConnectQueue({ perS: 20, maxWaitS: 2 });
       const { letIn, refused, arrive } = arriving(queue);

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { groupBy } from '../../../../core/group-by.ts';
 import { GroupingWorld } from '../../../support/grouping-world.ts';
 import { OUTAGE, type Attempted } from '../../../support/notification-world.ts';
 
@@ -25,7 +24,7 @@ function nameSubject(world: GroupingWorld, items: readonly Attempted[]): string 
 /** The messages that people have got since the last call. */
 function takeMessages(world: GroupingWorld): string[] {
   const delivered = world.attempts.filter(({ outcome, channel }) => outcome === 'delivered' && channel !== 'siren');
-  const messages = [...groupBy(delivered, ({ id }) => id).values()];
+  const messages = [...Map.groupBy(delivered, ({ id }) => id).values()];
   world.takeDelivered();
   return messages.map((items) => {
     const [{ recipient, channel, reason }] = items as [Attempted];
@@ -266,7 +265,7 @@ test('if the outage’s state is lost, the ends that waited for its all-clear ar
   world.takeDelivered();
   world.loseOutages();
   world.run(100);
-  const reasons = groupBy(world.takeDelivered(), String);
+  const reasons = Map.groupBy(world.takeDelivered(), String);
   assert.deepEqual([reasons.get('phone raised')?.length, reasons.get('phone missed')?.length], [1, 27]);
 });
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { evaluateRule } from '../../../../../core/detection/evaluation/evaluate.ts';
 import { initialRuleState, type ConditionRuleState } from '../../../../../core/detection/kinds/rule-state.ts';
 import type { NumericReading } from '../../../../../core/detection/state/reading-evaluation.ts';
@@ -68,9 +68,9 @@ function readingsOf(measured: typeof samples extends fc.Arbitrary<infer Samples>
   });
 }
 
-test('samples that are evaluated in ranges give the same result as single readings', () => {
+test('samples that are evaluated in ranges give the same result as single readings', async () => {
   let [packs, together] = [0, 0];
-  fc.assert(
+  await fc.assert(
     fc.property(rules, samples, fc.integer({ min: 1, max: 200 }), (rule, measured, perPack) => {
       // Ends with a complete sample: an incomplete one waits in `axes` for messages, and in `gathered` for readings.
       const readings = readingsOf([...measured, { waitMs: 32, values: [0, 0], strength: 0.01, axes: ['x', 'y'] }]);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { fireTimersUntil } from '../../../../../core/detection/evaluation/evaluate-timer.ts';
 import { evaluateRule } from '../../../../../core/detection/evaluation/evaluate.ts';
 import { initialRuleState } from '../../../../../core/detection/kinds/rule-state.ts';
@@ -56,9 +56,9 @@ const samples = fc.array(
   { minLength: 40, maxLength: 150 },
 );
 
-test('values that are evaluated in ranges give the same result as single readings', () => {
+test('values that are evaluated in ranges give the same result as single readings', async () => {
   let [packs, together] = [0, 0];
-  fc.assert(
+  await fc.assert(
     fc.property(rules, samples, fc.integer({ min: 1, max: 60 }), (rule, measured, perPack) => {
       let timeUs = 1e15;
       const readings = measured.map(({ waitMs, metric, value }): NumericReading => {

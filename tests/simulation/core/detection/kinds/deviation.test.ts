@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { RuleState } from '../../../../../core/detection/kinds/rule-state.ts';
 import { deviceRuleSchema, type DeviceRule } from '../../../../../core/detection/rules/rule.ts';
 import {
@@ -202,7 +202,7 @@ test('a z-score compares a value with its moving mean in standard deviations', (
   assert.deepEqual(replay(zScoreRule(), flat).told, [], 'what never moves has a noise floor too');
 });
 
-test('any values and times leave a state that can be written and read, and the same reading again changes nothing', () => {
+test('any values and times leave a state that can be written and read, and the same reading again changes nothing', async () => {
   const reading = fc.record({
     metric: fc.constantFrom('x', 'y', 'z', 'constructor'),
     // Few times, so that the metrics of a sample come together, and baselines settle.
@@ -218,7 +218,7 @@ test('any values and times leave a state that can be written and read, and the s
     zScoreRule({ scope: { metrics: ['x'] }, long_s: 1 }),
     zScoreRule({ scope: { metrics: ['x', 'constructor'] }, long_s: 1, highpass_hz: 1 }),
   ];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...rules), fc.array(reading, { minLength: 40, maxLength: 160 }), (rule, readings) => {
       let state: RuleState | undefined;
       for (const sample of [...readings].sort((a, b) => a.timeUs - b.timeUs)) {

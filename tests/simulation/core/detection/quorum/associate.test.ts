@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { EMPTY_QUORUM_STATE, type QuorumState } from '../../../../../core/detection/quorum/quorum-state.ts';
 import { distanceM } from '../../../../../core/geo/position.ts';
 import { arrivalUs, quakeRule, raised, START_US, type Source } from '../../../../support/wave-triggers.ts';
@@ -39,10 +39,10 @@ test('two quakes at once, far enough apart, are two alerts', () => {
   }
 });
 
-test('triggers at random, and what moves with the speed of sound, convince nobody', () => {
+test('triggers at random, and what moves with the speed of sound, convince nobody', async () => {
   // Without a bias towards small numbers: what comes in one moment from one place is a quake.
   const second = fc.noBias(fc.integer({ min: 0, max: 300_000 }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(second, fc.noBias(fc.nat(DEVICES.length - 1))), { maxLength: 60 }), (noises) => {
       const steps = noises.flatMap(([ms, index]) => {
         const device = DEVICES[index];
@@ -87,8 +87,8 @@ test('a quake after the alert of another one has cleared is another alert', () =
 /** Onsets are a little off, and what is told takes up to two seconds on its way. */
 const anyDelays = fc.array(fc.integer({ min: 0, max: 2000 }), { minLength: 64, maxLength: 64 });
 
-test('the same news again changes nothing, and state that was kept and read goes on alike', () => {
-  fc.assert(
+test('the same news again changes nothing, and state that was kept and read goes on alike', async () => {
+  await fc.assert(
     fc.property(anyDelays, (delays) => {
       const steps = ordered(
         quake(QUAKE).map(({ news, nowUs }, index) => ({ news, nowUs: nowUs + (delays[index] ?? 0) * 1000 })),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { warmUpEstimates } from '../../../../../core/detection/quorum/earthquake/warm-up.ts';
 import { locate, onsetOf } from '../../../../../core/detection/quorum/locate.ts';
 import { distanceM, type Position } from '../../../../../core/geo/position.ts';
@@ -58,8 +58,8 @@ for (const [count, withinM] of [
   [8, 5000],
   [16, 4000],
 ] as const) {
-  test(`${count} arrivals within a network tell the epicentre to ${withinM / 1000} km, and how sure that is`, () => {
-    fc.assert(
+  test(`${count} arrivals within a network tell the epicentre to ${withinM / 1000} km, and how sure that is`, async () => {
+    await fc.assert(
       fc.property(anySource, errors, (source, errorsS) => {
         const origin = estimateFrom(source, count, errorsS);
         const offM = distanceM(origin.position, source);
@@ -106,13 +106,13 @@ test('devices that all stand in one place, on the ground, have an origin there',
   assert.ok(distanceM(origin.position, position) < 20_000 && Number.isFinite(origin.errorM));
 });
 
-test('any arrivals have a finite origin', () => {
+test('any arrivals have a finite origin', async () => {
   const place = fc.record({
     lat: fc.double({ min: -89, max: 89, noNaN: true }),
     lon: fc.double({ min: -180, max: 180, noNaN: true }),
   });
   const heard = fc.tuple(place, fc.integer({ min: 0, max: 4e15 }));
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(heard, { minLength: 1, maxLength: 20 }),
       fc.array(heard, { maxLength: 30 }),

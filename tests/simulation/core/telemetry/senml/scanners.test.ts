@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { SENML_CBOR, SENML_JSON } from '../../../../../contracts/protocol/unverified-envelope.ts';
 import { encodeSenmlCbor } from '../../../../../contracts/protocol/senml-cbor.ts';
 import { parseDeviceId } from '../../../../../core/identity/ids.ts';
@@ -84,9 +84,9 @@ const records = fc.array(
   { maxLength: 12 },
 );
 
-test('a scanned pack has the same readings or errors as a fully decoded one, in JSON and CBOR', () => {
+test('a scanned pack has the same readings or errors as a fully decoded one, in JSON and CBOR', async () => {
   const scanned = { json: 0, cbor: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(
       mostly('"bn":"dev-1:",', '', '"bn":"other:",', '"bn":"dev-1:","bn":"dev-1:",', '"bver":10,'),
       mostly(`"bt":${CREATED_S - 20}.123456,`, '', '"bt":5,', `"bt":${CREATED_S + 100},`, `"bt":${CREATED_S}000,`),

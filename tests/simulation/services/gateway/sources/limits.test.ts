@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseDeviceId } from '../../../../../core/identity/ids.ts';
 import { parseMetricName } from '../../../../../core/telemetry/reading.ts';
 import { primaryUnitOf } from '../../../../../core/telemetry/units.ts';
@@ -54,7 +54,7 @@ test('values and repeated announcements do not change the revision', () => {
   assert.equal(decoder.revision, revision);
 });
 
-test('whatever the fields hold, readings are valid and no decoder fails', () => {
+test('whatever the fields hold, readings are valid and no decoder fails', async () => {
   const any = fc.oneof(fc.jsonValue({ maxDepth: 2 }), unicodeStringArbitrary(), fc.double(), fc.constant('s'));
   const eui = '0200000000000001';
   const messages = (a: unknown, b: unknown, c: unknown, key: string): readonly (readonly [string, unknown])[] => [
@@ -75,7 +75,7 @@ test('whatever the fields hold, readings are valid and no decoder fails', () => 
     ['rtl_433/a/events', { model: a, id: b, [`${key}_F`]: c }],
     ['udp:1', `{'EHZ', 1800000000, ${JSON.stringify(a)}}`],
   ];
-  fc.assert(
+  await fc.assert(
     fc.property(any, any, any, unicodeStringArbitrary(), (a, b, c, key) => {
       const settings = { shakes: { a: { device: key, model: 'RS1D' } }, defaultFields: { v: [key, 'kWh'] } } as const;
       const { send, decoder } = openDecoder(settings);

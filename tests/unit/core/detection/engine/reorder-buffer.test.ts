@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { evaluateTimer, nextTimerDueUs } from '../../../../../core/detection/evaluation/evaluate-timer.ts';
 import { evaluateRule } from '../../../../../core/detection/evaluation/evaluate.ts';
 import { initialRuleState } from '../../../../../core/detection/kinds/rule-state.ts';
@@ -74,8 +74,8 @@ const arrivals = fc.array(
   { minLength: 1, maxLength: 60 },
 );
 
-test('whatever order readings come in, within the lateness, what is told is the same as in the order of their times', () => {
-  fc.assert(
+test('whatever order readings come in, within the lateness, what is told is the same as in the order of their times', async () => {
+  await fc.assert(
     fc.property(fc.constantFrom(...RULES), arrivals, fc.boolean(), (rule, given, restart) => {
       const readings = given.map(({ timeS, metric, value, delayS }) => ({
         reading: { device: 'dev-1', metric, timeUs: timeS * 1e6, value },

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isDeviceInRuleScope, parseZoneAreas, RuleIndex } from '../../../../../core/detection/engine/rule-index.ts';
 import { withExceptions } from '../../../../../core/detection/rules/exceptions.ts';
 import { deviceRuleSchema, ruleSchema, type Rule } from '../../../../../core/detection/rules/rule.ts';
@@ -14,13 +14,13 @@ const scope = fc.record({
   tags: some,
 });
 
-test('the rules that are found are those that a look at each of them would find, each once', () => {
+test('the rules that are found are those that a look at each of them would find, each once', async () => {
   const target = fc.record({
     device: fc.constantFrom(...NAMES),
     zones: fc.uniqueArray(fc.constantFrom(...NAMES)),
     tags: fc.uniqueArray(fc.constantFrom(...NAMES)),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(scope, { maxLength: 20 }),
       target,

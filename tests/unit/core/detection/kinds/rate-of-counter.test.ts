@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { deviceRuleSchema, type DeviceRule } from '../../../../../core/detection/rules/rule.ts';
 import { replayHistory } from '../../../../support/rule-history.ts';
 
@@ -56,12 +56,12 @@ test('a long stretch is measured without the restarts in it', () => {
   );
 });
 
-test('a steady meter has its rate or none, wherever it begins anew', () => {
+test('a steady meter has its rate or none, wherever it begins anew', async () => {
   const steps = fc.array(fc.oneof({ weight: 5, arbitrary: fc.constant(30) }, fc.constant('restart' as const)), {
     minLength: 5,
     maxLength: 60,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, fc.constantFrom(10, 30, 60), fc.constantFrom(60, 300, 900), (taken, everyS, overS) => {
       const perS = 30 / everyS;
       // Of two restarts in a row nobody sees the second one.

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseDetectionCheckpoint } from '../../../../../contracts/redis/detect-checkpoint.ts';
 import type { RuleState } from '../../../../../core/detection/kinds/rule-state.ts';
 import { evaluateReading, replayHistory, type Sample } from '../../../../support/rule-history.ts';
@@ -173,11 +173,11 @@ function transitionsByHand(samples: readonly RateSample[], durationS: number): s
   return transitions;
 }
 
-test('any history has the transitions that its whole past says, wherever workers change over', () => {
+test('any history has the transitions that its whole past says, wherever workers change over', async () => {
   const steps = fc.array(fc.tuple(fc.integer({ min: 2, max: 15 }), fc.integer({ min: -30, max: 30 })), {
     maxLength: 60,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, fc.integer({ min: 0, max: 8 }), fc.integer({ min: 1, max: 7 }), (given, durationS, every) => {
       let timeS = 0;
       const samples = given.map(([step, value]): RateSample => [(timeS += step), value]);
@@ -187,9 +187,9 @@ test('any history has the transitions that its whole past says, wherever workers
   );
 });
 
-test('no more than ten readings are kept of a metric, however many come in a stretch', () => {
+test('no more than ten readings are kept of a metric, however many come in a stretch', async () => {
   const steps = fc.array(fc.integer({ min: 1, max: 3000 }), { minLength: 1, maxLength: 400 });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (given) => {
       let timeS = 0;
       const samples = given.map((step): RateSample => [(timeS += step / 1000), step]);
@@ -199,12 +199,12 @@ test('no more than ten readings are kept of a metric, however many come in a str
   );
 });
 
-test('however densely readings come, the rate is one over at least the stretch and an eighth of it more at most', () => {
+test('however densely readings come, the rate is one over at least the stretch and an eighth of it more at most', async () => {
   const steps = fc.array(fc.tuple(fc.integer({ min: 1, max: 900 }), fc.integer({ min: -30, max: 30 })), {
     minLength: 60,
     maxLength: 300,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (given) => {
       let timeMs = 0;
       const readings = given.map(([step, value]) => ({ timeMs: (timeMs += step), value }));

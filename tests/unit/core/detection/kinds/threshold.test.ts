@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ruleSchema, type ThresholdRule } from '../../../../../core/detection/rules/rule.ts';
 import type { RuleState } from '../../../../../core/detection/kinds/rule-state.ts';
 import { evaluateReading } from '../../../../support/rule-history.ts';
@@ -189,13 +189,13 @@ test('the evidence names the rule version, the limit and the reading', () => {
   });
 });
 
-test('evaluating every reading twice gives the same transitions as once', () => {
+test('evaluating every reading twice gives the same transitions as once', async () => {
   const sample = fc.tuple(
     fc.integer({ min: 0, max: 50 }),
     fc.integer({ min: -15, max: 15 }),
     fc.constantFrom('x', 'y'),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(sample),
       fc.integer({ min: 0, max: 3 }),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { deviceRuleSchema } from '../../../../../core/detection/rules/rule.ts';
 import { compatibleUnits, converterBetween } from '../../../../../core/telemetry/unit-conversion.ts';
 import { SENML_UNITS } from '../../../../../core/telemetry/units.ts';
@@ -33,8 +33,8 @@ function alertsOn(limit: number, unit: string, reading: { value: number; unit: s
   });
 }
 
-test('a value equal to its limit is not beyond it, whichever unit it passed through', () => {
-  fc.assert(
+test('a value equal to its limit is not beyond it, whichever unit it passed through', async () => {
+  await fc.assert(
     fc.property(decimal, (limit) => {
       for (const [unit, via] of PAIRS) {
         const value = converterBetween(unit, via)?.convert(limit) ?? NaN;
@@ -43,7 +43,7 @@ test('a value equal to its limit is not beyond it, whichever unit it passed thro
     }),
     { numRuns: 60 },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...PAIRS), decimal, ([unit, via], limit) => {
       const reading = (value: number) => ({ value: converterBetween(unit, via)?.convert(value) ?? NaN, unit: via });
       assert.deepEqual(
@@ -64,8 +64,8 @@ test('a value that a gateway has converted returns as the sensor reported it', (
   assert.deepEqual(alertsOn(15, 'degF', { value: -9.444444444, unit: 'Cel' }), []);
 });
 
-test('a rate equal to its limit is not beyond it', () => {
-  fc.assert(
+test('a rate equal to its limit is not beyond it', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: -9999, max: 9999 }), fc.integer({ min: 1, max: 99 }), (tenths, step) => {
       const samples = [
         [0, tenths / 10, 'x'],

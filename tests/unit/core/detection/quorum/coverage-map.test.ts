@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { warningTimesByDistance } from '../../../../../core/places/warning-times.ts';
 import { CoverageMap } from '../../../../../core/detection/quorum/coverage-map.ts';
 import { detectionTimeS, type EligibleStation } from '../../../../../core/detection/quorum/detection-time.ts';
@@ -64,14 +64,14 @@ test('a slow station counts when it reports', () => {
   assert.deepEqual([map.gainOf(device(40)).soon, map.gainOf({ ...device(40), delayS: 6 }).soon], [10, 0]);
 });
 
-test('times and gains equal those of counting the votes of all devices', () => {
+test('times and gains equal those of counting the votes of all devices', async () => {
   const group = fc.constantFrom(null, 'a', 'b', 'c');
   const fleet = fc.uniqueArray(fc.record({ km: fc.integer({ min: 1, max: 150 }), site: group, owner: group }), {
     selector: ({ km }) => km,
     minLength: 1,
   });
   const cell = { position: at(0), km2: 1 };
-  fc.assert(
+  await fc.assert(
     fc.property(fleet, fc.integer({ min: 2, max: 3 }), (drawn, k) => {
       const rule = { ...RULE, k };
       const all = drawn.map(({ km, site, owner }) => ({ ...device(km), site, owner }));

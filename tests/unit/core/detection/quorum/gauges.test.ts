@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { EMPTY_QUORUM_STATE, type QuorumState } from '../../../../../core/detection/quorum/quorum-state.ts';
 import type { QuorumTransition } from '../../../../../core/detection/quorum/quorum-event.ts';
 import type { TriggerMessage } from '../../../../../core/detection/quorum/trigger.ts';
@@ -346,13 +346,13 @@ test('nor does one that is near enough, but among silent devices', () => {
   );
 });
 
-test('votes alert exactly when k of them are near the first of those k, whoever else has triggered', () => {
+test('votes alert exactly when k of them are near the first of those k, whoever else has triggered', async () => {
   // Never 10 km apart to the metre.
   const places = fc.uniqueArray(
     fc.integer({ min: -10, max: 10 }).map((step) => 3 * step),
     { maxLength: 7 },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(places, fc.integer({ min: 2, max: 4 }), (kms, k) => {
       const agree = kms.some((first, at) => kms.slice(at).filter((km) => Math.abs(km - first) < 10).length >= k);
       const { told } = follow(

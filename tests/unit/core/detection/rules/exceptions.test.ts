@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { effectiveLimitsOf } from '../../../../../control/alerting/limits/list-limits.ts';
 import { RuleIndex } from '../../../../../core/detection/engine/rule-index.ts';
 import { isLimit, isRangeOfDevices } from '../../../../../core/detection/rules/exceptions.ts';
@@ -40,9 +40,9 @@ const ranges = RANGES.map((id) =>
 );
 const anyRules = fc.tuple(...limits, ...ranges).chain((all) => fc.shuffledSubarray(all));
 
-test('the engine evaluates the limit that the API shows, and no other limit', () => {
+test('the engine evaluates the limit that the API shows, and no other limit', async () => {
   const anySite = fc.subarray(SITES, { maxLength: 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(anyRules, fc.constantFrom(...DEVICES), anySite, (rules, device, zones) => {
       const selecting = rules.filter(
         (rule) =>

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isRuleScheduledAndUnmuted, type ScheduleAndMutes } from '../../../../../core/detection/rules/active-hours.ts';
 import { nextRuleActiveTimeUs } from '../../../../../core/detection/rules/next-active-time.ts';
 
@@ -64,7 +64,7 @@ for (const { name, times, from, expected } of cases) {
   });
 }
 
-test('closed hours end at the first minute that is in force, wherever and whenever', () => {
+test('closed hours end at the first minute that is in force, wherever and whenever', async () => {
   const time = fc.integer({ min: 0, max: 95 }).map((quarter) => {
     const text = (value: number): string => String(value).padStart(2, '0');
     return `${text(Math.floor(quarter / 4))}:${text((quarter % 4) * 15)}`;
@@ -77,7 +77,7 @@ test('closed hours end at the first minute that is in force, wherever and whenev
     'UTC',
   );
   const changes = fc.constantFrom('2026-03-29', '2026-10-25', '2026-04-05', '2026-10-04', '2026-02-15', '2026-03-22');
-  fc.assert(
+  await fc.assert(
     fc.property(
       time,
       time,

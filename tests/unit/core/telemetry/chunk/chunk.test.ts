@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isValidChunk, decodeChunkTimestamps, decodeChunkValues } from '../../../../../core/telemetry/chunk/chunk.ts';
 import { encodeChunk } from '../../../../../core/telemetry/chunk/encode-chunk.ts';
 
@@ -55,7 +55,7 @@ test('values that are no short decimals are stored as floats, never rounded', ()
   assert.equal(width([Number.MAX_VALUE, Number.MIN_VALUE, 2 ** 31, 0]), 64);
 });
 
-test('any values at any ascending times are read back bit for bit', () => {
+test('any values at any ascending times are read back bit for bit', async () => {
   const values = (length: number) =>
     fc.oneof(
       fc.array(fc.double({ noNaN: true, noDefaultInfinity: true }), { minLength: length, maxLength: length }),
@@ -68,7 +68,7 @@ test('any values at any ascending times are read back bit for bit', () => {
     .chain((offsets) =>
       fc.tuple(fc.constant(offsets), fc.array(values(offsets.length), { minLength: 1, maxLength: 4 })),
     );
-  fc.assert(
+  await fc.assert(
     fc.property(chunks, ([offsets, series]) => {
       assertRoundTrip(
         offsets.toSorted((a, b) => a - b).map((offset) => START_US + offset),

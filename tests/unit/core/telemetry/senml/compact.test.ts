@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { SENML_CBOR, SENML_JSON, type PackMediaType } from '../../../../../contracts/protocol/unverified-envelope.ts';
 import { parseDeviceId } from '../../../../../core/identity/ids.ts';
 import { toCompactRecords } from '../../../../../core/telemetry/senml/compact.ts';
@@ -87,12 +87,12 @@ test('more than 1,000 samples are rejected by their count, without reading them'
   }
 });
 
-test('the simulator sends the same readings in both forms, with any spacing', () => {
+test('the simulator sends the same readings in both forms, with any spacing', async () => {
   const steps = fc.array(fc.oneof({ weight: 9, arbitrary: fc.constant(10_000) }, fc.integer({ min: 1, max: 90_000 })), {
     minLength: 1,
     maxLength: 40,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, fc.integer({ min: -1e6, max: 1e6 }), (stepsUs, count) => {
       let timeUs = createdUs - 5e6;
       const samples = stepsUs.map((stepUs, index) => ({

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { formatBlockedSource, type BlockedSource } from '../../../../../contracts/redis/source-block.ts';
 import type { FailureScorePolicy } from '../../../../../core/limits/failure-score.ts';
 import type { AuthFailure, AuthFailureKind } from '../../../../../services/ingest/blocking/failure.ts';
@@ -88,8 +88,8 @@ class Chronicle {
   }
 }
 
-test('whatever happens in whatever order and at whatever time, nobody is blocked without cause, and no one admitted ever', () => {
-  fc.assert(
+test('whatever happens in whatever order and at whatever time, nobody is blocked without cause, and no one admitted ever', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 120 }), (steps) => {
       const admissions = new RecentlyAdmittedSenders();
       const suspects = new AuthFailureTracker(POLICY, admissions);

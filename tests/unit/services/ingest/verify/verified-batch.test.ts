@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { VerificationResult } from '../../../../../services/ingest/verify/envelope.ts';
 import {
   decodeVerificationResults,
   encodeVerificationResults,
 } from '../../../../../services/ingest/verify/verified-batch.ts';
 
-test('what became of a batch survives its way as columns to another thread', () => {
+test('what became of a batch survives its way as columns to another thread', async () => {
   const verified = fc.record({
     kind: fc.constant('verified' as const),
     pack: fc.string(),
@@ -29,7 +29,7 @@ test('what became of a batch survives its way as columns to another thread', () 
     code: fc.constantFrom('signature-invalid' as const, 'malformed-body' as const),
     extras: fc.record({ detail: fc.string() }, { noNullPrototype: true }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.oneof(verified, refused)), (verifications: VerificationResult[]) => {
       const copies = verifications.map((each) => structuredClone(each));
       assert.deepEqual(decodeVerificationResults(structuredClone(encodeVerificationResults(verifications))), copies);

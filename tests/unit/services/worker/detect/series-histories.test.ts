@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { RuleDryRunner } from '../../../../../control/alerting/backtest/dry-run-rules.ts';
 import { toNumericReadings } from '../../../../../contracts/redis/pack-readings.ts';
 import type { Evidence } from '../../../../../core/alerts/alert.ts';
@@ -27,9 +27,9 @@ function play(events: readonly HistoryEvent[]): ShardInMemory {
   return shard;
 }
 
-test('alerts follow the readings, whatever happens to rules, devices and processes', () => {
+test('alerts follow the readings, whatever happens to rules, devices and processes', async () => {
   const reasons = new Set<string>();
-  fc.assert(
+  await fc.assert(
     fc.property(histories(MAX_COMMANDS), (events) => {
       for (const { end_reason: reason } of play(events).told) if (reason) reasons.add(reason);
     }),
@@ -39,9 +39,9 @@ test('alerts follow the readings, whatever happens to rules, devices and process
   assert.deepEqual([...reasons].sort(), expected);
 });
 
-test('so do the alerts of formulas, whose inputs arrive together or apart, in either order, or stop', () => {
+test('so do the alerts of formulas, whose inputs arrive together or apart, in either order, or stop', async () => {
   const reasons = new Set<string>();
-  fc.assert(
+  await fc.assert(
     fc.property(histories(MAX_COMMANDS, WITH_FORMULAS), (events) => {
       for (const { end_reason: reason, evidence } of play(events).told)
         if (reason && evidence.since_us !== undefined) reasons.add(evidence.formula ? `formula ${reason}` : reason);
@@ -75,10 +75,10 @@ test("a formula's alert from a backlog returns after maintenance, although its r
   );
 });
 
-test('only the nearest limit alerts, through exemptions and moves between sites, and hands its alert over', () => {
+test('only the nearest limit alerts, through exemptions and moves between sites, and hands its alert over', async () => {
   const handovers = new Set<string>();
   const levelOf = (rule: string): string => rule.replace(/-.*/, '').replace(/north|south/, 'site');
-  fc.assert(
+  await fc.assert(
     fc.property(histories(MAX_COMMANDS, WITH_LIMITS), (events) => {
       for (const { rule, evidence } of play(events).told)
         if (evidence.replaced_by) handovers.add(`${levelOf(rule)} to ${levelOf(evidence.replaced_by)}`);
@@ -92,9 +92,9 @@ test('only the nearest limit alerts, through exemptions and moves between sites,
 /** The alert log repeats these fields of a raise. */
 const withoutStart = ({ since_us: _sinceUs, side: _side, ...evidence }: Evidence) => evidence;
 
-test('a backtest of a formula finds the alerts of live detection, with the same evidence', () => {
+test('a backtest of a formula finds the alerts of live detection, with the same evidence', async () => {
   let compared = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(histories(MAX_COMMANDS, WITH_FIXED_FORMULA), (events) => {
       const shard = play(events);
       const backtest = new RuleDryRunner({ rules: shard.rules, devices: [shard.replayDevice], areas: new Map() });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { DAY_US } from '../../../../../core/time/units.ts';
 import {
   utcDayStartsOf,
@@ -26,8 +26,8 @@ const packs = fc.array(
   { maxLength: 12 },
 );
 
-test('whatever devices send, their readings are ordered by day, device, metric and time, and each is there once', () => {
-  fc.assert(
+test('whatever devices send, their readings are ordered by day, device, metric and time, and each is there once', async () => {
+  await fc.assert(
     fc.property(packs, (sent) => {
       const numbered = sent.map(({ device, readings }, position): PackWithMetricIds => {
         const pack = packOf({

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { explainJsonSyntaxError } from '../../../../../../core/telemetry/senml/errors/json-syntax-error.ts';
 
 test('what printf makes of a pack is told with its record and what to write', () => {
@@ -45,7 +45,7 @@ test('what is wrong around the records is told too', () => {
   assert.equal(explainJsonSyntaxError('['.repeat(200_000)), 'it ends too early: is a buffer too small?');
 });
 
-test('every text that is no JSON is explained, in a few words', () => {
+test('every text that is no JSON is explained, in a few words', async () => {
   const pieces = fc.constantFrom(
     '[',
     ']',
@@ -65,7 +65,7 @@ test('every text that is no JSON is explained, in a few words', () => {
     '\n',
     "'",
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(pieces, { maxLength: 12 }), (parts) => {
       const text = parts.join('');
       try {
