@@ -67,8 +67,8 @@ async function runPlatform(options: StartOptions, stack: LocalStack, stop: Abort
 function explainHttpFallback(): string | undefined {
   const { values } = readSettingValues(['TELLTALE_HTTP_SERVER'], process.env);
   if (values['TELLTALE_HTTP_SERVER'] === 'node') return undefined;
-  const { uws, description } = loadUwsBinding('auto');
-  return uws === undefined ? `using ${description}` : undefined;
+  const { hasUpstreamFailed, description } = loadUwsBinding('auto');
+  return hasUpstreamFailed === true ? `using ${description}` : undefined;
 }
 
 async function runStack(options: StartOptions, settings: StackSettings, stop: AbortSignal): Promise<number> {

@@ -11,6 +11,8 @@ export interface UwsBinding {
   readonly uws: typeof Uws | undefined;
   /** Names the server and its origin, or the reason for node:http. */
   readonly description: string;
+  /** An operator has installed the upstream release, but it cannot be loaded. */
+  readonly hasUpstreamFailed?: boolean;
 }
 
 const DEPENDENCY = 'uWebSockets.js';
@@ -21,7 +23,7 @@ const RUNTIME = `Node ${process.versions.node}, ${process.platform} ${process.ar
 const requirePackage = createRequire(import.meta.url);
 
 /**
- * Loads the upstream release if it is installed, and otherwise the copy from npm. An upstream release that fails to load
+ * Loads the upstream release if it is installed, and otherwise the copy from npm, which has no binary for Node 26. An upstream release that fails to load
  * falls back to node:http, because whoever installed it wants to avoid the copy.
  */
 export function loadUwsBinding(setting: HttpServerSetting): UwsBinding {
@@ -37,6 +39,7 @@ export function loadUwsBinding(setting: HttpServerSetting): UwsBinding {
     return {
       uws: undefined,
       description: `node:http instead of ${name}, which cannot be loaded (${RUNTIME}): ${fault}`,
+      hasUpstreamFailed: name === UPSTREAM_ALIAS,
     };
   }
 }

@@ -78,6 +78,13 @@ export const TEST_GROUPS: readonly TestGroup[] = [
     watches: /^services\/notifier\//,
   },
   {
+    name: 'uWebSockets.js',
+    suite: 'release',
+    load: 'servers',
+    paths: /^integration\/platform\/native-server\./,
+    watches: /^(platform\/http|services\/(ingest|broadcaster))\//,
+  },
+  {
     name: 'other browsers',
     suite: 'release',
     load: 'browser',

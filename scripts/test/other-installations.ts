@@ -15,6 +15,7 @@ const ENVIRONMENTS: Readonly<Record<string, readonly string[]>> = {
   obspy: ['obspy'],
   python: ['micropython=1.29', 'cryptography', 'pip', 'setuptools', 'ruff=0.16', 'mypy=2.3'],
   image: ['nodejs=26', 'caddy=2.11'],
+  native: ['nodejs=24', 'sysroot_linux-64=2.39', 'patchelf'],
   actionlint: ['actionlint', 'shellcheck'],
 };
 

@@ -1,10 +1,10 @@
 import { groupOf, TEST_GROUPS, type Load } from './groups.ts';
 
 /**
- * Files that need their own process. The tests of the portable server and of solo processes modify process-wide state,
+ * Files that need their own process. The tests of solo processes modify process-wide state,
  * and the socket opener's test depends on which freed native memory is reused.
  */
-const ISOLATED = /^tests\/integration\/(portable-server\/|platform\/(socket-opener|solo)\.)/;
+const ISOLATED = /^tests\/integration\/platform\/(socket-opener|solo)\./;
 
 export interface TestProcess {
   /** The process runs each of these that no other one has taken, in this order. */

@@ -8,7 +8,7 @@ import { Redis } from 'ioredis';
 import pg from 'pg';
 import { parseSignedRequest, TELEMETRY_PATH, type SignedRequest } from '../../../contracts/protocol/http-signature.ts';
 import { loadUwsBinding } from '../../../platform/http/load-binding.ts';
-import { listenExclusively, type HttpRequest, type HttpResponse } from '../../../platform/http/uws.ts';
+import { createHttpApp, listenExclusively, type HttpRequest, type HttpResponse } from '../../../platform/http/uws.ts';
 import { CopyRowEncoder, copyRows } from '../../../platform/postgres/copy-rows.ts';
 import { pace } from '../../../testbed/load/timing.ts';
 import { requireEnv } from '../require-setting.ts';
@@ -48,9 +48,7 @@ function parseKeys(text: string) {
   return new Map(pairs.map(([name, key]) => [name, createPublicKey({ key, format: 'jwk' })]));
 }
 
-const { uws, description } = loadUwsBinding('auto');
-if (uws === undefined) throw new Error(`The bare server needs uWebSockets, but has ${description}`);
-const app = uws.App();
+const app = createHttpApp(loadUwsBinding('auto'));
 const keys = parseKeys(readFileSync(requireEnv('KEYS_PATH'), 'utf8'));
 const writer = new Redis(requireEnv('REDIS_URL'));
 const reader = new Redis(requireEnv('REDIS_URL'));

@@ -301,8 +301,13 @@ test('a closed client stays closed, whenever that is, and an invalid URL is an e
   waiting.client.reconnectNow();
   assert.equal(waiting.client.state, 'closed');
   assert.throws(() => watch({ url: 'nonsense' }), /URL/i);
-  // Node 22 has one of its own.
-  if (!('WebSocket' in globalThis)) assert.throws(() => new AlertClient({ url: server.url }), /package "ws"/);
+  const { WebSocket: builtIn } = globalThis;
+  Reflect.set(globalThis, 'WebSocket', undefined);
+  try {
+    assert.throws(() => new AlertClient({ url: server.url }), /package "ws"/);
+  } finally {
+    Reflect.set(globalThis, 'WebSocket', builtIn);
+  }
   assert.equal(early.client.state, 'closed');
 });
 

@@ -2,16 +2,14 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { copyFile, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { loadUwsBinding } from '../../../platform/http/load-binding.ts';
 
 const run = promisify(execFile);
-const NATIVE = `module.exports = require(${JSON.stringify(createRequire(import.meta.url).resolve('uWebSockets.js'))});`;
-const skip = loadUwsBinding('auto').uws === undefined && 'uWebSockets.js has no binary for this machine';
+/** A bound function reads as native code. */
+const NATIVE = 'module.exports = { App: Object.bind(null) };';
 const DOCUMENTED = /^npm install .*(?=https:)/m.exec(readFileSync('docs/security.md', 'utf8'))?.[0] ?? 'false';
 const IN_IMAGE =
   /^RUN (if \[ -n "\$UWS_ARCHIVE".*?fi)$/ms.exec(readFileSync('deploy/docker/Dockerfile', 'utf8'))?.[1] ?? 'false';
@@ -55,32 +53,28 @@ async function describeAfter(command: string, source: string): Promise<string> {
   }
 }
 
-test('the upstream release is preferred after the documented command', { skip }, async () => {
+test('the upstream release is preferred after the documented command', async () => {
   assert.match(
     await describeAfter(`${DOCUMENTED}$UWS_ARCHIVE`, NATIVE),
     /^the upstream release 20\.71\.0 .*node_modules\/uWebSockets\.js-upstream /,
   );
 });
 
-test('an upstream release that cannot be loaded gives way to node:http, not to the copy', { skip }, async () => {
+test('an upstream release that cannot be loaded gives way to node:http, not to the copy', async () => {
   assert.match(
     await describeAfter(`${DOCUMENTED}$UWS_ARCHIVE`, `throw new Error('needs Node 22')`),
     /^node:http instead of uWebSockets\.js-upstream, .*needs Node 22/,
   );
 });
 
-test(
-  "the Dockerfile's step replaces the copy only if its argument is set, and fails on an unusable archive",
-  { skip },
-  async () => {
-    assert.match(
-      await describeAfter(`UWS_ARCHIVE=; ${IN_IMAGE}`, NATIVE),
-      /^a third party's unverified copy .*uwebsockets@3\.0\.6 from npm/,
-    );
-    assert.match(
-      await describeAfter(IN_IMAGE, NATIVE),
-      /^the upstream release 20\.71\.0 .*node_modules\/uWebSockets\.js /,
-    );
-    await assert.rejects(describeAfter(IN_IMAGE, `throw new Error('needs Node 22')`), { stderr: /needs Node 22/ });
-  },
-);
+test("the Dockerfile's step replaces the copy only if its argument is set, and fails on an unusable archive", async () => {
+  assert.match(
+    await describeAfter(`UWS_ARCHIVE=; ${IN_IMAGE}`, NATIVE),
+    /^a third party's unverified copy .*uwebsockets@3\.0\.6 from npm/,
+  );
+  assert.match(
+    await describeAfter(IN_IMAGE, NATIVE),
+    /^the upstream release 20\.71\.0 .*node_modules\/uWebSockets\.js /,
+  );
+  await assert.rejects(describeAfter(IN_IMAGE, `throw new Error('needs Node 22')`), { stderr: /needs Node 22/ });
+});
