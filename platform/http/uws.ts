@@ -17,7 +17,7 @@ const LISTEN_SHARED_PORT = 0;
 /** Returns the `compression` option of a WebSocket route: one shared compressor, or none. */
 export function webSocketCompressionOption(app: TemplatedApp, isOn: boolean): number {
   const uws = app instanceof FallbackHttpApp ? undefined : loadUwsBinding('auto').uws;
-  if (uws === undefined) return 0;
+  if (uws === undefined) return Number(isOn);
   return isOn ? uws.SHARED_COMPRESSOR : uws.DISABLED;
 }
 

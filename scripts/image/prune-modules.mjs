@@ -8,7 +8,7 @@ const UWS_FILES = ['ESM_wrapper.mjs', 'LICENSE', 'package.json', 'uws.js'];
 
 /** Allowlists of the files used from large packages. */
 const USED_FILES = {
-  '@fontsource/inter/files': /^inter-latin(-ext)?-[56]00-normal\.woff$/,
+  '@fontsource/inter/files': /^inter-latin(-ext)?-[56]00-normal\.woff2$/,
   '@resvg/resvg-wasm': /^(index\.mjs|index_bg\.wasm|package\.json)$/,
   'world-atlas': /^(land-50m\.json|LICENSE|package\.json)$/,
 };

@@ -74,7 +74,7 @@ export const TEST_GROUPS: readonly TestGroup[] = [
     name: 'ntfy',
     suite: 'release',
     load: 'servers',
-    paths: /^integration\/notifier\/channels\/ntfy[.-]/,
+    paths: /^integration\/notifier\/channels\/(ntfy|distant-phone|replies)[.-]/,
     watches: /^services\/notifier\//,
   },
   {

@@ -8,7 +8,9 @@ const GRACE_MS = 5000;
  * and each server has one; in a single session, all tests together would get one server's share and appear to hang.
  */
 export function runInOwnSession(args: readonly string[]): void {
-  const child = spawn(process.execPath, [...process.execArgv, ...args], { stdio: 'inherit', detached: true });
+  // The runner spells out every default, and the product would take this one for an operator's choice.
+  const options = process.execArgv.filter((option) => !option.startsWith('--network-family-autoselection-attempt'));
+  const child = spawn(process.execPath, [...options, ...args], { stdio: 'inherit', detached: true });
   const signalAll = (signal: NodeJS.Signals): void => {
     try {
       if (child.pid !== undefined) process.kill(-child.pid, signal);

@@ -26,7 +26,10 @@ const cases = fc.record({
 });
 
 const SHARED_OBJECTS = [Object.prototype, Function.prototype, Array.prototype, Map.prototype, Object, Math];
-const describeSharedObjects = () => SHARED_OBJECTS.map((object) => Object.getOwnPropertyDescriptors(object));
+const describeSharedObjects = () =>
+  SHARED_OBJECTS.map((object) =>
+    Reflect.ownKeys(object).map((key) => [key, Reflect.getOwnPropertyDescriptor(object, key)]),
+  );
 const UNPOLLUTED = describeSharedObjects();
 
 export const formulaTarget = createFuzzTarget('formula', cases, ({ formula, names, values }) => {

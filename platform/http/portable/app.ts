@@ -11,7 +11,7 @@ import { FallbackHttpRequest, type RequestHead } from './request.ts';
 import { FallbackHttpResponse } from './response.ts';
 import { HttpRouter } from './routes.ts';
 import { listenOnSharedPort, type SharedPortListener } from './shared-port.ts';
-import { encodeWebSocketFrame } from './socket.ts';
+import { WebSocketMessage } from './message.ts';
 import { FallbackWebSocketRoute, type WebSocketRoute } from './socket-route.ts';
 import { PubSubTopics } from './topics.ts';
 
@@ -43,6 +43,7 @@ export class FallbackHttpApp implements TemplatedApp {
   /** Monotonic time since which each connection has been waiting for request headers. */
   readonly #idleSinceMs = new Map<Socket, number>();
   readonly #rejected = new WeakSet<Socket>();
+  readonly #listeners: SharedPortListener[] = [];
   readonly #timer: NodeJS.Timeout;
   #onConnectionChange: ((response: HttpResponse, change: unknown) => void) | undefined;
 
@@ -85,8 +86,8 @@ export class FallbackHttpApp implements TemplatedApp {
     return this;
   }
 
-  publish(topic: string, message: string, isBinary = false): boolean {
-    return this.#topics.publish(topic, () => encodeWebSocketFrame(message, isBinary));
+  publish(topic: string, message: string, isBinary = false, compress = false): boolean {
+    return this.#topics.publish(topic, new WebSocketMessage(message, isBinary, compress));
   }
 
   filter(callback: (response: HttpResponse, change: unknown) => void): this {
@@ -96,12 +97,17 @@ export class FallbackHttpApp implements TemplatedApp {
 
   /** @param options 1 for exclusive use of the port */
   listen(host: string, port: number, options: number, callback: (listening: SharedPortListener | false) => void): this {
-    listenOnSharedPort(host, port, options === 1, (socket) => this.#server.emit('connection', socket), callback);
+    const accept = (socket: Socket) => this.#server.emit('connection', socket);
+    listenOnSharedPort(host, port, options === 1, accept, (listener) => {
+      if (listener !== false) this.#listeners.push(listener);
+      callback(listener);
+    });
     return this;
   }
 
   close(): this {
     clearInterval(this.#timer);
+    for (const listener of this.#listeners) listener.close();
     for (const route of this.#socketRoutes.values()) route.close();
     for (const socket of this.#connections) lingeringClose(socket);
     return this;

@@ -42,7 +42,7 @@ export class FallbackWebSocketRoute<UserData> implements WebSocketRoute {
     const options: ServerOptions & { closeTimeout: number } = {
       noServer: true,
       clientTracking: false,
-      perMessageDeflate: false,
+      perMessageDeflate: behavior.compression !== 0 && { serverNoContextTakeover: true, clientNoContextTakeover: true },
       closeTimeout: CLOSE_TIMEOUT_MS,
       maxPayload: behavior.maxPayloadLength,
       handleProtocols: (_offered, request) => this.#protocols.get(request) ?? false,
@@ -75,7 +75,11 @@ export class FallbackWebSocketRoute<UserData> implements WebSocketRoute {
       // Also runs if the client disconnected before the upgrade completed.
       webSocket.closed();
     });
-    this.#server.handleUpgrade(request, socket, head, (connection) => webSocket.open(connection));
+    // All sockets share one compressed frame, so a client that limits its window gets plain ones.
+    const hasFullWindow = request.headers['sec-websocket-extensions']?.includes('server_max_window_bits') !== true;
+    this.#server.handleUpgrade(request, socket, head, (connection) =>
+      webSocket.open(connection, hasFullWindow && connection.extensions.includes('permessage-deflate')),
+    );
     if (socket.destroyed) webSocket.closed();
   }
 }

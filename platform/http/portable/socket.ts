@@ -1,26 +1,12 @@
 import type { Socket } from 'node:net';
 import type { WebSocket as Connection } from 'ws';
 import type { WebSocket, WebSocketBehavior } from '../server-types.ts';
+import { WebSocketMessage } from './message.ts';
 import type { PubSubTopics } from './topics.ts';
 
 const SENT = 1;
 const DROPPED = 2;
-const FINAL_TEXT = 0x81;
-const FINAL_BINARY = 0x82;
 const ABNORMAL_CLOSURE = 1006;
-
-/** Encodes a message as a single unmasked server frame (RFC 6455 section 5.2). */
-export function encodeWebSocketFrame(message: string, isBinary = false): Buffer {
-  const length = Buffer.byteLength(message);
-  const head = length < 126 ? 2 : length < 65_536 ? 4 : 10;
-  const frame = Buffer.allocUnsafe(head + length);
-  frame.writeUInt8(isBinary ? FINAL_BINARY : FINAL_TEXT, 0);
-  frame.writeUInt8(head === 2 ? length : head === 4 ? 126 : 127, 1);
-  if (head === 4) frame.writeUInt16BE(length, 2);
-  if (head === 10) frame.writeBigUInt64BE(BigInt(length), 2);
-  frame.write(message, head);
-  return frame;
-}
 
 /**
  * Uses the ws package for reading and control frames, but frames outgoing messages itself, so that a broadcast is
@@ -38,6 +24,7 @@ export class FallbackWebSocket<UserData> implements WebSocket<UserData> {
   #needsDrain = false;
   #isDropped = false;
   #isClosed = false;
+  #canInflate = false;
 
   constructor(behavior: WebSocketBehavior<UserData>, socket: Socket, userData: UserData, topics: PubSubTopics) {
     this.#behavior = behavior;
@@ -46,7 +33,9 @@ export class FallbackWebSocket<UserData> implements WebSocket<UserData> {
     this.#topics = topics;
   }
 
-  open(connection: Connection): void {
+  /** @param canInflate whether the client takes compressed messages */
+  open(connection: Connection, canInflate: boolean): void {
+    this.#canInflate = canInflate;
     this.#connection = connection;
     const touch = (): void => {
       this.#lastSeenMs = performance.now();
@@ -82,11 +71,11 @@ export class FallbackWebSocket<UserData> implements WebSocket<UserData> {
     else if (idleMs > timeoutMs / 2) this.#connection?.ping();
   }
 
-  send(message: string, isBinary = false): number {
-    return this.write(encodeWebSocketFrame(message, isBinary));
+  send(message: string, isBinary = false, compress = false): number {
+    return this.write(new WebSocketMessage(message, isBinary, compress));
   }
 
-  write(frame: Buffer): number {
+  write(message: WebSocketMessage): number {
     if (this.#isClosed) return DROPPED;
     const limit = this.#behavior.maxBackpressure;
     if (this.#socket.writableLength > limit && this.#flush() > limit) {
@@ -98,7 +87,7 @@ export class FallbackWebSocket<UserData> implements WebSocket<UserData> {
       this.#socket.cork();
       process.nextTick(() => this.#flush());
     }
-    this.#socket.write(frame, this.#onWritten);
+    this.#socket.write(message.frameFor(this.#canInflate), this.#onWritten);
     return SENT;
   }
 

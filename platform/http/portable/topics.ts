@@ -1,6 +1,8 @@
-/** A socket that published frames are written to. */
+import type { WebSocketMessage } from './message.ts';
+
+/** A socket that published messages are written to. */
 export interface TopicSubscriber {
-  write(frame: Buffer): number;
+  write(message: WebSocketMessage): number;
 }
 
 export class PubSubTopics {
@@ -25,11 +27,10 @@ export class PubSubTopics {
   }
 
   /** Returns whether the topic had subscribers. */
-  publish(topic: string, createFrame: () => Buffer): boolean {
+  publish(topic: string, message: WebSocketMessage): boolean {
     const subscribers = this.#subscribers.get(topic);
     if (subscribers === undefined) return false;
-    const frame = createFrame();
-    for (const subscriber of subscribers) subscriber.write(frame);
+    for (const subscriber of subscribers) subscriber.write(message);
     return true;
   }
 }

@@ -24,7 +24,7 @@ test('the command line shows labels and proposed units, and adopts only with the
   );
 
   const { stdout } = await run('show', 'home');
-  assert.match(stdout, /^冷蔵庫 +5a6b7c8d .* температура \(1f2e3d4c\)=4$/m);
+  assert.match(stdout, /^5a6b7c8d +冷蔵庫 .* температура \(1f2e3d4c\)=4$/m);
   assert.match(stdout, /^ {2}5a6b7c8d --field 'co2=co2:ppm'$/m);
 
   const states = 'on=Water Leak,off=Button Press,ignore=Battery Report|Low: 10%';

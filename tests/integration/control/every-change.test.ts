@@ -624,6 +624,7 @@ const OTHER_ACTORS: Readonly<Record<string, readonly [name: string, via: string]
 /** Beside them in the same files. */
 const ONLY_READ = [
   'findLabelledMetrics',
+  'loadSensorLabels',
   'previewAcknowledgeLink',
   'showLinkedAlert',
   'countActiveSessions',
