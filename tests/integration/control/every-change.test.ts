@@ -669,6 +669,9 @@ const ONLY_READ = [
 const GOES_ON = ['findPermissionsByActorName', 'findSessionPermissions', 'findTokenPermissions', 'refreshSession'];
 /** The platform creates its keys, packs and archives closed days, and grades its alerts by itself: nobody makes these changes. */
 const AUTOMATIC = [
+  'saveOrigins',
+  'saveSentLabels',
+  'writeSentLabels',
   'saveDescriptions',
   'writeDescriptions',
   'loadConfigKey',

@@ -242,11 +242,12 @@ test('a clock step, a lost reply and a lost Redis give no false message', async 
   world.ntfy.delivered.length = 0;
   for (const stepMs of [-HOUR_MS, 3 * HOUR_MS]) {
     const now = Date.now;
-    const stepped = t.mock.method(Date, 'now', () => now() + stepMs);
+    t.mock.method(Date, 'now', () => now() + stepMs);
     await world.run(20);
     world.stayDown(1);
     await world.run(20);
-    stepped.mock.restore();
+    // A mock that is only restored is restored again after the test, which would bring back the world's stopped clock.
+    t.mock.reset();
   }
   world.ntfy.losesReplies = true;
   await world.run(40);
