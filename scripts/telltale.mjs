@@ -1,5 +1,6 @@
 #!/usr/bin/env node
 import { existsSync, readFileSync } from 'node:fs';
+import module from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { BootstrapFailure } from './bootstrap/failure.mjs';
@@ -66,6 +67,8 @@ try {
   else if (runsGateway) await import(pathToFileURL(programIn(dist, 'services/gateway/main.js')).href);
   else {
     if (isClone) process.setSourceMapsEnabled(true);
+    // Halves the time of a short command. Node's default folder is one that other users could write to first.
+    module.enableCompileCache(join(root, '.cache', 'compiled'));
     await import(pathToFileURL(programIn(dist, 'cli/main.js')).href);
   }
 } catch (error) {

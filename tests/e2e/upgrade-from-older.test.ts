@@ -1,10 +1,13 @@
 import assert from 'node:assert/strict';
+import { tmpdir } from 'node:os';
 import { test } from 'node:test';
 import { buildRelease } from '../../testbed/releases/build-release.ts';
+import { openScratchFolder } from '../../testbed/stack/scratch-folder.ts';
 import { assertHistoryIsComplete, Subscriber } from '../support/compat/alert-history.ts';
 import { ColdStore } from '../support/compat/cold-store.ts';
 import { startLoad } from '../support/compat/rolling-upgrade.ts';
 import { Town } from '../support/compat/town.ts';
+import { lacksNativeNode, prepareNativeNode } from '../support/native-node.ts';
 import { startPlatform } from '../support/platform.ts';
 import {
   assertReadingsStoredOnce,
@@ -18,9 +21,14 @@ import {
   upgradeStopped,
 } from '../support/compat/upgrade-checks.ts';
 
-test('0.1.0: its data opens, and its simulator and client keep working', await needs('0.1.0'), async () => {
+const first = lacksNativeNode === false ? await needs('0.1.0') : { skip: lacksNativeNode };
+
+test('0.1.0: its data opens, and its simulator and client keep working', first, async (t) => {
   const release = await buildRelease('0.1.0');
-  await using platform = await startPlatform({}, release);
+  await using folder = await openScratchFolder(tmpdir(), 'telltale-native-');
+  // That release has no server but uWebSockets.js.
+  t.mock.property(process, 'execPath', await prepareNativeNode(folder.path));
+  await using platform = await startPlatform({}, release).finally(() => t.mock.reset());
   using subscriber = await Subscriber.connect(release, platform.alertsUrl);
   await using fleet = await startLoad(platform);
   await subscriber.receives(20);

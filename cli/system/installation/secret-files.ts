@@ -98,6 +98,8 @@ async function adoptRestoredSecrets(folder: string): Promise<void> {
   if (!existsSync(join(api, TOKENS, 'jwks.json'))) return;
   await cp(join(api, TOKENS), join(folder, TOKENS), { recursive: true });
   await chmod(join(folder, TOKENS, 'jwks.json'), 0o644);
+  // A copy that root makes keeps its original's owner.
+  await chownIfRoot(0, join(folder, TOKENS, 'jwks.json'));
 }
 
 /**

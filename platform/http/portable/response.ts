@@ -16,7 +16,6 @@ export class FallbackHttpResponse implements HttpResponse {
   constructor(request: IncomingMessage, response: ServerResponse) {
     this.#request = request;
     this.#response = response;
-    response.sendDate = false;
     response.once('close', () => {
       if (this.#isFinished) return;
       this.#isFinished = true;

@@ -74,6 +74,7 @@ for (const server of ['auto', 'node'] as const) {
     test('a single length header is accepted, and the selected server responds', async () => {
       const { status, headers } = await send(ingest.port, request('GET', '/v1/time', [length(0)]));
       assert.equal(status, 200);
+      assert.ok(headers.has('date'), 'the C client checks its clock by this header');
       assert.equal(headers.has('uwebsockets'), loadUwsBinding(server).uws !== undefined);
     });
 
