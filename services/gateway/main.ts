@@ -47,9 +47,10 @@ async function run(options: GatewayOptions): Promise<void> {
   log.info('stopped');
 }
 
-// V8 sizes its heap for throughput, and would double the memory while a backlog passes through.
+// V8 sizes its heap for throughput and keeps freed pages, which would double the memory while a backlog passes through.
 setFlagsFromString('--semi-space-growth-factor=1');
 setFlagsFromString('--heap-growing-percent=30');
+setFlagsFromString('--no-memory-pool');
 
 const command = addGatewayOptions(new Command('telltale gateway').option('--json'))
   .exitOverride()
