@@ -56,6 +56,8 @@ const database = await new pg.Pool({ connectionString: requireEnv('DATABASE_URL'
 const raised = new Set<string>();
 const unstored: Reading[] = [];
 
+const ignore = (): void => undefined;
+
 function isAuthentic(headers: SignedRequest, content: Buffer): boolean {
   const claim = parseSignedRequest(headers, TELEMETRY_PATH);
   if (!claim.ok) return false;
@@ -131,8 +133,23 @@ async function store(): Promise<void> {
 await database.query(`CREATE TABLE readings
   (device text, metric text, time timestamptz, value double precision, PRIMARY KEY (device, metric, time))`);
 process.once('SIGTERM', () => process.exit(0));
-app.post(TELEMETRY_PATH, handleTelemetry);
-app.ws('/', { open: (socket) => void socket.subscribe(TOPIC) });
+app.any(TELEMETRY_PATH, handleTelemetry);
+app.ws<object>('/', {
+  compression: 0,
+  maxPayloadLength: 1024,
+  maxBackpressure: 65_536,
+  closeOnBackpressureLimit: 1,
+  idleTimeout: 120,
+  sendPingsAutomatically: true,
+  upgrade: (response, request, context) =>
+    response.upgrade({}, request.getHeader('sec-websocket-key'), '', '', context),
+  open: (socket) => void socket.subscribe(TOPIC),
+  message: ignore,
+  ping: ignore,
+  drain: ignore,
+  dropped: ignore,
+  close: ignore,
+});
 await listenExclusively(app, '127.0.0.1', Number(requireEnv('PORT')), 'PORT');
 process.stdout.write('listening\n');
 await Promise.all([consume(), store()]);

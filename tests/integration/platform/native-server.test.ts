@@ -46,6 +46,8 @@ test('ingest and the broadcaster pass their HTTP and WebSocket tests on uWebSock
     `--test-skip-pattern=${KNOWN_DIFFERENCE}`,
     ...runners,
   ];
-  const { stdout } = await run(node, args, { env }).catch((error: { stdout: string }) => assert.fail(error.stdout));
+  const { stdout } = await run(node, args, { env }).catch((error: unknown) =>
+    assert.fail((error as { stdout: string }).stdout),
+  );
   for (const file of processes.flat()) assert.ok(stdout.includes(`✔ ${file}`), `${file} did not pass:\n${stdout}`);
 });
