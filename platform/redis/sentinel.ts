@@ -9,6 +9,8 @@ const DEFAULT_PORT = 26_379;
 const POLL_MS = 1000;
 const SENTINEL_TIMEOUT_MS = 2000;
 const SENTINEL_RECONNECT_MS = 500;
+/** Far longer than a connection waits before its next attempt. */
+const ABANDONED_AFTER_MS = 1000;
 
 /** The parts of `redis+sentinel://user:password@host:port,host:port/name/database?sentinelPassword=…`. */
 export function parseSentinelUrl(url: string) {
@@ -108,6 +110,7 @@ export function sentinelOptions(url: string): Pick<RedisOptions, 'Connector' | '
   const { master } = parseSentinelUrl(url);
 
   class MasterConnector extends AbstractConnector {
+    #attempts = 0;
     #onChange = (): void => undefined;
     readonly #listener = (): void => this.#onChange();
 
@@ -121,12 +124,15 @@ export function sentinelOptions(url: string): Pick<RedisOptions, 'Connector' | '
 
     async connect(): Promise<Socket> {
       this.connecting = true;
+      this.#attempts += 1;
+      const attempt = this.#attempts;
       const watch = watches.get(url) ?? new MasterWatch(url);
       watches.set(url, watch);
       watch.listeners.add(this.#listener);
       if (watch.address === undefined) await this.#waitForChange();
       const socket = this.#open(watch);
       socket.once('error', (error) => (this.firstError = error));
+      socket.once('close', () => this.#leaveUnlessRetried(attempt));
       this.#onChange = () => socket.destroy(new Error('Sentinel has named another master'));
       return (this.stream = socket);
     }
@@ -135,6 +141,17 @@ export function sentinelOptions(url: string): Pick<RedisOptions, 'Connector' | '
       super.disconnect();
       // Ends a wait for the master's address.
       if ((this.stream as Socket | undefined)?.destroyed !== false) this.#onChange();
+      this.#leaveWatch();
+    }
+
+    /** ioredis does not tell the connector of a disconnect that comes between two attempts. */
+    #leaveUnlessRetried(attempt: number): void {
+      setTimeout(() => {
+        if (attempt === this.#attempts) this.#leaveWatch();
+      }, ABANDONED_AFTER_MS).unref();
+    }
+
+    #leaveWatch(): void {
       const watch = watches.get(url);
       if (watch?.listeners.delete(this.#listener) !== true || watch.listeners.size > 0) return;
       watch.close();

@@ -75,7 +75,13 @@ test('a Sentinel URL leads to the new master while the old one and the first Sen
   }
   await eventually(() => redis.set('after', 'the failover'));
   assert.deepEqual(await promoted.mget('kept', 'after'), ['yes', 'the failover']);
+
+  // A connection that ends between two attempts lets go of the Sentinels, or its process could not exit.
   await next.kill9();
+  await new Promise((resolve) => redis.once('reconnecting', resolve));
+  redis.disconnect();
+  using sentinel = await connect(`redis://:s%2Fecret@127.0.0.1:${second.port}`);
+  await eventually(async () => assert.doesNotMatch(String(await sentinel.client('LIST')), / sub=1 /));
 });
 
 test('a master whose replica does not answer publishes no alert, if the worker waits before alerts', async () => {
