@@ -67,7 +67,7 @@ try {
   else if (runsGateway) await import(pathToFileURL(programIn(dist, 'services/gateway/main.js')).href);
   else {
     if (isClone) process.setSourceMapsEnabled(true);
-    // Halves the time of a short command. Node's default folder is one that other users could write to first.
+    // Caching compiled code speeds up short commands. Node's default cache is in the shared temporary folder, so avoid it.
     module.enableCompileCache(join(root, '.cache', 'compiled'));
     await import(pathToFileURL(programIn(dist, 'cli/main.js')).href);
   }

@@ -8,7 +8,7 @@ const GRACE_MS = 5000;
  * and each server has one; in a single session, all tests together would get one server's share and appear to hang.
  */
 export function runInOwnSession(args: readonly string[]): void {
-  // The runner spells out every default, and the product would take this one for an operator's choice.
+  // Node's test runner passes its defaults as flags. The product would treat this one as set by the operator.
   const options = process.execArgv.filter((option) => !option.startsWith('--network-family-autoselection-attempt'));
   const child = spawn(process.execPath, [...options, ...args], { stdio: 'inherit', detached: true });
   const signalAll = (signal: NodeJS.Signals): void => {

@@ -51,7 +51,7 @@ export function runFiles({ files, isSpare }: TestProcess): void {
     const isAnyLeft = (): boolean => waiting.some((file) => !existsSync(claimPath(file)));
     while (isAnyLeft() && (await measureIdleCores(IDLE_SAMPLE_MS)) < MIN_IDLE_CORES) deadline.end();
   };
-  // Bound, or the next file's suite would be part of the previous one's.
+  // Bound to the root async context, so that node:test does not nest the next file's suite in the previous one.
   const goOn = AsyncResource.bind(async (): Promise<void> => {
     if (isSpare) await untilIdle();
     runNext();

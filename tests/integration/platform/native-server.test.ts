@@ -9,10 +9,10 @@ import { lacksNativeNode, prepareNativeNode } from '../../support/native-node.ts
 
 const run = promisify(execFile);
 const skip = lacksNativeNode;
-/** uWebSockets.js refuses slightly fewer bytes by itself, as docs/protocol.md says. */
+/** The name of a test to skip: the header limit of uWebSockets.js is slightly lower (see docs/protocol.md). */
 const KNOWN_DIFFERENCE = 'header fields may have 4,096 bytes';
 
-/** What holds for node:http must hold for uWebSockets.js. The socket opener's test needs a process of its own. */
+/** The test files to repeat on uWebSockets.js, grouped by process. The socket opener's test must run alone. */
 const PROCESSES = [
   [
     'platform/http-servers',

@@ -100,7 +100,7 @@ function compareEnums(old: Schema, now: Schema, direction: Direction): string[] 
   ];
 }
 
-/** Zod's pattern for a UUID has come to accept this one in capitals too. */
+/** Released schemas match the max UUID in lower case only. Zod's pattern matches any case, which is compatible. */
 const MAX_UUID = 'ffffffff-ffff-ffff-ffff-ffffffffffff';
 const MAX_UUID_IN_ANY_CASE = '[fF]{8}-[fF]{4}-[fF]{4}-[fF]{4}-[fF]{12}';
 
