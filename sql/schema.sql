@@ -503,6 +503,7 @@ CREATE TABLE public.metrics (
     merged_into smallint,
     merged_at timestamp with time zone,
     display_unit text,
+    counter boolean,
     CONSTRAINT metrics_merge_check CHECK ((((merged_into IS NULL) = (merged_at IS NULL)) AND (merged_into <> metric_id))),
     CONSTRAINT metrics_metric_id_check CHECK (((metric_id >= 1) AND (metric_id <= 64))),
     CONSTRAINT metrics_name_check CHECK ((name ~ '^[A-Za-z0-9][A-Za-z0-9_.-]{0,63}$'::text))
@@ -1112,6 +1113,17 @@ CREATE TABLE public.channels (
 );
 
 --
+-- Name: counter_restarts; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.counter_restarts (
+    device_id text NOT NULL,
+    metric_id smallint NOT NULL,
+    at timestamp with time zone NOT NULL,
+    is_replacement boolean NOT NULL
+);
+
+--
 -- Name: rules; Type: TABLE; Schema: public; Owner: -
 --
 
@@ -1619,7 +1631,8 @@ CREATE TABLE public.metric_descriptions (
     device_id text NOT NULL,
     metric text NOT NULL,
     unit text NOT NULL,
-    is_stated boolean NOT NULL
+    is_stated boolean NOT NULL,
+    counter boolean
 );
 
 --
@@ -2341,6 +2354,13 @@ ALTER TABLE ONLY public.chunk_ranges
 
 ALTER TABLE ONLY public.chunk_storage
     ADD CONSTRAINT chunk_storage_pkey PRIMARY KEY (singleton);
+
+--
+-- Name: counter_restarts counter_restarts_pkey; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.counter_restarts
+    ADD CONSTRAINT counter_restarts_pkey PRIMARY KEY (device_id, metric_id, at);
 
 --
 -- Name: data_centres data_centres_pkey; Type: CONSTRAINT; Schema: public; Owner: -
@@ -3426,6 +3446,13 @@ ALTER TABLE ONLY public.api_keys
 
 ALTER TABLE ONLY public.calibrations
     ADD CONSTRAINT calibrations_device_id_fkey FOREIGN KEY (device_id) REFERENCES public.devices(id) ON DELETE CASCADE;
+
+--
+-- Name: counter_restarts counter_restarts_device_id_metric_id_fkey; Type: FK CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.counter_restarts
+    ADD CONSTRAINT counter_restarts_device_id_metric_id_fkey FOREIGN KEY (device_id, metric_id) REFERENCES public.metrics(device_id, metric_id) ON DELETE CASCADE;
 
 --
 -- Name: deliveries deliveries_channel_id_fkey; Type: FK CONSTRAINT; Schema: public; Owner: -

@@ -20,6 +20,7 @@ import {
 } from './common.ts';
 import { causeFields, concernField } from './alert-causes.ts';
 import { displayUnitField, labelsSchema } from './metrics.ts';
+import { limitPeriodSchema } from '../../core/detection/rules/limit-fields.ts';
 
 /** `/v1/alerts` */
 
@@ -119,6 +120,8 @@ export const excursionSchema = z.object({
   threshold: z.number().nullable(),
   /** For a rate, the seconds over which it is measured. Absent for a counter, whose resets are excluded. */
   window_s: z.number().optional(),
+  /** For a limit on consumption, its sliding window. A rate times the window's seconds is the amount used in it. */
+  per: limitPeriodSchema.optional(),
   /** The value that raised the alert; for a past alert, the most extreme one. */
   value: z.number().nullable(),
   /** When the threshold was crossed, or the device was last seen. `began_at` is later by the rule's hold time. */

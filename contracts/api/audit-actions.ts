@@ -30,6 +30,7 @@ export const AUDIT_ACTIONS = [
   'enrolment-token.add',
   'metric.change',
   'metric.correct-unit',
+  'metric.restart',
   'reading.export',
   'reading.void',
   'reading.restore',

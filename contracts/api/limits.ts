@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { severitySchema } from '../../core/alerts/alert.ts';
-import { limitLevelSchema } from '../../core/detection/rules/limit-fields.ts';
+import { limitLevelSchema, limitPeriodSchema } from '../../core/detection/rules/limit-fields.ts';
 import { METRIC_NAME_PATTERN, UNIT_ADVICE } from '../../core/detection/rules/rule-parts.ts';
 import { isKnownUnit, suggestUnit } from '../../core/telemetry/unit-conversion.ts';
 import { pageQuerySchema, pageSchemaOf, singleLineSchema } from './common.ts';
@@ -36,6 +36,9 @@ const limitFieldsSchema = z.strictObject({
   ...target,
   above: z.number().optional().describe('Alert above this value.'),
   below: z.number().optional().describe('Alert below this value.'),
+  per: limitPeriodSchema
+    .nullish()
+    .describe('For a counter: `above` limits the consumption in any hour or 24 hours. Null limits the reading itself.'),
   state: stateSchema.optional().describe('Alert while an on/off value is in this state.'),
   exempt: z.literal(true).optional().describe('Replace the limits further up, and watch nothing.'),
   unit: unitSchema.optional().describe('Defaults to that of the replaced limit, or else to the one that devices send.'),
@@ -66,6 +69,7 @@ export type LimitInput = z.infer<typeof limitFieldsSchema>;
 function contradictionsOf(input: LimitInput): readonly (readonly [keyof LimitInput, boolean, string])[] {
   const has = (...fields: (keyof LimitInput)[]): boolean => fields.some((field) => input[field] !== undefined);
   const { above = Infinity, below = -Infinity } = input;
+  const isConsumption = typeof input.per === 'string';
   const without = (fields: (keyof LimitInput)[], other: keyof LimitInput) =>
     fields.map(
       (field) => [field, has(field) && has(other), `cannot be combined with ${other}: leave out one`] as const,
@@ -73,9 +77,11 @@ function contradictionsOf(input: LimitInput): readonly (readonly [keyof LimitInp
   return [
     ['metric', !has('metric', 'offline'), 'is missing: name the value to watch, such as humidity, or use offline'],
     ...without(['device'], 'site'),
-    ...without(['metric', 'above', 'below', 'state', 'unit', 'margin', 'override_rules'], 'offline'),
-    ...without(['above', 'below', 'state', 'unit', 'margin', 'duration_s', 'instruction'], 'exempt'),
-    ...without(['above', 'below', 'unit', 'margin'], 'state'),
+    ...without(['metric', 'above', 'below', 'state', 'per', 'unit', 'margin', 'override_rules'], 'offline'),
+    ...without(['above', 'below', 'state', 'per', 'unit', 'margin', 'duration_s', 'instruction'], 'exempt'),
+    ...without(['above', 'below', 'per', 'unit', 'margin'], 'state'),
+    ['below', isConsumption && has('below'), 'cannot be combined with per: consumption has only an upper limit'],
+    ['above', isConsumption && (input.above ?? -1) < 0, 'must be given with per, and must not be negative'],
     ['above', !has('above', 'below', 'state', 'exempt', 'offline'), 'is missing: give above, below or both, or state'],
     ['below', below >= above, `must be less than above (${above}): they name what alerts, so below is the lower limit`],
     ['exempt', has('exempt') && !has('site', 'device'), 'needs a site or a device. For all devices, remove the limit'],
@@ -99,6 +105,7 @@ export const limitSchema = z.object({
   offline: z.boolean(),
   above: z.number().nullable(),
   below: z.number().nullable(),
+  per: limitPeriodSchema.optional().describe('Present if the limit is on the consumption in any hour or 24 hours.'),
   recovers_below: z.number().optional().describe('An alert of `above` ends at or below this value.'),
   recovers_above: z.number().optional().describe('An alert of `below` ends at or above this value.'),
   margin: z.number().optional().describe('Present if somebody has set it.'),

@@ -19,12 +19,18 @@ export const labelsSchema = z.record(z.string(), z.string()).describe('What peop
 export const metricDisplayFields = {
   label: z.string().optional().describe('What people see instead of the name. Omitted if there is none.'),
   hidden: z.literal(true).optional().describe('Omitted unless the metric is hidden.'),
+  counter: z.literal(true).optional().describe("Omitted unless the metric is a meter's running total."),
   ...displayUnitField,
 };
 
 export const metricChangeSchema = z.strictObject({
   label: recordedTextSchema(MAX_METRIC_LABEL_LENGTH).nullable().optional().describe('Null removes the label.'),
   hidden: z.boolean().optional(),
+  counter: z
+    .boolean()
+    .nullable()
+    .optional()
+    .describe("Whether it is a meter's running total. Null removes the choice."),
   display_unit: unitSchema
     .nullable()
     .optional()
@@ -46,6 +52,7 @@ export const changedMetricSchema = z.object({
   metric: z.string(),
   label: z.string().nullable(),
   hidden: z.boolean(),
+  counter: metricDisplayFields.counter,
   ...displayUnitField,
   merged_into: z.string().nullable(),
   merged_at: timestampSchema.nullable(),

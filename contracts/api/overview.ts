@@ -166,6 +166,13 @@ const tileMetricSchema = z.object({
   value: z.union([z.number(), z.string(), z.boolean()]).nullable(),
   at: timestampSchema.nullable(),
   stale: staleSchema,
+  today: z
+    .number()
+    .nullable()
+    .optional()
+    .describe(
+      "A counter's consumption since midnight in the installation's time zone. Null without a reading since then.",
+    ),
   /** The values that no enabled threshold rule alerts on; null if there is no such rule. */
   band: z.object({ min: z.number().nullable(), max: z.number().nullable() }).nullable(),
   /** Whether an enabled rule can alert on the metric's values. */

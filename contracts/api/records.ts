@@ -18,14 +18,14 @@ export const MAX_REPORT_DEVICES = 100;
 export const MAX_REPORT_DAYS = 366;
 const MAX_METRICS = 64;
 
-const timeZoneSchema = z
+export const timeZoneNameSchema = z
   .string()
   .max(64)
-  .refine((name) => createZonedCalendar(name) !== undefined, 'is not the name of a time zone, such as Europe/Budapest')
-  .default('UTC');
+  .refine((name) => createZonedCalendar(name) !== undefined, 'is not the name of a time zone, such as Europe/Budapest');
+const timeZoneSchema = timeZoneNameSchema.default('UTC');
 
 const dateSchema = z.iso.date().refine((date) => date >= '1972', 'must be in 1972 or later');
-const boundSchema = z.union([dateSchema, timestampSchema], {
+export const boundSchema = z.union([dateSchema, timestampSchema], {
   error: ({ input }) =>
     input === undefined ? 'is missing' : 'must be a date such as 2026-11-22, or a time such as 2026-11-22T10:00:00Z',
 });
@@ -183,6 +183,21 @@ const reportMetricSchema = z.object({
 });
 export type ReportMetric = z.infer<typeof reportMetricSchema>;
 
+export const consumptionFields = {
+  consumption: z.number().nullable().describe('In `unit`. Null before the first reading, and after the last.'),
+  estimated: z.boolean().describe('A gap in the readings crosses its start or end, or needed readings have expired.'),
+};
+
+const reportMeterSchema = z.object({
+  metric: z.string(),
+  label: z.string().optional(),
+  unit: z.string().nullable(),
+  ...displayUnitField,
+  ...consumptionFields,
+  days: z.array(z.object({ date: z.iso.date(), ...consumptionFields })),
+});
+export type ReportMeter = z.infer<typeof reportMeterSchema>;
+
 const reportActionSchema = z.object({
   kind: z.enum(['acknowledged', 'released', 'cancelled', 'comment', 'cause']),
   at: timestampSchema,
@@ -235,6 +250,8 @@ const reportDeviceSchema = z.object({
   /** The period ended before the device was added, and before its first reading. */
   before_service: z.boolean(),
   metrics: z.array(reportMetricSchema),
+  /** The counters among the chosen metrics, watched or not. They are not part of `digest`. */
+  meters: z.array(reportMeterSchema).optional(),
   /** Only of the metrics whose names cannot spell what their sensor calls them. */
   labels: labelsSchema.optional(),
   /** Every excursion that overlaps the period, oldest first, once however many alerts covered it. */

@@ -32,6 +32,7 @@ import { addScheduleRoutes } from './fleet/records/schedule-routes.ts';
 import type { RunningExports } from './fleet/records/running-exports.ts';
 import { addRolloutRoutes } from './fleet/rollout-routes.ts';
 import { addSiteRoutes } from './fleet/site-routes.ts';
+import { addMeterRoutes } from './fleet/meter-routes.ts';
 import { addVoidRoutes } from './fleet/void-routes.ts';
 import { addZoneRoutes } from './fleet/zone-routes.ts';
 import type { HttpOnlyCookie } from './http/http-only-cookie.ts';
@@ -124,6 +125,7 @@ export async function addApiRoutes(server: FastifyInstance, parts: ApiParts): Pr
   addZoneRoutes(operations, fleet);
   addSiteRoutes(operations, fleet);
   addVoidRoutes(operations, fleet);
+  addMeterRoutes(operations, fleet);
   addPlaceRoutes(operations, fleet, jobs);
   addDataCentreRoutes(server, operations, fleet, config);
   addRuleRoutes(operations, fleet, jobs);

@@ -100,6 +100,7 @@ export const security = {
     'enrolment-token.add': 'enrolment token created',
     'device.calibrate': 'calibration recorded',
     'metric.change': 'metric changed',
+    'metric.restart': 'new meter recorded',
     'reading.void': 'readings deleted',
     'reading.restore': 'deleted readings restored',
     'metric.correct-unit': 'unit corrected',

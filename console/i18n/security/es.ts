@@ -97,6 +97,7 @@ export const security: typeof english = {
     'enrolment-token.add': 'se creó un token de alta',
     'device.calibrate': 'se registró una calibración',
     'metric.change': 'se modificó una métrica',
+    'metric.restart': 'se registró un contador nuevo',
     'reading.void': 'se eliminaron lecturas',
     'reading.restore': 'se restauraron lecturas eliminadas',
     'metric.correct-unit': 'se corrigió la unidad',

@@ -1,5 +1,6 @@
 import type { PoolClient } from 'pg';
 import { endCalibrations } from '../calibrations/record-calibration.ts';
+import { restartAllCounters } from '../meters/restarts.ts';
 
 /**
  * Resets what belonged to a device's hardware. Detection forgets its part when it sees `replaced_at`, and learns anew
@@ -8,6 +9,7 @@ import { endCalibrations } from '../calibrations/record-calibration.ts';
 export async function forgetHardware(client: PoolClient, id: string, keepCalibration = false): Promise<void> {
   await client.query('UPDATE devices SET replaced_at = now(), stale_after_s = NULL WHERE id = $1', [id]);
   await client.query('UPDATE metrics SET stale_after_s = NULL, sends_changes = NULL WHERE device_id = $1', [id]);
+  await restartAllCounters(client, id);
   if (!keepCalibration) await endCalibrations(client, id);
 }
 

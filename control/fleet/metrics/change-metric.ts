@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ChangedMetric, MetricChange } from '../../../contracts/api/metrics.ts';
 import { successResult } from '../../../core/result.ts';
+import { isCounter } from '../../../core/telemetry/counter.ts';
 import { displayUnitOf, explainMisfit } from '../../../core/telemetry/value-unit.ts';
 import type { Actor } from '../../actor.ts';
 import { changeRegistry } from '../../change-registry.ts';
@@ -15,7 +16,7 @@ import { listConfiguredSeries, mergeOf, type ConfiguredSeries } from './metric-s
 import { planMerge } from './plan-merge.ts';
 import { listWatchingRules } from './watching-rules.ts';
 
-/** Labels, hides or merges a metric, or chooses its display unit. Its name and its readings stay as they are. */
+/** Labels, hides or merges a metric, marks it as a counter, or chooses its display unit. Its name and its readings stay as they are. */
 export async function changeMetric(
   stores: DatabaseStore,
   actor: Actor,
@@ -39,16 +40,19 @@ export async function changeMetric(
     const { display_unit: chosenUnit = current.chosenUnit } = change;
     const misfit = checkDisplayUnit(current, change.display_unit);
     if (misfit !== undefined) return fieldErrorOutcome('display_unit', misfit);
+    const { counter: chosenCounter = current.chosenCounter } = change;
+    if (change.counter === true && !current.isNumber)
+      return fieldErrorOutcome('counter', `needs a number, but ${metric} is an on/off value or a text`);
     const merge = typeof target === 'string' ? await planMerge(client, all, current, target) : undefined;
     if (merge?.ok === false) return merge;
     const unmerged = target === null && { mergedInto: null, mergedAtUs: null };
-    const next = { ...current, label, isHidden, chosenUnit, ...merge?.value, ...unmerged };
+    const next = { ...current, label, isHidden, chosenUnit, chosenCounter, ...merge?.value, ...unmerged };
     const before = describeSettings(current, all);
     const after = describeSettings(next, all);
     await client.query(
-      `UPDATE metrics m SET label = nullif($3, ${SENT_LABEL_SQL}), hidden = $4, merged_into = $5, merged_at = $6, display_unit = $7
-       WHERE device_id = $1 AND metric_id = $2`,
-      [device, current.metricId, label, isHidden, next.mergedInto, after.merged_at, chosenUnit],
+      `UPDATE metrics m SET label = nullif($3, ${SENT_LABEL_SQL}), hidden = $4, merged_into = $5, merged_at = $6, display_unit = $7,
+         counter = $8 WHERE device_id = $1 AND metric_id = $2`,
+      [device, current.metricId, label, isHidden, next.mergedInto, after.merged_at, chosenUnit, chosenCounter],
     );
     // Messages take labels and units from the projection.
     if (label !== current.label || chosenUnit !== current.chosenUnit) await touchDevices(client, [device], version);
@@ -79,6 +83,7 @@ function describeSettings(series: ConfiguredSeries, all: readonly ConfiguredSeri
   return {
     label: series.label,
     hidden: series.isHidden,
+    ...(isCounter(series) && { counter: true as const }),
     ...(displayUnit !== null && { display_unit: displayUnit }),
     merged_into: merge?.merged_into ?? null,
     merged_at: merge?.merged_at ?? null,

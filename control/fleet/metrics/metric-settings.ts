@@ -1,4 +1,5 @@
 import type { MetricMerge } from '../../../contracts/api/metrics.ts';
+import { isCounter, type CounterChoices } from '../../../core/telemetry/counter.ts';
 import { displayUnitOf, type UnitChoices, type ValueUnit } from '../../../core/telemetry/value-unit.ts';
 import type { NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
 import { unixMicrosecondsSql, type Queryable } from '../../../platform/postgres/readings/series-query.ts';
@@ -6,7 +7,7 @@ import { LABEL_SQL, SENT_LABEL_SQL } from './metric-labels.ts';
 import { UNIT_CHOICE_COLUMNS } from './value-units.ts';
 
 /** What an operator has set for a metric. Rules and exports ignore it. */
-export interface MetricSettings extends UnitChoices {
+export interface MetricSettings extends UnitChoices, CounterChoices {
   readonly label: string | null;
   readonly isHidden: boolean;
   /** The `metricId` of the target. */
@@ -24,9 +25,13 @@ export interface ConfiguredSeries extends NamedSeries, MetricSettings, Readonly<
 export const WAS_DELETED_SQL = `EXISTS (SELECT FROM reading_voids v
   WHERE v.device_id = m.device_id AND v.metric_id = m.metric_id AND v.from_at = '-infinity')`;
 
+/** Selects `CounterChoices` from `metrics m`. */
+export const COUNTER_CHOICE_COLUMNS = `m.counter AS "chosenCounter",
+  (SELECT u.counter FROM metric_descriptions u WHERE u.device_id = m.device_id AND u.metric = m.name) AS "announcedCounter"`;
+
 /** Selects `MetricSettings` from `metrics m`. */
 export const METRIC_SETTINGS_COLUMNS = `${LABEL_SQL} AS label, m.hidden AS "isHidden", m.merged_into AS "mergedInto",
-  ${unixMicrosecondsSql('m.merged_at')} AS "mergedAtUs", ${UNIT_CHOICE_COLUMNS}`;
+  ${unixMicrosecondsSql('m.merged_at')} AS "mergedAtUs", ${UNIT_CHOICE_COLUMNS}, ${COUNTER_CHOICE_COLUMNS}`;
 
 export const CONFIGURED_SERIES_COLUMNS = `m.device_id AS device, m.metric_id AS "metricId", m.name, m.unit,
   m.is_number IS NOT false AS "isNumber", ${WAS_DELETED_SQL} AS "wasDeleted", ${METRIC_SETTINGS_COLUMNS},
@@ -58,12 +63,13 @@ export const isUnlisted = (series: ConfiguredSeries, newestUs: number | undefine
   isMergedAway(series, newestUs) || (series.wasDeleted && newestUs === undefined);
 
 /** The values of `metricDisplayFields`. */
-export function displayFieldsOf(series: Pick<MetricSettings, 'label' | 'isHidden'> & ValueUnit) {
+export function displayFieldsOf(series: Pick<MetricSettings, 'label' | 'isHidden'> & ValueUnit & CounterChoices) {
   const { label, isHidden } = series;
   const displayUnit = displayUnitOf(series);
   return {
     ...(label !== null && { label }),
     ...(isHidden && { hidden: true as const }),
+    ...(isCounter(series) && { counter: true as const }),
     ...(displayUnit !== null && { display_unit: displayUnit }),
   };
 }

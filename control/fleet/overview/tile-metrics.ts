@@ -10,8 +10,9 @@ import { mergedParts, withoutUnlisted } from '../metrics/charted-metrics.ts';
 import { listConfiguredSeries, type ConfiguredSeries } from '../metrics/metric-settings.ts';
 import { withMergedHistories } from './merged-histories.ts';
 import { loadDayHistories, type SeriesHistory } from './series-history.ts';
+import { TodayLoader } from './today.ts';
 
-type KeyedMetric = Omit<TileMetric, 'stale' | 'label' | 'hidden'> & ConfiguredSeries;
+type KeyedMetric = Omit<TileMetric, 'stale' | 'label' | 'hidden' | 'counter'> & ConfiguredSeries;
 
 const MAX_METRICS = 4;
 /** Metrics per device whose latest reading is looked up, to find those outside their band. */
@@ -61,6 +62,7 @@ export const ALL_METRICS: MetricChoice = {
 export class TileMetricLoader {
   readonly #stores: DeviceDetailStores;
   readonly #histories = new TtlCache<readonly SeriesHistory[]>(HISTORY_TTL_MS, 100);
+  readonly #today = new TodayLoader();
 
   constructor(stores: DeviceDetailStores) {
     this.#stores = stores;
@@ -95,7 +97,10 @@ export class TileMetricLoader {
       withMergedHistories(await loadDayHistories(database, charted), plotted, sources),
     );
     const historyOf = new Map(plotted.map((metric, index) => [metric, histories[index]]));
-    const shown = byDevice.flat().map((metric) => ({ ...metric, history: historyOf.get(metric) ?? null }));
+    const today = await this.#today.load(database, byDevice.flat(), series);
+    const shown = byDevice
+      .flat()
+      .map((metric) => ({ ...metric, history: historyOf.get(metric) ?? null, today: today.get(metric) }));
     return { shown, counts, watched };
   }
 

@@ -36,6 +36,7 @@ import { digestFigures, listReviews } from './reviews.ts';
 import { checkSelection, narrowToZone, pageSelectedDevices } from './select-series.ts';
 import { loadSeriesAs } from '../readings/series-views.ts';
 import { loadSensorLabels } from '../metrics/metric-labels.ts';
+import { loadReportMeters } from './report-meters.ts';
 
 /** Bounds the duration of a request and the size of its response. */
 const MAX_SERIES_DAYS = 40_000;
@@ -115,8 +116,10 @@ export async function buildReport(
       const ruleIds = (await rules.applicableTo(target, names)).rules.map((rule) => rule.id);
       const figures = { id, name, site, metrics, excursions: excursions.value };
       const labels = (await loadSensorLabels(database, [id])).map(({ metric, label }) => [metric, label] as const);
+      const meters = await loadReportMeters(database, id, query.metric, days);
       devices.push({
         ...figures,
+        ...(meters.length > 0 && { meters }),
         ...(labels.length > 0 && { labels: Object.fromEntries(labels) }),
         maintenance: maintenance.value,
         digest: digestFigures(figures),

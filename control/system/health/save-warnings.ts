@@ -25,6 +25,7 @@ import { getHealthMonitor } from './monitor.ts';
 import { FormulaFaultReader } from './read-formula-faults.ts';
 import { loadRoutingRows, toNotificationRoutingState } from './read-routing.ts';
 import { assessRuleHealthInZones, coverageAnalyserForZones } from './zone-view.ts';
+import { loadTimeZone } from '../../time-zone.ts';
 
 type WarningStores = DatabaseStore & { readonly redis?: Redis | undefined };
 
@@ -56,10 +57,7 @@ async function warnOfMute({ database }: DatabaseStore, rule: Rule, language?: He
   const devices = rule.kind === 'quorum' ? undefined : rule.scope.devices;
   const { muted_until: until } = mutedUntilField(rule.mutes, devices?.length === 1 ? devices[0] : undefined);
   if (until === undefined) return [];
-  const { rows } = await database.query<{ zone: string | null }>(
-    `SELECT settings->>'time_zone' AS zone FROM public_page`,
-  );
-  const facts = { until, timeZone: rows[0]?.zone ?? 'UTC' };
+  const facts = { until, timeZone: await loadTimeZone(database) };
   return toRuleWarnings(rule, [{ code: 'rule-muted', level: 'warning', isTotal: true, facts }], language);
 }
 

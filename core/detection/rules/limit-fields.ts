@@ -1,8 +1,14 @@
 /** The fields that make a rule a limit: one of a chain from all devices to a site to a device, of which the nearest applies. */
 import { z } from 'zod';
+import { DAY_S, HOUR_S } from '../../time/units.ts';
 import { ruleIdSchema } from './rule-parts.ts';
 
 export const limitLevelSchema = z.enum(['all', 'site', 'device']);
+
+/** The sliding window of a limit on consumption. */
+export const limitPeriodSchema = z.enum(['hour', 'day']);
+export type LimitPeriod = z.infer<typeof limitPeriodSchema>;
+export const LIMIT_PERIOD_S: Readonly<Record<LimitPeriod, number>> = { hour: HOUR_S, day: DAY_S };
 
 export const limitFields = {
   /** Makes the rule a limit, which overrides broader limits on its metric. `scope` must name that site or device, or neither. */

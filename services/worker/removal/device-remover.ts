@@ -33,6 +33,7 @@ const DEVICE_TABLES = [
   'packed_ranges',
   'station_codes',
   'reading_voids',
+  'counter_restarts',
   'voided_hours',
 ];
 

@@ -1,0 +1,94 @@
+import type { AddedRestart, NewRestart } from '../../../contracts/api/consumption.ts';
+import { toMeterSamples, type MeterReading } from '../../../core/records/meter-total.ts';
+import { successResult } from '../../../core/result.ts';
+import { displayUnitOf } from '../../../core/telemetry/value-unit.ts';
+import { HOUR_US, MINUTE_US } from '../../../core/time/units.ts';
+import { readSeries } from '../../../platform/postgres/readings/read-series.ts';
+import { formatTimestamptz, type Queryable } from '../../../platform/postgres/readings/series-query.ts';
+import type { Actor } from '../../actor.ts';
+import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
+import { fieldErrorOutcome, type Outcome } from '../../outcome.ts';
+import { deviceAuditSubject } from '../../security/audit/audit-entry.ts';
+import type { DatabaseStore } from '../../stores.ts';
+import { touchDevices } from '../devices/write-devices.ts';
+import type { ConfiguredSeries } from '../metrics/metric-settings.ts';
+import { loadSeriesAs } from '../readings/series-views.ts';
+import { findMeter, type MeterAddress } from './find-meter.ts';
+
+/** On each side of the given time: an hour of readings at one a second. */
+const NEARBY_READINGS = 3600;
+/** A step is a jump if it is this many times the median of the others. */
+const MIN_JUMP_RATIO = 20;
+/** Every restart is in the device's registry record. */
+const MAX_RESTARTS = 200;
+
+/** Records a new meter. Few people know between which two readings they changed it, so a jump near their time counts. */
+export async function addRestart(
+  stores: DatabaseStore,
+  actor: Actor,
+  address: MeterAddress,
+  { at }: NewRestart,
+): Promise<Outcome<RegistryWriteResult<AddedRestart>>> {
+  const nowUs = Date.now() * 1000;
+  const givenUs = at === undefined ? nowUs : Date.parse(at) * 1000;
+  return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, version) => {
+    const found = await findMeter(client, actor, address);
+    if (!found.ok) return found;
+    if (givenUs > nowUs + MINUTE_US)
+      return fieldErrorOutcome('at', 'is in the future: record the meter once it is changed');
+    const { meter } = found.value;
+    const { device, metricId, name: metric, unit } = meter;
+    const readings = await readNearby(client, meter, givenUs);
+    const atUs = findJumpUs(readings, givenUs) ?? givenUs;
+    const { rowCount } = await client.query(
+      `INSERT INTO counter_restarts SELECT $1, $2, $3, false
+       WHERE (SELECT count(*) FROM counter_restarts WHERE device_id = $1 AND metric_id = $2) < ${MAX_RESTARTS}
+       ON CONFLICT (device_id, metric_id, at) DO UPDATE SET at = excluded.at`,
+      [device, metricId, formatTimestamptz(atUs)],
+    );
+    if (rowCount === 0)
+      return fieldErrorOutcome(
+        'metric',
+        `has had ${MAX_RESTARTS} meters, which is the limit: send it under a new name`,
+      );
+    await touchDevices(client, [device], version);
+    const after = {
+      metric,
+      at: formatTimestamptz(atUs),
+      old_meter: toApiReading(readings.findLast(({ timeUs }) => timeUs < atUs)),
+      new_meter: toApiReading(readings.find(({ timeUs }) => timeUs >= atUs)),
+    };
+    return successResult({
+      result: { device, unit, display_unit: displayUnitOf(meter) ?? undefined, ...after },
+      audit: [{ action: 'metric.restart', subject: deviceAuditSubject(device), before: null, after }],
+    });
+  });
+}
+
+const toApiReading = (reading: MeterReading | undefined) =>
+  reading === undefined ? null : { at: formatTimestamptz(reading.timeUs), value: reading.value };
+
+/** The readings around a time, without those of dropouts. */
+async function readNearby(database: Queryable, meter: ConfiguredSeries, atUs: number): Promise<MeterReading[]> {
+  const series = await loadSeriesAs(database, [meter], 'kept');
+  const filter = { numbersOnly: true, limit: NEARBY_READINGS };
+  const [before = []] = await readSeries(database, series, { ...filter, toUs: atUs, newest: true });
+  const [after = []] = await readSeries(database, series, { ...filter, fromUs: atUs });
+  const readings = [...before, ...after].map(({ timeUs, value }) => ({ timeUs, value: Number(value) }));
+  return toMeterSamples(readings).map(([timeUs, value]) => ({ timeUs, value }));
+}
+
+/** The end of the largest step within an hour of a time, if that step is a jump. */
+function findJumpUs(readings: readonly MeterReading[], atUs: number): number | undefined {
+  const largestFirst = readings
+    .flatMap(({ timeUs, value }, index) => {
+      const before = readings[index - 1];
+      if (before === undefined || before.value === value) return [];
+      return { fromUs: before.timeUs, toUs: timeUs, size: Math.abs(value - before.value) };
+    })
+    .sort((a, b) => b.size - a.size);
+  const largest = largestFirst.find(({ fromUs, toUs }) => fromUs <= atUs + HOUR_US && toUs >= atUs - HOUR_US);
+  const others = largestFirst.filter((step) => step !== largest);
+  const median = others[Math.floor(others.length / 2)]?.size ?? 0;
+  return largest !== undefined && largest.size >= MIN_JUMP_RATIO * median ? largest.toUs : undefined;
+}
