@@ -4,6 +4,7 @@ import { ruleSchema, type Rule } from '../../core/detection/rules/rule.ts';
 import { voidedRangeSchema } from '../../core/records/voids.ts';
 import { ignoringUnknownFields } from '../../core/unknown-fields.ts';
 import { calibrationSchema } from '../api/calibrations.ts';
+import { restartSchema } from '../../core/records/meter-total.ts';
 
 /**
  * JSON records of the registry projection in Redis: see redis-keys.ts for their hashes. Times are Unix milliseconds.
@@ -72,6 +73,8 @@ const deviceSchema = z.object({
   maintenance_until_ms: z.int().optional(),
   /** Omitted if no reading is deleted, and by release 0.7.0. */
   voided: z.array(voidedRangeSchema).optional(),
+  /** Its changes of meter. Omitted if there are none, and by release 0.7.0. */
+  restarts: z.array(restartSchema).optional(),
   /** All calibrations of the device's probes, with RFC 3339 times. Omitted if there are none. */
   calibrations: z
     .array(calibrationSchema.pick({ metric: true, offset: true, due_on: true, in_force_from: true, ended_at: true }))

@@ -99,6 +99,8 @@ export const evidenceSchema = z.object({
   measure: z.number().optional(),
   /** Unit of the threshold and values (per second for a rate). If absent, each metric's primary unit applies. */
   unit: z.string().optional(),
+  /** Of a limit on consumption: its sliding window. A rate times the window's seconds is the amount used in it. */
+  per: z.enum(['hour', 'day']).optional(),
   /** When the condition began, which a delay, an edit or a mute can put long before the raise. */
   since_us: z.int().optional(),
   /** The side of the limit that raised the alert. */

@@ -2,7 +2,13 @@ import { leastSeriousStatus, severitySchema, type Severity } from '../alerts/ale
 import type { ZonedAlert } from '../alerts/warned-area.ts';
 import { hasTrait } from '../detection/rules/rule-kinds.ts';
 import type { Rule } from '../detection/rules/rule.ts';
-import { isSeverityAtLeast, passesRouteFilters, routeKindOf, type RoutedAlert } from '../notifications/route-match.ts';
+import {
+  isSeverityAtLeast,
+  passesRouteFilters,
+  routedKindOf,
+  routeKindOf,
+  type RoutedAlert,
+} from '../notifications/route-match.ts';
 import {
   accountIdOfRecipient,
   findFallbackChains,
@@ -330,7 +336,7 @@ function checkSelectedTriggers({ rules: ids, kinds }: RoutePolicy, enabledRules:
 const alertOf = (rule: Rule, place: AlertLocation, severity = severitiesOf(rule)[0] ?? rule.severity): RoutedAlert => ({
   ...place,
   rule: rule.id,
-  rule_kind: rule.kind,
+  rule_kind: routedKindOf(rule.kind, rule),
   status: rule.status,
   severity,
 });

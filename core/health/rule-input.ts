@@ -52,7 +52,8 @@ export function isLockedOut(
 function maxGapOf(rule: DeviceRule): Pick<ReadingGap, 'field' | 'maxS'> | undefined {
   switch (rule.kind) {
     case 'rate':
-      return rule.sends_changes === true ? undefined : { field: 'over_s', maxS: MAX_REFERENCE_AGE * rule.over_s };
+      if (rule.sends_changes === true || rule.per !== undefined) return undefined;
+      return { field: 'over_s', maxS: MAX_REFERENCE_AGE * rule.over_s };
     case 'deviation':
       return { field: 'long_s', maxS: rule.long_s };
     case 'formula': {

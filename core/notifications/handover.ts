@@ -6,7 +6,7 @@ import { heldUntilMs, type RequiredNotification } from './delivery-plan.ts';
 import type { Delivery } from './delivery.ts';
 import { mayHaveBeenNotified } from './next-notification.ts';
 import type { AlertNotificationState, RouteNotificationState } from './notification-log.ts';
-import { passesRouteFilters } from './route-match.ts';
+import { passesRouteFilters, routedKindOf } from './route-match.ts';
 import {
   findFallbackChains,
   FIXED_RECIPIENT_KEY,
@@ -58,7 +58,7 @@ export function findInheritedProgress(
       routes[id] !== undefined &&
       passesRouteFilters({ ...route, tags: undefined }, reach, {
         rule: alert.rule,
-        rule_kind: alert.ruleKind,
+        rule_kind: routedKindOf(alert.ruleKind, alert.latest.evidence),
         severity: alert.peak.severity,
         status: latest.status,
         ...toZonedAlert(latest),
@@ -109,7 +109,7 @@ function reaches({ handovers, routing }: HandoverContext, alert: TrackedAlert, h
   const zoned = toZonedAlert(alert.latest);
   const routed = {
     rule: alert.rule,
-    rule_kind: alert.ruleKind,
+    rule_kind: routedKindOf(alert.ruleKind, alert.latest.evidence),
     tags: routing.deviceTags?.get(alert.subject),
     severity: alert.peak.severity,
     status: alert.latest.status,

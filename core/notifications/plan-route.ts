@@ -18,7 +18,7 @@ import { isSentEscalation, planFollowUps, recipientKeyOf, type FollowUpSubject }
 import { GroupPlanner } from './plan-group.ts';
 import type { NotificationPolicy, PlanningContext, RoutedRecipient } from './policy.ts';
 import { quietUntilMs } from './quiet-hours.ts';
-import { isSeverityAtLeast, overlapsZones, passesRouteFilters } from './route-match.ts';
+import { isSeverityAtLeast, overlapsZones, passesRouteFilters, routedKindOf } from './route-match.ts';
 import {
   findFallbackChains,
   accessibleZonesOf,
@@ -76,7 +76,7 @@ const passes = (
 ): boolean =>
   passesRouteFilters(route, reach, {
     rule: alert.rule,
-    rule_kind: alert.ruleKind,
+    rule_kind: routedKindOf(alert.ruleKind, alert.latest.evidence),
     tags: routing.deviceTags?.get(alert.subject),
     severity: snapshot.severity,
     status: snapshot.status,

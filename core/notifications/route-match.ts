@@ -25,6 +25,10 @@ export interface RoutedAlert extends ZonedAlert {
 /** The entry of a route's `kinds` that matches a rule. In the API, `threshold` includes formulas. */
 export const routeKindOf = (ruleKind: string): string => (ruleKind === 'formula' ? 'threshold' : ruleKind);
 
+/** The `rule_kind` of a routed alert. A limit on consumption goes where other limits go. @param source its rule or evidence */
+export const routedKindOf = (ruleKind: string, source: object): string =>
+  ruleKind === 'rate' && 'per' in source && source.per !== undefined ? 'threshold' : ruleKind;
+
 const SEVERITIES = severitySchema.options;
 
 export const isSeverityAtLeast = (severity: Severity, minimum: Severity): boolean =>

@@ -3,10 +3,27 @@ import { z } from 'zod';
 import { advanceCounter } from '../detection/kinds/rate-counter.ts';
 import type { RateSample } from '../detection/kinds/rate-samples.ts';
 import { DAY_US } from '../time/units.ts';
+import type { VoidedRange } from './voids.ts';
+import type { ProbeOffset } from './calibration.ts';
 
 /** A change of meter, in Unix microseconds. No step between two readings that touches it is counted. */
 export const restartSchema = z.object({ metric: z.string(), from_us: z.number(), to_us: z.number() });
 export type Restart = z.infer<typeof restartSchema>;
+
+/** What makes a device's counters jump without any consumption. */
+export interface MeterChanges {
+  readonly restarts?: readonly Restart[] | undefined;
+  readonly calibrations?: readonly ProbeOffset[] | undefined;
+}
+
+/** For calibrated readings, in which a new offset is a step like a new meter's. */
+export function restartsOf(metric: string, { restarts = [], calibrations = [] }: MeterChanges): readonly Restart[] {
+  const offsetChanges = calibrations
+    .filter((calibration) => calibration.metric === metric)
+    .flatMap(({ in_force_from: from, ended_at: to }) => [from, to ?? from])
+    .map((time) => ({ metric, from_us: Date.parse(time) * 1000, to_us: Date.parse(time) * 1000 }));
+  return [...restarts.filter((restart) => restart.metric === metric), ...offsetChanges];
+}
 
 /** A counter that stays low for longer was reset, unless it stays at zero. */
 export const MAX_DROPOUT_US = 2 * DAY_US;
@@ -26,22 +43,46 @@ export function advanceMeter(
 export const isSkipped = ([, , earlierUs = 0]: RateSample, [, , restartsUs = 0]: RateSample): boolean =>
   restartsUs > earlierUs;
 
+/**
+ * Counts some steps anew. Returns `samples` itself if none changes.
+ * @param skips whether to leave the step out or to count it whole; undefined to keep it as it is
+ */
+function recount(
+  samples: readonly RateSample[],
+  skips: (before: RateSample, sample: RateSample) => boolean | undefined,
+): readonly RateSample[] {
+  let addedUs = 0;
+  let added = 0;
+  const recounted = samples.map((sample, index): RateSample => {
+    const [timeUs, value, restartsUs = 0, fallen = 0] = sample;
+    const before = samples[index - 1];
+    const isLeftOut = before && skips(before, sample);
+    if (before !== undefined && isLeftOut !== undefined) {
+      const [beforeUs, beforeValue, earlierUs = 0] = before;
+      addedUs += (isLeftOut ? timeUs - beforeUs : 0) - (restartsUs - earlierUs);
+      added += (isLeftOut ? 0 : value - beforeValue) - (totalOf(sample) - totalOf(before));
+    }
+    return [timeUs, value, restartsUs + addedUs, fallen + added];
+  });
+  return addedUs === 0 && added === 0 ? samples : recounted;
+}
+
 /** Leaves the steps across restarts out of the totals. Returns `samples` itself if they already are. */
 export function withRestarts(samples: readonly RateSample[], restarts: readonly Restart[]): readonly RateSample[] {
   if (restarts.length === 0) return samples;
-  let skippedUs = 0;
-  let skipped = 0;
-  const corrected = samples.map((sample, index): RateSample => {
-    const [timeUs, value, restartsUs = 0, fallen = 0] = sample;
-    const before = samples[index - 1];
-    const isCounted = before !== undefined && !isSkipped(before, sample);
-    if (isCounted && restarts.some((restart) => before[0] < restart.to_us && restart.from_us <= timeUs)) {
-      skippedUs += timeUs - before[0];
-      skipped += totalOf(sample) - totalOf(before);
-    }
-    return [timeUs, value, restartsUs + skippedUs, fallen - skipped];
-  });
-  return skippedUs === 0 ? samples : corrected;
+  const crosses = ([beforeUs]: RateSample, [timeUs]: RateSample): boolean =>
+    restarts.some((restart) => beforeUs < restart.to_us && restart.from_us <= timeUs);
+  return recount(samples, (before, sample) => (!isSkipped(before, sample) && crosses(before, sample)) || undefined);
+}
+
+/** Takes deleted readings out of the totals, also those between two samples, such as a spike that was counted and fell back. */
+export function withoutVoided(samples: readonly RateSample[], voided: readonly VoidedRange[]): readonly RateSample[] {
+  const overlaps = (fromUs: number, toUs: number): boolean =>
+    voided.some((range) => range.from_ms * 1000 <= toUs && fromUs < range.to_ms * 1000);
+  const kept = samples.filter(([timeUs]) => !overlaps(timeUs, timeUs));
+  return recount(kept.length === samples.length ? samples : kept, (before, sample) =>
+    isSkipped(before, sample) && overlaps(before[0], sample[0]) ? sample[1] < before[1] : undefined,
+  );
 }
 
 export interface MeterReading {

@@ -1,5 +1,6 @@
 /** The numbers behind an alert's wording. The console, messages and commands each make their own sentences of them. */
 import type { Condition } from '../alerts/limit-side.ts';
+import { amountOf, LIMIT_PERIOD_S, type LimitPeriod } from '../detection/rules/limit-fields.ts';
 import { displayIn } from '../telemetry/value-unit.ts';
 import { ratePeriodOf, unitSymbol } from './unit-symbol.ts';
 
@@ -43,6 +44,7 @@ export interface ExcursionNumbers {
   readonly value: number | null;
   readonly peak: { readonly value: number } | null;
   readonly window_s?: number | undefined;
+  readonly per?: LimitPeriod | undefined;
 }
 
 export interface ShownExcursion {
@@ -52,6 +54,8 @@ export interface ShownExcursion {
   readonly peak: number | undefined;
   /** Of all these numbers. That of a rate is a symbol with a period, such as `°C/h`. */
   readonly unit: string | null;
+  /** For consumption, the window in which the amounts were used. `unit` is then that of the readings. */
+  readonly per: LimitPeriod | undefined;
   /** The unit of the readings. */
   readonly readingUnit: string | null;
   /** For a rate, the seconds that `unit` refers to. */
@@ -67,6 +71,7 @@ export const toCondition = (condition: string | null | undefined): Condition | u
 
 /** An alert's value, limit, side, peak and unit as people read them. Only readings and rates are converted. */
 export function showExcursion(excursion: ExcursionNumbers, displayUnit: string | null | undefined): ShownExcursion {
+  if (excursion.per !== undefined) return showConsumption(excursion, excursion.per, displayUnit);
   const { measure, threshold, value, peak } = excursion;
   const display = displayIn(excursion.unit, displayUnit);
   const { seconds: perS, symbol: per } = ratePeriodOf(excursion.window_s);
@@ -90,9 +95,32 @@ export function showExcursion(excursion: ExcursionNumbers, displayUnit: string |
     value: value === null ? undefined : show(value),
     peak: peak === null ? undefined : show(peak.value),
     unit: measure === 'rate' ? `${unitSymbol(display.unit)}/${per}` : display.unit,
+    per: undefined,
     readingUnit: display.unit,
     perS,
     show,
     showLimit,
+  };
+}
+
+/** Shows rates as the amounts that they come to, rounded like readings. */
+function showConsumption(
+  excursion: ExcursionNumbers,
+  per: LimitPeriod,
+  displayUnit: string | null | undefined,
+): ShownExcursion {
+  const { threshold, value, peak } = excursion;
+  const amounts = {
+    threshold: threshold && amountOf(threshold, per),
+    value: value && amountOf(value, per),
+    peak: peak && { value: amountOf(peak.value, per) },
+  };
+  const shown = showExcursion({ ...excursion, ...amounts, measure: 'value', per: undefined }, displayUnit);
+  return {
+    ...shown,
+    per,
+    perS: LIMIT_PERIOD_S[per],
+    show: (rate) => shown.show(amountOf(rate, per)),
+    showLimit: (rate) => shown.showLimit(amountOf(rate, per)),
   };
 }

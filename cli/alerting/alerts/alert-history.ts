@@ -53,6 +53,6 @@ function formatPeak({ excursion, formula }: Alert): string {
   if (formula?.peak && typeof formula.raised.value !== 'boolean')
     return format(formula.peak.value, formula.raised.unit);
   if (!excursion?.peak || excursion.measure === 'boolean') return '';
-  const { show, unit } = showExcursion(excursion, excursion.display_unit);
-  return `${show(excursion.peak.value)} ${spellUnit(unit)}`.trimEnd();
+  const { show, unit, per } = showExcursion(excursion, excursion.display_unit);
+  return `${show(excursion.peak.value)} ${spellUnit(unit)}`.trimEnd() + (per === undefined ? '' : ` per ${per}`);
 }

@@ -16,6 +16,7 @@ export function addLimitCommands(program: Command): void {
       examples: [
         'limits set humidity --above 70',
         'limits set temperature --site cold-room --below 2 --above 8 --for 10m',
+        'limits set water --above 500 --unit l --per day',
         'limits set leak --state on',
         'limits set humidity --device greenhouse-1 --exempt',
         'limits set --offline',
@@ -24,6 +25,12 @@ export function addLimitCommands(program: Command): void {
   )
     .option('--above <number>', 'alert above this value')
     .option('--below <number>', 'alert below this value')
+    .addOption(
+      new Option(
+        '--per <period>',
+        'for a counter: --above limits its consumption in any hour or 24 hours; none limits the reading',
+      ).choices(['hour', 'day', 'none']),
+    )
     .addOption(new Option('--state <state>', 'alert while an on/off value is in this state').choices(['on', 'off']))
     .option('--offline', 'in place of a metric: alert when a device goes offline, or a watched value stops')
     .option('--exempt', 'replace the limit further up, and watch nothing')

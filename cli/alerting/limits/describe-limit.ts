@@ -1,6 +1,8 @@
 import type { Limit } from '../../../contracts/api/limits.ts';
 import { formatDuration } from '../../options/duration.ts';
 
+const WINDOW_NAMES = { hour: 'hour', day: '24 hours' };
+
 /** Such as `all devices` or `site north`. */
 export function describeTarget({
   site,
@@ -14,6 +16,7 @@ export function describeTarget({
 export function describeCondition({
   above,
   below,
+  per,
   state,
   unit,
   exempt,
@@ -24,10 +27,12 @@ export function describeCondition({
   const delay = durationS === 0 ? '' : ` for ${formatDuration(durationS * 1000)}`;
   if (offline) return `silent for three intervals and at least ${formatDuration(durationS * 1000)}`;
   if (state !== null) return `${state}${delay}`;
+  const suffix = unit === null ? '' : ` ${unit}`;
+  if (per !== undefined) return `more than ${above}${suffix} is used in any ${WINDOW_NAMES[per]}${delay}`;
   const sides: string[] = [];
   if (below !== null) sides.push(`below ${below}`);
   if (above !== null) sides.push(`above ${above}`);
-  return `${sides.join(' or ')}${unit === null ? '' : ` ${unit}`}${delay}`;
+  return `${sides.join(' or ')}${suffix}${delay}`;
 }
 
 /** Such as `; an alert ends at 7.5 Cel or less`. Empty unless the limit compares numbers. */

@@ -32,7 +32,7 @@ interface TargetOptions extends OutputOptions, LimitTarget {
 interface SetOptions
   extends
     TargetOptions,
-    Partial<Record<'above' | 'below' | 'state' | 'unit' | 'margin' | 'for' | 'severity' | 'headline', string>> {
+    Partial<Record<'above' | 'below' | 'per' | 'state' | 'unit' | 'margin' | 'for' | 'severity' | 'headline', string>> {
   readonly instruction?: string;
   readonly exempt?: true;
   readonly overrideRules?: true;
@@ -68,6 +68,7 @@ export async function setLimit(metric: string | undefined, options: SetOptions):
     instruction: options.instruction === '' ? null : options.instruction,
     above: parseNumber('--above', options.above),
     below: parseNumber('--below', options.below),
+    per: options.per === 'none' ? null : options.per,
     margin: options.margin === 'default' ? null : parseNumber('--margin', options.margin),
     duration_s: options.for === undefined ? undefined : parseDurationMs(options.for) / 1000,
     override_rules: options.overrideRules,

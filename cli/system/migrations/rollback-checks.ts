@@ -76,6 +76,11 @@ const BLOCKERS_OF_0_7: readonly RollbackBlocker[] = [
     remedy: 'save it in another unit of that quantity, such as a SenML unit',
   },
   {
+    sql: `${WITH_CURRENT_RULES} SELECT 'the limit on consumption ' || id AS object FROM current_rules
+          WHERE stored_definition ? 'per' ORDER BY id`,
+    remedy: 'remove it with "telltale limits unset" or "telltale rules delete"',
+  },
+  {
     sql: `SELECT 'channel ' || id || ', which calls' AS object FROM channels c WHERE ${IS_CALL_SQL} ORDER BY id`,
     remedy: 'set "call" to false with "telltale channels set", so that it sends an SMS instead, or remove it',
   },
@@ -100,6 +105,11 @@ const LOSSES_OF_0_7: readonly RollbackLoss[] = [
   {
     migration: '0101_sent_labels',
     sql: `SELECT 'the labels that sensors gave their values' AS object WHERE EXISTS (SELECT FROM sent_labels)`,
+  },
+  {
+    migration: '0102_meters',
+    sql: `SELECT 'which values were marked as counters, and the times of new meters' AS object
+          WHERE EXISTS (SELECT FROM metrics WHERE counter IS NOT NULL) OR EXISTS (SELECT FROM counter_restarts WHERE NOT is_replacement)`,
   },
 ];
 

@@ -19,6 +19,7 @@ import type { ProbeOffset } from '../../../core/records/calibration.ts';
 import { DEVICE_OFFSETS_SQL } from '../../fleet/calibrations/list-calibrations.ts';
 import { deviceZonesSql } from '../../fleet/zones/device-in-zone.ts';
 import { loadSeriesAs } from '../../fleet/readings/series-views.ts';
+import { loadRestarts } from '../../fleet/meters/restarts.ts';
 
 /** The window is halved after returning more than `MANY_ROWS` and doubled after fewer than `FEW_ROWS`. */
 const MANY_ROWS = 50_000;
@@ -54,6 +55,10 @@ export async function loadBacktestFleet({ database }: DatabaseStore, { zones: ow
       FROM devices d WHERE ${deviceVisibleSql('$1')}`,
     [own],
   );
+  const restarts = await loadRestarts(
+    database,
+    devices.rows.map(({ id }) => id),
+  );
   const zones = await database.query<{ id: string; area: unknown }>(
     'SELECT id, ST_AsGeoJSON(area)::json AS area FROM zones WHERE NOT is_site',
   );
@@ -62,6 +67,7 @@ export async function loadBacktestFleet({ database }: DatabaseStore, { zones: ow
       device: id,
       ...device,
       ...(calibrations && { calibrations }),
+      ...(restarts.has(id) && { restarts: restarts.get(id) }),
       position: lat === null || lon === null ? undefined : { lat, lon },
     })),
     areas: parseZoneAreas(zones.rows.map(({ id, area }) => [id, area])),

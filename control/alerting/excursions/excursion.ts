@@ -313,6 +313,7 @@ export function toApiExcursion(
     value,
     unit: hasUnit ? (raise.unit ?? (Object.hasOwn(units, metric) ? units[metric] : null) ?? null) : null,
     ...(outline.windowS !== undefined && { window_s: outline.windowS }),
+    ...(raise.per !== undefined && { per: raise.per }),
     ...toApiPeriod(alert, outline),
     peak: toApiPeak(alert, outline),
   };

@@ -216,7 +216,8 @@ async function findPeakRate(
     ...Object(alert.rule),
     version: outline.raise.rule_version,
   }).data;
-  if (rule?.kind !== 'rate') return null;
+  // A replay would count a change of meter, and what was used before the limit was set. Detection records that peak.
+  if (rule?.kind !== 'rate' || rule.per !== undefined) return null;
   const { name: metric, device } = series;
   const warmUpUs = series.fromUs - 2 * rule.over_s * 1e6;
   // After a gap, the reference is older.

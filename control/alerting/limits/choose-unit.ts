@@ -1,10 +1,12 @@
 /** Decides the unit that a limit's numbers are meant in. */
 import type { LimitRequest } from '../../../core/detection/rules/plan-limits.ts';
 import { successResult } from '../../../core/result.ts';
+import type { CounterChoices } from '../../../core/telemetry/counter.ts';
 import { converterBetween, isSameNumber, storedUnitOf, suggestUnit } from '../../../core/telemetry/unit-conversion.ts';
 import { displayUnitOf, explainMisfit, type ValueUnit } from '../../../core/telemetry/value-unit.ts';
 import { listSeries, readLatestReadings } from '../../../platform/postgres/readings/read-series.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
+import { COUNTER_CHOICE_COLUMNS } from '../../fleet/metrics/metric-settings.ts';
 import { STATED_UNIT_SQL, UNIT_CHOICE_COLUMNS } from '../../fleet/metrics/value-units.ts';
 import { loadSeriesAs } from '../../fleet/readings/series-views.ts';
 import { fieldErrorOutcome, type Outcome } from '../../outcome.ts';
@@ -20,7 +22,7 @@ const DEGREE_LETTERS: ReadonlyMap<string, string> = new Map([
 const NEAR_FACTOR = 10;
 
 /** The devices that send the metric in the same way. */
-interface SeriesGroup extends ValueUnit {
+interface SeriesGroup extends ValueUnit, CounterChoices {
   readonly statedUnit: string | null;
   readonly isNumber: boolean;
   readonly exampleDevice: string;
@@ -44,17 +46,17 @@ export interface LimitUnit {
 }
 
 /** The most common way first. Includes sensors that are adopted, but whose first reading is not stored yet. */
-async function loadSeriesGroups(database: Queryable, { zones }: Actor, { metric, site, device }: LimitRequest) {
+export async function loadSeriesGroups(database: Queryable, { zones }: Actor, { metric, site, device }: LimitRequest) {
   const { rows } = await database.query<SeriesGroup>(
     `SELECT m.name, m.unit, m.is_number IS NOT false AS "isNumber", ${STATED_UNIT_SQL} AS "statedUnit", ${UNIT_CHOICE_COLUMNS},
-       min(d.id) AS "exampleDevice"
-     FROM (SELECT device_id, name, unit, is_number, display_unit FROM metrics
-           UNION ALL SELECT device_id, metric, unit, true, NULL FROM metric_descriptions u
+       ${COUNTER_CHOICE_COLUMNS}, min(d.id) AS "exampleDevice"
+     FROM (SELECT device_id, name, unit, is_number, display_unit, counter FROM metrics
+           UNION ALL SELECT device_id, metric, unit, true, NULL, NULL FROM metric_descriptions u
            WHERE NOT EXISTS (SELECT FROM metrics WHERE device_id = u.device_id AND name = u.metric)) m
      JOIN devices d ON d.id = m.device_id
      WHERE m.name = $2 AND d.retired_at IS NULL AND ${deviceVisibleSql('$1')}
        AND ($3::text IS NULL OR m.device_id = $3) AND ${deviceVisibleSql('$4')}
-     GROUP BY 1, 2, 3, 4, 5, 6, 7 ORDER BY count(*) DESC, 2, 4`,
+     GROUP BY 1, 2, 3, 4, 5, 6, 7, 8, 9 ORDER BY count(*) DESC, 2, 4`,
     [zones, metric, device ?? null, site === undefined ? null : [site]],
   );
   return rows.map((row) => ({ ...row, unit: storedUnitOf(row.unit ?? '')?.unit ?? row.unit }));

@@ -7,7 +7,12 @@ import type { ScopedDevice } from '../../../core/detection/rules/exceptions.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import type { RoutingWithAddresses } from '../../../core/health/delivery.ts';
 import { openMinutes } from '../../../core/health/week-minutes.ts';
-import { overlapsZones, passesRouteFilters, type RoutedAlert } from '../../../core/notifications/route-match.ts';
+import {
+  overlapsZones,
+  passesRouteFilters,
+  routedKindOf,
+  type RoutedAlert,
+} from '../../../core/notifications/route-match.ts';
 import {
   accountIdOfRecipient,
   findFallbackChains,
@@ -53,7 +58,7 @@ export async function findNotified(database: Pool, actor: Actor, rule: Rule, tar
 async function alertOf(database: Pool, rule: Rule, { device, zones, tags }: ScopedDevice): Promise<RoutedAlert> {
   const { rows } = await database.query<{ status: CapStatus }>('SELECT status FROM devices WHERE id = $1', [device]);
   const status = leastSeriousStatus(rule.status, rows[0]?.status ?? rule.status);
-  return { rule: rule.id, rule_kind: rule.kind, severity: rule.severity, status, zones, tags };
+  return { rule: rule.id, rule_kind: routedKindOf(rule.kind, rule), severity: rule.severity, status, zones, tags };
 }
 
 /** The first channel that has the recipient's address, preferably one that works. */

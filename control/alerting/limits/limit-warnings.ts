@@ -21,6 +21,10 @@ const TEXTS = {
       `The limit is in ${unit}, but the value is shown in ${shown}. Fix: give the unit that you mean`,
     stopUnnoticed: (metric: string) =>
       `You still get an alert when a device goes offline, but no longer when an exempt device stops sending only ${metric}`,
+    limitsTotal:
+      'This value is a counter, and the limit is on its total reading, not on consumption. Fix: set the limit per hour or per day',
+    isNoCounter:
+      'This value is not marked as a counter, so every rise counts as consumption. Fix: mark it as a counter, or limit the reading itself',
     muted: (title: string) => `The rule “${title}” is muted, but this limit is not`,
     stillAlerts: (title: string) =>
       `The rule “${title}” also watches this value, and still alerts at its own limits. Fix: change or delete that rule`,
@@ -38,6 +42,10 @@ const TEXTS = {
       `El límite está en ${unit}, pero el valor se muestra en ${shown}. Solución: indique la unidad que desea`,
     stopUnnoticed: (metric: string) =>
       `Se sigue alertando si un dispositivo se desconecta, pero ya no si un dispositivo exento deja de enviar solo ${metric}`,
+    limitsTotal:
+      'Este valor es un contador, y el límite se aplica a su lectura total, no al consumo. Solución: fije el límite por hora o por día',
+    isNoCounter:
+      'Este valor no está marcado como contador, así que toda subida cuenta como consumo. Solución: márquelo como contador, o limite la propia lectura',
     muted: (title: string) => `La regla «${title}» está silenciada, pero este límite no`,
     stillAlerts: (title: string) =>
       `La regla «${title}» también vigila este valor, y sigue avisando con sus propios límites. Solución: cambie o elimine esa regla`,
@@ -48,16 +56,18 @@ const TEXTS = {
 export async function findLimitWarnings(
   stores: LimitStores,
   actor: Actor,
-  { rule, findings, replaces, contradicting, unwatchedSides, detectsSilence, shownIn, isUnitUnknown }: LimitPlan,
+  plan: LimitPlan,
   language: HealthLanguage = 'en',
 ): Promise<string[]> {
+  const { rule, findings, replaces, contradicting, unwatchedSides, detectsSilence, shownIn, isUnitUnknown } = plan;
   const t = TEXTS[language];
   const stillAlerting = contradicting.map(({ headline }) => t.stillAlerts(headline));
-  const isThreshold = rule.kind === 'threshold';
+  const readsValues = rule.kind !== 'absence';
   if (isExemption(rule))
-    return [...stillAlerting, ...(isThreshold && detectsSilence ? rule.scope.metrics.map(t.stopUnnoticed) : [])];
+    return [...stillAlerting, ...(readsValues && detectsSilence ? rule.scope.metrics.map(t.stopUnnoticed) : [])];
   const own = [...unwatchedSides.map(t.unwatched), ...toRuleWarnings(rule, findings, language)];
-  if (isThreshold && shownIn !== undefined) own.push(t.otherUnit(rule.unit ?? '', shownIn));
+  if (readsValues && shownIn !== undefined) own.push(t.otherUnit(rule.unit ?? '', shownIn));
+  if (plan.counterMisfit !== undefined) own.push(t[plan.counterMisfit]);
   if (isUnitUnknown === true) own.push(t.noUnit);
   const { rows: routes } = await stores.database.query<{ name: string | null; rule: string }>(
     `SELECT CASE WHEN ${coversZonesSql('$1', 'reach')} THEN coalesce(definition->>'name', id) END AS name, named.rule

@@ -2,7 +2,8 @@
 import type { PoolClient } from 'pg';
 import type { Limit } from '../../../contracts/api/limits.ts';
 import { isExemption, type LimitLike, type ScopedDevice } from '../../../core/detection/rules/exceptions.ts';
-import { fixedMarginOf, stateOf } from '../../../core/detection/rules/plan-limits.ts';
+import { isConsumptionRule } from '../../../core/detection/rules/rule-kinds.ts';
+import { asThreshold, fixedMarginOf, stateOf } from '../../../core/detection/rules/plan-limits.ts';
 import { ruleLimits } from '../../../core/detection/rules/rule-limits.ts';
 import { ANY_METRIC } from '../../../core/detection/rules/rule-parts.ts';
 import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
@@ -65,14 +66,15 @@ export async function loadRulesSelecting(
   return parseRuleRows(rows);
 }
 
-export const isLimitLike = (rule: Rule): rule is LimitLike => rule.kind === 'threshold' || rule.kind === 'absence';
+export const isLimitLike = (rule: Rule): rule is LimitLike =>
+  rule.kind === 'threshold' || rule.kind === 'absence' || isConsumptionRule(rule);
 
 /** @param listed what an ordinary range rule, which may list several, is the limit of */
 export function toLimit(rule: LimitLike, listed?: { readonly metric: string; readonly device: string }): Limit {
   const metric = listed?.metric ?? rule.scope.metrics[0] ?? '';
   const level = rule.limit_for ?? 'device';
-  const watching = rule.kind === 'threshold' && !isExemption(rule) ? rule : undefined;
-  const state = watching && stateOf(watching);
+  const watching = rule.kind === 'absence' || isExemption(rule) ? undefined : asThreshold(rule);
+  const state = rule.kind === 'threshold' && watching ? stateOf(watching) : undefined;
   const bounds = state === undefined ? ruleLimits(watching) : undefined;
   return {
     rule: rule.id,
@@ -83,6 +85,7 @@ export function toLimit(rule: LimitLike, listed?: { readonly metric: string; rea
     offline: metric === ANY_METRIC,
     above: bounds?.upper?.limit ?? null,
     below: bounds?.lower?.limit ?? null,
+    ...(rule.kind === 'rate' && { per: rule.per }),
     ...(bounds?.upper && { recovers_below: bounds.upper.clearLimit }),
     ...(bounds?.lower && { recovers_above: bounds.lower.clearLimit }),
     ...(watching?.fixed_margin === true && { margin: fixedMarginOf(watching, watching.unit) }),

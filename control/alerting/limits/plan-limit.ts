@@ -13,6 +13,7 @@ import {
   firstWatching,
   isReplacedBy,
   levelOf,
+  periodOf,
   planLimit,
   type LimitRequest,
 } from '../../../core/detection/rules/plan-limits.ts';
@@ -26,6 +27,7 @@ import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { errorOutcome, fieldErrorOutcome, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { parseRuleInput } from '../rules/parse-rules.ts';
+import { findCounterMisfit, type CounterMisfit } from './check-counter.ts';
 import { checkOverrides } from './check-limit-rule.ts';
 import { chooseUnit, type LimitUnit, type UnitHints } from './choose-unit.ts';
 import { fitToHistory } from './fit-to-history.ts';
@@ -45,6 +47,7 @@ export interface LimitPlan extends Omit<LimitUnit, 'unit'> {
   readonly rule: LimitRule;
   /** How it does not fit the history of its value. */
   readonly findings: readonly Finding[];
+  readonly counterMisfit: CounterMisfit | undefined;
   readonly change: 'created' | 'changed' | 'none';
   readonly detectsSilence: boolean;
   /** The limit further up, and the overridden rules. */
@@ -91,7 +94,8 @@ export async function loadLimitPlan(
     ? await chooseUnit(database, actor, asked, hints)
     : successResult<LimitUnit>({ unit: undefined });
   if (!unit.ok) return unit;
-  const request = { ...asked, unit: unit.value.unit };
+  const inheritsPeriod = asked.per === undefined && asked.above !== undefined && asked.below === undefined;
+  const request = { ...asked, per: inheritsPeriod ? periodOf(inherited) : asked.per, unit: unit.value.unit };
 
   const isOverridden = (rule: ThresholdRule): boolean =>
     own?.overrides?.includes(rule.id) === true ||
@@ -101,7 +105,7 @@ export async function loadLimitPlan(
   const shared = await checkSharedRules(database, request, overridden);
   if (!shared.ok) return shared;
   const replaced = inherited ?? overridden.find((rule) => rule.or_below !== undefined) ?? overridden[0];
-  const replacedS = replaced?.kind === 'threshold' ? replaced.duration_s : undefined;
+  const replacedS = replaced?.kind === 'absence' ? undefined : replaced?.duration_s;
   const definition = planLimit(
     { ...request, duration_s: delayFrom?.(replacedS) ?? request.duration_s },
     {
@@ -115,6 +119,8 @@ export async function loadLimitPlan(
   );
   if ('or_below' in definition && definition.or_below.clear_limit >= definition.clear_limit)
     return fieldErrorOutcome('margin', 'must be less than half the range, or no alert could end: give a smaller one');
+  if ('per' in definition && definition.clear_limit < 0)
+    return fieldErrorOutcome('margin', 'must not exceed the limit, or no alert could end: give a smaller one');
   const parsed = parseRuleInput(asStored(definition));
   if (!parsed.ok) return parsed;
   if (!isLimit(parsed.value)) throw new Error(`the planned rule ${parsed.value.id} is not a limit`);
@@ -125,6 +131,7 @@ export async function loadLimitPlan(
   return successResult({
     rule,
     findings,
+    counterMisfit: await findCounterMisfit(database, actor, request),
     change: changeOf(own, rule),
     shownIn: unit.value.shownIn,
     isUnitUnknown: unit.value.isUnitUnknown,
@@ -138,11 +145,11 @@ export async function loadLimitPlan(
   });
 }
 
-const unitOf = (rule: LimitLike | undefined): string | undefined =>
-  rule?.kind === 'threshold' ? rule.unit : undefined;
+const unitOf = (rule: LimitLike | undefined): string | undefined => (rule?.kind === 'absence' ? undefined : rule?.unit);
 
 function unwatchedSidesOf(request: LimitRequest, before: LimitLike | undefined): readonly UnwatchedSide[] {
-  if (before?.enabled !== true || (request.above ?? request.below) === undefined) return [];
+  if (before?.enabled !== true || periodOf(before) !== (request.per ?? undefined)) return [];
+  if ((request.above ?? request.below) === undefined) return [];
   const { unit, ...earlier } = toLimit(before);
   return (['above', 'below'] as const)
     .filter((side) => request[side] === undefined && earlier[side] !== null)

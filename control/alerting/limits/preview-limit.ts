@@ -31,7 +31,7 @@ export async function previewLimit(
 ): Promise<Outcome<LimitPreview | undefined>> {
   const [target] = await loadTargetsWithSeries(database, actor.zones, device);
   if (target === undefined) return deviceNotFound(device);
-  if (rule.kind !== 'threshold' || isExemption(rule)) return successResult(undefined);
+  if (rule.kind === 'absence' || isExemption(rule)) return successResult(undefined);
 
   const { metrics } = rule.scope;
   const limited = target.series.filter(({ name }) => metrics.includes(name));

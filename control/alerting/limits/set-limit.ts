@@ -7,7 +7,7 @@ import { DAY_MS } from '../../../core/time/units.ts';
 import type { Actor } from '../../actor.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
 import type { Outcome } from '../../outcome.ts';
-import { checkUnitsKnownEverywhere } from '../rules/check-new-units.ts';
+import { checkRulesKnownEverywhere } from '../rules/check-new-fields.ts';
 import { insertRuleVersions } from '../rules/write-rules.ts';
 import { findLimitWarnings } from './limit-warnings.ts';
 import { toLimit } from './load-limits.ts';
@@ -60,7 +60,7 @@ export async function saveLimit(
   return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, version) => {
     const plan = await loadLimitPlan(client, actor, input, { ...options, formerlySent });
     if (!plan.ok) return plan;
-    const error = await checkUnitsKnownEverywhere(stores.redis, [plan.value.rule]);
+    const error = await checkRulesKnownEverywhere(stores.redis, [plan.value.rule]);
     if (error !== undefined) return { ok: false, error };
     const audit = await insertRuleVersions(client, actor, [plan.value.rule], version);
     return audit.ok ? successResult({ result: plan.value, audit: audit.value }) : audit;

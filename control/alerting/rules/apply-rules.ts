@@ -14,7 +14,7 @@ import { checkRuleScope } from './check-scope.ts';
 import { lintRules } from './lint-rules.ts';
 import { trackWatchedValues } from './unwatched-values.ts';
 import { insertRuleVersions, type ExpectedRuleVersions } from './write-rules.ts';
-import { checkUnitsKnownEverywhere } from './check-new-units.ts';
+import { checkRulesKnownEverywhere } from './check-new-fields.ts';
 
 /** Each check reads a week of history, so health checks the rest of a larger file. */
 const MAX_CHECKED_LIMITS = 20;
@@ -38,7 +38,7 @@ export async function applyRules(
 ): Promise<Outcome<RegistryWriteResult<AppliedRules>>> {
   const forbidden = checkRole('operator', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
-  const unfinished = await checkUnitsKnownEverywhere(stores.redis, rules);
+  const unfinished = await checkRulesKnownEverywhere(stores.redis, rules);
   if (unfinished !== undefined) return { ok: false, error: unfinished };
   const found = [...(await lintRules(rules, stores, actor.zones))];
   const misfits = found.flatMap(([id, each]) => each.errors.map((misfit) => ({ pointer: `/${id}`, detail: misfit })));

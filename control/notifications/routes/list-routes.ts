@@ -1,7 +1,7 @@
 import type { NotificationRouteListItem } from '../../../contracts/api/notifications.ts';
 import type { NotificationRoute } from '../../../contracts/operations/routes.ts';
 import { restrictEvidenceToZones } from '../../../core/alerts/warned-area.ts';
-import { matchesRouteAt, type RoutedAlert } from '../../../core/notifications/route-match.ts';
+import { matchesRouteAt, routedKindOf, type RoutedAlert } from '../../../core/notifications/route-match.ts';
 import { successResult } from '../../../core/result.ts';
 import type { ShakingEstimate } from '../../../core/seismology/shaking.ts';
 import { checkRole, deviceVisibleSql, type Actor } from '../../actor.ts';
@@ -84,8 +84,11 @@ const countRouted = (route: NotificationRoute, reach: readonly string[] | null, 
   past.filter((alert) => matchesRouteAt(route, reach, alert, alert.at_ms)).length;
 
 async function loadPastAlerts(database: DatabaseStore['database'], { zones }: Actor): Promise<readonly PastAlert[]> {
-  const { rows } = await database.query<Omit<PastAlert, 'shaking'> & { shaking: ShakingEstimate | null }>(
+  const { rows } = await database.query<
+    Omit<PastAlert, 'shaking'> & { shaking: ShakingEstimate | null; per: string | null }
+  >(
     `SELECT rule_id AS rule, coalesce(rule_kind, '') AS rule_kind, severity, status, coalesce(zones, '{}') AS zones,
+       (SELECT evidence->>'per' FROM alert_transitions WHERE a.rule_kind = 'rate' AND alert_id = a.id AND version = 1) AS per,
        ${unixMsSql('raised_at')} AS at_ms, shaking,
        ARRAY(SELECT unnest(d.tags) FROM devices d WHERE d.id = a.subject AND ${deviceVisibleSql('$1')}) AS tags
      FROM alerts a LEFT JOIN LATERAL (
@@ -96,7 +99,8 @@ async function loadPastAlerts(database: DatabaseStore['database'], { zones }: Ac
     [zones],
   );
   // A zone-limited actor must not learn from a count which other zones were warned.
-  return rows.map(({ shaking, ...alert }) => {
+  return rows.map(({ shaking, per, ...stored }) => {
+    const alert = { ...stored, rule_kind: routedKindOf(stored.rule_kind, { per: per ?? undefined }) };
     const evidence = { shaking: shaking ?? undefined };
     return { ...alert, ...(zones === null ? evidence : restrictEvidenceToZones(evidence, zones)) };
   });

@@ -92,6 +92,7 @@ export class DeviceRuleEngine {
       past: this.#tracker.past,
       series: this.series,
       areaOf: (zone: string) => rules.areaOf(zone),
+      target,
     };
     const committing = { tracker: this.#tracker, target, rules, nowUs: arrivedUs };
     let caused: readonly TransitionWithReadingIndex[] = NO_TRANSITIONS;

@@ -19,6 +19,7 @@ import { hasTimers, type RuleWithTimers } from '../evaluation/timers.ts';
 import { isIdle } from '../kinds/formula.ts';
 import { ownProperty } from '../state/hysteresis.ts';
 import { compareHeldValues, type ComparisonContext } from '../evaluation/compare-held-values.ts';
+import { continueMeters } from './continue-meters.ts';
 import { forgetDeletedReadings } from './deleted-readings.ts';
 import { endWatches } from './end-watches.ts';
 import { forgetReplacedHardware } from './replaced-hardware.ts';
@@ -40,6 +41,7 @@ export function reconcile(
   const { device } = target;
   // The database's clock dates a replacement, so the log's is only consulted about a backlog.
   forgetReplacedHardware(tracker, series, target, rules, isBehind ? nowUs : Infinity);
+  continueMeters(tracker, series.valuesOf(device), target, rules);
   forgetDeletedReadings(tracker, series, target, rules);
   series.forgetWaveforms(device, rules.formulaInputs);
   const staleAfterUs = () => deviceStaleAfterUs(sensor, rules.reportIntervalUsOf(device));

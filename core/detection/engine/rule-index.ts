@@ -9,6 +9,7 @@ import { NO_MAINTENANCE, type MaintenanceByDevice, type MaintenanceWindow } from
 import type { AbsenceRule, DeviceRule, QuorumRule, Rule } from '../rules/rule.ts';
 import { readsGeophones } from '../signal/geophone.ts';
 import type { ProbeOffset } from '../../records/calibration.ts';
+import type { Restart } from '../../records/meter-total.ts';
 import type { VoidedRange } from '../../records/voids.ts';
 
 export type ScopedRule = Resolved<DeviceRule>;
@@ -25,6 +26,7 @@ export interface RuleTargetDevice extends ScopedDevice {
   /** The metrics that the registry knows it to have sent, with their units. */
   readonly metrics?: ReadonlyMap<string, string | null> | undefined;
   readonly calibrations?: readonly ProbeOffset[] | undefined;
+  readonly restarts?: readonly Restart[] | undefined;
   readonly voided?: readonly VoidedRange[] | undefined;
 }
 

@@ -139,9 +139,10 @@ function evaluateInOrder(
   rule: ConditionRule,
   before: ConditionRuleState,
   readings: readonly NumericReading[],
-  { areaOf, arrivedUs, reachedUs = Infinity }: EvaluationContext,
+  context: EvaluationContext,
   countsAfterUs?: number,
 ): ConditionRuleEvaluation {
+  const { arrivedUs, reachedUs = Infinity } = context;
   let state = before;
   let transitions: RuleTransition[] | undefined;
   const kind = kindOf(rule);
@@ -164,7 +165,7 @@ function evaluateInOrder(
     known = kind.withoutExpired?.(known, reading) ?? known;
     // Buffered readings are sorted, so each one's own time is the latest plausible time.
     const plausibleUs = countsAfterUs === undefined ? reachedUs : reading.timeUs;
-    const after = kind.evaluate(withFlappingDelay(rule, known), known, reading, areaOf, plausibleUs);
+    const after = kind.evaluate(withFlappingDelay(rule, known), known, reading, context, plausibleUs);
     if (after.state === known) continue;
     if (after.measured === undefined) {
       state = { ...known, ...after.state };

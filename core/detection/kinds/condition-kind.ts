@@ -1,5 +1,6 @@
 import type { Evidence } from '../../alerts/alert.ts';
 import type { ZoneArea } from '../../geo/zone-area.ts';
+import type { MeterChanges } from '../../records/meter-total.ts';
 import type { UnitConverter } from '../../telemetry/unit-conversion.ts';
 import type { HeldValue } from '../series/series-store.ts';
 import type { HysteresisLimits } from '../state/hysteresis.ts';
@@ -7,6 +8,12 @@ import type { ReadingRange } from '../state/reading-columns.ts';
 import type { ConditionEvaluation, NumericReading, RangeEvaluation } from '../state/reading-evaluation.ts';
 
 export type AreaLookup = (zone: string) => ZoneArea | undefined;
+
+/** What the registry knows that a measure may depend on. */
+export interface Surroundings {
+  readonly areaOf: AreaLookup;
+  readonly target?: MeterChanges | undefined;
+}
 
 /**
  * A kind of rule that turns readings into measures, and gives them to the state machine of state/hysteresis.ts. Alerts,
@@ -28,7 +35,7 @@ export interface ConditionKind<Rule, State> {
     rule: Rule,
     before: State,
     reading: NumericReading,
-    areaOf: AreaLookup,
+    surroundings: Surroundings,
     reachedUs: number,
   ): ConditionEvaluation<State>;
   /** The fast path for waveforms. Undefined if the first reading has to go through `evaluate`. */

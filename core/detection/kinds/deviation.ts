@@ -47,7 +47,8 @@ export const DEVIATION: ConditionKind<DeviationRule, DeviationState> = {
   inputsOf: (rule) => rule.scope.metrics,
   measureNamesOf: (rule) => rule.scope.metrics,
   limitsOf: (rule) => rule,
-  evaluate: (rule, before, reading, _areaOf, reachedUs) => evaluateDeviationReading(rule, before, reading, reachedUs),
+  evaluate: (rule, before, reading, _surroundings, reachedUs) =>
+    evaluateDeviationReading(rule, before, reading, reachedUs),
   evaluateRange: (rule, before, range) =>
     before.gathered === undefined ? evaluateDeviation(rule, before, range) : undefined,
   withoutHistory: (state) => ({ ...state, inputs: {}, gathered: undefined, baseline: undefined, burst: undefined }),

@@ -20,7 +20,7 @@ export const GEOFENCE: ConditionKind<GeofenceRule, GeofenceState> = {
   inputsOf: () => NAMES,
   measureNamesOf: () => NAMES,
   limitsOf: geofenceLimits,
-  evaluate: (rule, before, reading, areaOf) => evaluateGeofence(rule, before, reading, areaOf(rule.zone)),
+  evaluate: (rule, before, reading, { areaOf }) => evaluateGeofence(rule, before, reading, areaOf(rule.zone)),
   measureHeld: (rule, { position }, areaOf) => geofenceMeasureOf(rule, position, areaOf(rule.zone)),
   evidenceOf: ({ zone }) => ({ zone }),
 };

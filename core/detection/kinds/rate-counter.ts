@@ -51,6 +51,9 @@ export function advanceCounter(
   return { sample, samples, newest: withDrops(before, metric, sample, open, drops.length) };
 }
 
+/** Whether the counter has fallen, and may still return. */
+export const hasOpenDrop = (newest: NamedSamples, metric: string): boolean => dropsOf(newest, metric).length > 0;
+
 function dropsOf(newest: NamedSamples, metric: string): readonly Drop[] {
   const drops: Drop[] = [];
   for (;;) {

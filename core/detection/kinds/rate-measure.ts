@@ -74,7 +74,7 @@ function resetUsBetween([, , earlierUs = 0]: RateSample, [, , restartsUs = earli
 }
 
 /** The change between two samples over `spanUs`, clamped to a finite number for JSON. */
-function rateOf(rule: RateRule, from: RateSample, newest: RateSample, spanUs: number): MeasuredRate {
+export function rateOf(rule: RateRule, from: RateSample, newest: RateSample, spanUs: number): MeasuredRate {
   const [, first, , earlier = 0] = from;
   const [, last, , fallen = earlier] = newest;
   const rate = (last - first + (fallen - earlier)) / (spanUs / 1e6);

@@ -3,17 +3,19 @@
  * for the state machine. An unknown rate neither raises nor clears. A reading that is not newer than the previous one of
  * its metric is ignored.
  */
+import type { MeterChanges } from '../../records/meter-total.ts';
 import type { ConditionEvaluation, LimitCheckResult, NumericReading } from '../state/reading-evaluation.ts';
 import type { RateRule } from '../rules/rule.ts';
 import { advanceHysteresis, isNewerReading, ownProperty, type HysteresisState } from '../state/hysteresis.ts';
 import type { ConditionKind } from './condition-kind.ts';
+import { advanceConsumption } from './rate-consumption.ts';
 import { advanceCounter } from './rate-counter.ts';
 import { measureSlope, measureSteps, windowUsOf, type MeasuredRate } from './rate-measure.ts';
 import { earlierSamples, neededSamples, withNewest, withSample, withStep, type RateSample } from './rate-samples.ts';
 
 export interface RateState extends HysteresisState {
   readonly kind: 'rate';
-  /** Reference candidates by metric, oldest first: at most ten, or 66 with `sends_changes`, unless `over_s` has grown. */
+  /** Reference candidates by metric, oldest first: at most ten, or 66 with `sends_changes` or `per`, unless `over_s` has grown. */
   readonly samples: Readonly<Record<string, readonly RateSample[]>>;
   /** The newest reading of each metric, whether or not it is in `samples`. Also a counter's possible dropouts. */
   readonly newest?: Readonly<Record<string, RateSample>> | undefined;
@@ -26,18 +28,40 @@ export const RATE: ConditionKind<RateRule, RateState> = {
   inputsOf: (rule) => rule.scope.metrics,
   measureNamesOf: (rule) => rule.scope.metrics,
   limitsOf: (rule) => rule,
-  evaluate: evaluateRate,
+  evaluate: (rule, before, reading, { target }) => evaluateRate(rule, before, reading, target),
+  evidenceOf: ({ per }) => (per === undefined ? {} : { per }),
   convertMeasure: (value, converter) => converter.scale(value),
   withoutHistory: withoutSamples,
   withoutTimes: withoutSamples,
 };
 
+/** What a reading makes of its metric's samples, and the rate at that reading. */
+export interface RateStep {
+  readonly samples: readonly RateSample[];
+  readonly newest: RateState['newest'];
+  readonly rate: MeasuredRate | undefined;
+}
+
 export function evaluateRate(
   rule: RateRule,
   before: RateState,
   reading: NumericReading,
+  changes?: MeterChanges,
 ): ConditionEvaluation<RateState> {
   if (!isNewerReading(before, reading)) return { state: before };
+  const { samples, newest, rate } =
+    rule.per === undefined ? advanceRate(rule, before, reading) : advanceConsumption(rule, before, reading, changes);
+  const measured = toLimitCheck(rule, rate, reading, reading.timeUs);
+  const state: RateState = {
+    kind: 'rate',
+    ...advanceHysteresis(rule, before, measured.measure, measured.names),
+    samples: { ...before.samples, [reading.metric]: samples },
+    newest,
+  };
+  return { state, measured };
+}
+
+function advanceRate(rule: RateRule, before: RateState, reading: NumericReading): RateStep {
   const { metric, timeUs, value } = reading;
   const overUs = windowUsOf(rule);
   const isStepped = rule.sends_changes === true;
@@ -51,14 +75,7 @@ export function evaluateRate(
   const needed = neededSamples(counter?.samples ?? retained, timeUs, overUs);
   const samples = (isStepped ? withStep : withSample)(needed, sample, overUs);
   const rate = isStepped ? measureSteps(rule, samples, timeUs) : measureSlope(rule, needed, sample);
-  const measured = toLimitCheck(rule, rate, reading, timeUs);
-  const state: RateState = {
-    kind: 'rate',
-    ...advanceHysteresis(rule, before, measured.measure, measured.names),
-    samples: { ...before.samples, [metric]: samples },
-    newest: counter?.newest ?? { ...newest, [metric]: sample },
-  };
-  return { state, measured };
+  return { samples, newest: counter?.newest ?? { ...newest, [metric]: sample }, rate };
 }
 
 /** @param newest the reading up to which the change was measured */

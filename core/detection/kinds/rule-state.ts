@@ -6,7 +6,7 @@ import type { AlertLifecycleState } from '../state/alert-lifecycle-state.ts';
 import type { RuleTransition } from '../state/reading-evaluation.ts';
 import type { ReorderBuffer } from '../state/reorder-buffer.ts';
 import type { AbsenceState } from './absence-state.ts';
-import type { AreaLookup } from './condition-kind.ts';
+import type { Surroundings } from './condition-kind.ts';
 import { kindOf, type ConditionRule, type ConditionState } from './condition-kinds.ts';
 
 export type ConditionRuleState = ConditionState & AlertLifecycleState & ReorderBuffer;
@@ -32,7 +32,7 @@ export interface OrderedTransition {
 }
 
 /** What a rule needs for an evaluation apart from the reading. */
-export interface EvaluationContext {
+export interface EvaluationContext extends Surroundings {
   /** Arrival time of the reading, Unix microseconds by the server's clock. */
   readonly arrivedUs: number;
   /**
@@ -40,7 +40,6 @@ export interface EvaluationContext {
    * messages look out of order. Unlimited by default.
    */
   readonly reachedUs?: number | undefined;
-  readonly areaOf: AreaLookup;
 }
 
 /** Tests a rule, or a rule's state. */

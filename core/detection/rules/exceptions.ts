@@ -2,7 +2,7 @@
  * The precedence of limits: a rule watches the devices in its scope, except where a nearer limit has replaced it.
  * `withExceptions` decides that for all devices at once, and `nearestFirst` for one. A property test compares them.
  */
-import type { AbsenceRule, DeviceRule, Rule, ThresholdRule } from './rule.ts';
+import type { AbsenceRule, ConsumptionRule, DeviceRule, Rule, ThresholdRule } from './rule.ts';
 
 /** The devices and sites in a rule's scope that another rule watches instead. Rules may share these sets. */
 export interface Exceptions {
@@ -16,7 +16,7 @@ declare const RESOLVED: unique symbol;
 export type Resolved<R extends Rule = Rule> = R & { readonly [RESOLVED]: true; readonly exceptions?: Exceptions };
 
 export type LimitLevel = NonNullable<ThresholdRule['limit_for']>;
-export type LimitLike = ThresholdRule | AbsenceRule;
+export type LimitLike = ThresholdRule | ConsumptionRule | AbsenceRule;
 export type LimitRule = LimitLike & { readonly limit_for: LimitLevel };
 
 export interface ScopedDevice {

@@ -10,6 +10,13 @@ export const limitPeriodSchema = z.enum(['hour', 'day']);
 export type LimitPeriod = z.infer<typeof limitPeriodSchema>;
 export const LIMIT_PERIOD_S: Readonly<Record<LimitPeriod, number>> = { hour: HOUR_S, day: DAY_S };
 
+/** Drops the noise of a division by the window, and of the multiplication back. */
+const AMOUNT_DIGITS = 14;
+
+/** The amount that a rate comes to in a limit's window. */
+export const amountOf = (perS: number, per: LimitPeriod): number =>
+  Number((perS * LIMIT_PERIOD_S[per]).toPrecision(AMOUNT_DIGITS));
+
 export const limitFields = {
   /** Makes the rule a limit, which overrides broader limits on its metric. `scope` must name that site or device, or neither. */
   limit_for: limitLevelSchema.optional(),

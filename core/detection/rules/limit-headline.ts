@@ -8,6 +8,7 @@ const HEADLINES = {
     high: `${label} too high`,
     low: `${label} too low`,
     range: `${label} out of range`,
+    consumption: `${label}: high consumption`,
     state: `${thing} alarm`,
     exempt: `${label}: no limit`,
     offline: 'Sensor silent',
@@ -17,6 +18,7 @@ const HEADLINES = {
     high: `${label} por encima del límite`,
     low: `${label} por debajo del límite`,
     range: `${label} fuera de rango`,
+    consumption: `${label}: consumo alto`,
     state: `${thing}: alarma`,
     exempt: `${label}: sin límite`,
     offline: 'Sensor sin datos',
@@ -40,12 +42,14 @@ interface Condition {
   readonly metric: string;
   readonly above?: number | undefined;
   readonly below?: number | undefined;
+  readonly per?: string | null | undefined;
   readonly exempt?: boolean | undefined;
 }
 
-function kindOf({ metric, above, below, exempt }: Condition): keyof ReturnType<typeof HEADLINES.en> {
+function kindOf({ metric, above, below, per, exempt }: Condition): keyof ReturnType<typeof HEADLINES.en> {
   if (metric === ANY_METRIC) return exempt === true ? 'offlineExempt' : 'offline';
   if (exempt === true) return 'exempt';
+  if (typeof per === 'string') return 'consumption';
   if (above === undefined) return below === undefined ? 'state' : 'low';
   return below === undefined ? 'high' : 'range';
 }

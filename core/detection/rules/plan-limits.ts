@@ -3,9 +3,10 @@ import type { Severity } from '../../alerts/alert.ts';
 import { converterBetween } from '../../telemetry/unit-conversion.ts';
 import { allowedBand } from './allowed-band.ts';
 import { isExemption, type LimitLevel, type LimitLike, type LimitRule } from './exceptions.ts';
+import { amountOf, LIMIT_PERIOD_S, type LimitPeriod } from './limit-fields.ts';
 import { limitHeadlineOf, type HeadlineLanguage } from './limit-headline.ts';
 import { ANY_METRIC } from './rule-parts.ts';
-import type { AbsenceRule, ThresholdRule } from './rule.ts';
+import type { AbsenceRule, ConsumptionRule, ThresholdRule } from './rule.ts';
 
 export interface LimitRequest {
   /** `ANY_METRIC` for the offline switch. */
@@ -14,6 +15,8 @@ export interface LimitRequest {
   readonly device?: string | undefined;
   readonly above?: number | undefined;
   readonly below?: number | undefined;
+  /** Makes `above` a limit on consumption. */
+  readonly per?: LimitPeriod | null | undefined;
   readonly state?: 'on' | 'off' | undefined;
   readonly exempt?: boolean | undefined;
   readonly unit?: string | undefined;
@@ -40,6 +43,24 @@ export const distanceBetween = (a: number, b: number): number => Number(Math.abs
 export const clearLimitOf = (limit: number, step: number): number =>
   step === 0 ? limit : Number((limit + step).toPrecision(15));
 
+/** A limit on consumption as the threshold that people set. Any other limit is returned as it is. */
+export function asThreshold<Other extends ThresholdRule | AbsenceRule>(
+  rule: Other | ConsumptionRule,
+): Other | ThresholdRule {
+  if (rule.kind !== 'rate') return rule;
+  const { limit, clear_limit: clearLimit, per } = rule;
+  return {
+    ...rule,
+    kind: 'threshold',
+    limit: amountOf(limit, per),
+    clear_limit: amountOf(clearLimit, per),
+    levels: [],
+  };
+}
+
+export const periodOf = (rule: LimitLike | undefined): LimitPeriod | undefined =>
+  rule?.kind === 'rate' ? rule.per : undefined;
+
 /** The margin that somebody has set, in `unit`. Undefined if the limit has the default. */
 export function fixedMarginOf(rule: Settings, unit: string | undefined): number | undefined {
   if (rule?.fixed_margin !== true) return undefined;
@@ -52,7 +73,8 @@ export function levelOf({ site, device }: Pick<LimitRequest, 'site' | 'device'>)
 }
 
 /** Whether an ordinary rule would contradict the limit. A single limit outside the new range, such as one for fire, does not. */
-export function isReplacedBy({ above, below, state, unit }: LimitRequest, rule: ThresholdRule): boolean {
+export function isReplacedBy({ above, below, per, state, unit }: LimitRequest, rule: ThresholdRule): boolean {
+  if (typeof per === 'string') return false;
   if (state !== undefined) return stateOf(rule) !== undefined;
   const { min = null, max = null } = allowedBand([rule], unit ?? null) ?? {};
   if (min !== null && max !== null) return true;
@@ -96,8 +118,23 @@ export function planLimit(request: LimitRequest, { id, own, replaced, overrides,
     cap: withInstruction(replaced?.cap, request.instruction),
     mutes: own?.mutes,
     schedule: own?.schedule,
-    ...(metric === ANY_METRIC ? absenceFieldsOf(request, own, replaced) : thresholdFieldsOf(request, own, replaced)),
+    ...kindFieldsOf(request, own, replaced),
   };
+}
+
+function kindFieldsOf(request: LimitRequest, own: LimitLike | undefined, replaced: LimitLike | undefined) {
+  const per = request.per ?? undefined;
+  const before = replaced && asThreshold(replaced);
+  if (request.metric === ANY_METRIC) return absenceFieldsOf(request, own && asThreshold(own), before);
+  // A margin or a level does not carry over to another period.
+  const margin = periodOf(replaced) === per ? request.margin : (request.margin ?? null);
+  if (per === undefined)
+    return thresholdFieldsOf({ ...request, margin }, own?.kind === 'rate' ? undefined : own, before);
+  const fields = thresholdFieldsOf({ ...request, margin }, undefined, before);
+  const overS = LIMIT_PERIOD_S[per];
+  const rates = { limit: fields.limit / overS, clear_limit: fields.clear_limit / overS };
+  const levels = own?.kind === 'rate' && own.per === per ? levelsIn(request.unit, own, rates.limit) : undefined;
+  return { ...fields, kind: 'rate', per, counter: true, over_s: overS, ...rates, levels, lateness_s: undefined };
 }
 
 function withInstruction(cap: LimitLike['cap'], instruction: LimitRequest['instruction']) {
@@ -136,7 +173,11 @@ function thresholdFieldsOf(request: LimitRequest, own: Settings, before: Setting
 }
 
 /** A limit's further severities. Those that need converting stay only if they are still beyond `limit`. */
-function levelsIn(unit: string | undefined, own: NonNullable<Settings>, limit: number) {
+function levelsIn(
+  unit: string | undefined,
+  own: Partial<Pick<ThresholdRule, 'unit' | 'levels' | 'when'>>,
+  limit: number,
+) {
   if (own.unit === unit) return own.levels;
   const convert = converterBetween(own.unit ?? '', unit ?? '')?.convert ?? (() => NaN);
   return own.levels

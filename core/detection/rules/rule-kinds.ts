@@ -2,7 +2,7 @@
  * The rule kinds, and what code that treats several of them alike needs to know. Use a trait instead of a list of
  * kinds. Where each kind needs its own code, use a `Record<RuleKind, …>` or a `switch`, which the compiler checks.
  */
-import type { Rule } from './rule.ts';
+import type { ConsumptionRule, Rule } from './rule.ts';
 
 export type RuleKind = Rule['kind'];
 
@@ -117,6 +117,9 @@ export function hasTrait<Subject extends { readonly kind: RuleKind }, Name exten
 
 /** Like `hasTrait`, which is too slow to call several times for each reading. */
 export const holdsMeasure = (rule: Rule): rule is RuleWith<'holdsMeasure'> => TRAITS[rule.kind].holdsMeasure;
+
+export const isConsumptionRule = <R extends Rule>(rule: R): rule is R & ConsumptionRule =>
+  rule.kind === 'rate' && rule.per !== undefined;
 
 type HeldValueKind = Exclude<KindWith<'holdsMeasure'>, KindWith<'computesMeasure'>>;
 

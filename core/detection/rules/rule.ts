@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { severitySchema } from '../../alerts/alert.ts';
 import { formulaRuleSchema } from './formula-rule.ts';
-import { checkLimitFields, limitFields } from './limit-fields.ts';
+import { checkLimitFields, LIMIT_PERIOD_S, limitFields, limitPeriodSchema, type LimitPeriod } from './limit-fields.ts';
 import {
   absenceScopeSchema,
   ANY_METRIC,
@@ -18,6 +18,12 @@ import {
   zoneIdSchema,
 } from './rule-parts.ts';
 
+const numericLimitFields = {
+  ...limitFields,
+  /** Somebody has set the distance to `clear_limit`, so it stays when the limit is set again. */
+  fixed_margin: z.boolean().optional(),
+};
+
 /** Compares each value with the limits. */
 const thresholdRuleSchema = withThresholdChecks(
   z.strictObject({
@@ -25,9 +31,7 @@ const thresholdRuleSchema = withThresholdChecks(
     ...numericRuleFields,
     ...thresholdFields,
     ...rangeFields,
-    ...limitFields,
-    /** Somebody has set the distance to `clear_limit`, so it stays when the limit is set again. */
-    fixed_margin: z.boolean().optional(),
+    ...numericLimitFields,
   }),
 ).superRefine(checkLimitFields);
 export type ThresholdRule = z.infer<typeof thresholdRuleSchema>;
@@ -44,9 +48,32 @@ const rateRuleSchema = withThresholdChecks(
     counter: z.boolean().optional(),
     /** The sensor reports every change, so a value holds until the next, and silence brings the rate to zero. */
     sends_changes: z.boolean().optional(),
+    /** Measures a counter's consumption in the last hour or 24 hours, from its first reading on, and words it as an amount. */
+    per: limitPeriodSchema.optional(),
+    ...numericLimitFields,
   }),
-);
+)
+  .refine(
+    ({ per, counter, when, over_s: overS, sends_changes: isStepped, scope }) =>
+      per === undefined ||
+      (counter === true &&
+        when === 'above' &&
+        overS === LIMIT_PERIOD_S[per] &&
+        isStepped !== true &&
+        scope.metrics.length === 1),
+    {
+      path: ['per'],
+      error:
+        'needs one metric, counter: true, when: above, over_s 3600 for hour or 86400 for day, and no sends_changes',
+    },
+  )
+  .refine(({ per, limit_for: level }) => level === undefined || per !== undefined, {
+    path: ['limit_for'],
+    error: 'a rate rule is a limit only with per',
+  })
+  .superRefine(checkLimitFields);
 export type RateRule = z.infer<typeof rateRuleSchema>;
+export type ConsumptionRule = RateRule & { readonly per: LimitPeriod };
 
 /**
  * Compares the deviation of a metric, or of the vector magnitude of several, from its baseline with the limits.

@@ -5,6 +5,7 @@ import {
   LATE_READING_THRESHOLD_US,
   type EnvelopeTimes,
 } from '../../telemetry/reading.ts';
+import { isConsumptionRule } from '../rules/rule-kinds.ts';
 import type { DeviceRule } from '../rules/rule.ts';
 import type { NumericReading } from './reading-evaluation.ts';
 import { MAX_REORDER_DELAY_S } from './reorder-buffer.ts';
@@ -50,7 +51,7 @@ export function freshReadingCutoffUs(envelope: EnvelopeTimes): number {
 export function acceptsReadingAge(rule: DeviceRule, age: ReadingStaleness): boolean {
   if (rule.kind === 'absence') return !age.isHeld;
   if (rule.emits === 'trigger' && age.wasOld) return false;
-  // Threshold alerts accept readings of any age: see core/detection/late/late-reading-evaluator.ts.
-  if (rule.kind === 'threshold' && rule.emits === 'alert') return true;
+  // Alerts of thresholds and of consumption accept readings of any age: see core/detection/late/late-reading-evaluator.ts.
+  if ((rule.kind === 'threshold' || isConsumptionRule(rule)) && rule.emits === 'alert') return true;
   return rule.lateness_s > MAX_REORDER_DELAY_S ? age.ageUs <= rule.lateness_s * 1e6 : !age.isLate;
 }

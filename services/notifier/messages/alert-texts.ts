@@ -68,6 +68,8 @@ const en = {
   peak: (severity: string) => `Peak severity: ${severity}.`,
   measured: (device: string, value: string) => `${device} measured ${value}`,
   changed: (device: string, rate: string) => `The value at ${device} changed by ${rate}`,
+  used: (device: string, amount: string) => `${device} used ${amount}`,
+  inWindow: { hour: (amount: string) => `${amount} in an hour`, day: (amount: string) => `${amount} in 24 hours` },
   deviated: (device: string, score: string) => `${device} deviated from its baseline with a score of ${score}`,
   comparisons: {
     above: (limit: string) => `, above ${limit}.`,
@@ -169,6 +171,8 @@ const es: typeof en = {
   peak: (severity) => `Gravedad máxima: ${severity}.`,
   measured: (device, value) => `${device} midió ${value}`,
   changed: (device, rate) => `El valor de ${device} cambió ${rate}`,
+  used: (device, amount) => `${device} consumió ${amount}`,
+  inWindow: { hour: (amount) => `${amount} en una hora`, day: (amount) => `${amount} en 24 horas` },
   deviated: (device, score) => `${device} se desvió de su referencia con un índice de ${score}`,
   comparisons: {
     above: (limit) => `, por encima de ${limit}.`,

@@ -1,5 +1,6 @@
 /** Sentences on what a device measured. */
 import { isBeyond } from '../../../core/alerts/limit-side.ts';
+import { amountOf, type LimitPeriod } from '../../../core/detection/rules/limit-fields.ts';
 import { isRuleKind, kindHas } from '../../../core/detection/rules/rule-kinds.ts';
 import { COMPUTED_DIGITS } from '../../../core/text/shown-numbers.ts';
 import { ALERT_TEXTS } from './alert-texts.ts';
@@ -31,6 +32,10 @@ import type { Language } from './texts.ts';
 export const silentSinceMsOf = ({ evidence, atMs }: DeviceAlertEvidence, silentS: number): number =>
   (evidence.offline_since_us ?? evidence.silent_metrics?.at(-1)?.since_us ?? atMs * 1000 - silentS * 1e6) / 1000;
 
+/** The rate of a limit on consumption is worded as an amount. */
+const asAmount = (value: number | undefined, per: LimitPeriod | undefined): number | undefined =>
+  value === undefined || per === undefined ? value : amountOf(value, per);
+
 /** `Mains meter measured 205.2 V, below 207 V.` */
 function describeMeasurement(
   measurement: DeviceAlertEvidence,
@@ -42,7 +47,9 @@ function describeMeasurement(
   const device = probe === undefined ? measurement.device : `${measurement.device} (${probe})`;
   const { language } = locale;
   const texts = ALERT_TEXTS[language];
-  const { limit, measure } = evidence;
+  const { per } = evidence;
+  const limit = asAmount(evidence.limit, per);
+  const measure = asAmount(evidence.measure, per);
   if (when === 'inside' || when === 'outside') return texts.geofence(device, when, zoneName);
   if (limit === undefined) return undefined;
   const compare = (value: number, unit: string | null, digits: number, phrase: typeof texts.measured): string => {
@@ -61,6 +68,10 @@ function describeMeasurement(
   if (measure === undefined || !isRuleKind(ruleKind)) return undefined;
   switch (ruleKind) {
     case 'rate':
+      if (per !== undefined) {
+        const used = (name: string, amount: string): string => texts.used(name, texts.inWindow[per](amount));
+        return compare(measure, reading?.unit ?? null, digitsOfReading(measure, limit), used);
+      }
       return compare(measure, `${unitSymbol(reading?.unit ?? '')}/s`, COMPUTED_DIGITS, texts.changed);
     case 'deviation':
       return compare(measure, null, COMPUTED_DIGITS, texts.deviated);
@@ -93,11 +104,13 @@ function describeEndingReading(alert: RecipientAlert, end: AlertEndDetails, lang
 
 /** `Peak: 11.5 °C, above 8 °C.` Undefined if the peak is unknown. */
 function describePeak(alert: RecipientAlert, language: Language): string | undefined {
-  const { peak, threshold, condition, measure, unit = null } = excursionOf(alert) ?? {};
+  const { peak, threshold, condition, measure, per, unit = null } = excursionOf(alert) ?? {};
   if (!peak || typeof threshold !== 'number') return undefined;
   const texts = ALERT_TEXTS[language];
-  const format = (value: number, digits: number): string =>
-    formatValue(value, measure === 'rate' ? `${unitSymbol(unit ?? '')}/s` : unit, language, digits);
+  const format = (value: number, digits: number): string => {
+    if (per !== undefined) return texts.inWindow[per](formatValue(amountOf(value, per), unit, language, digits));
+    return formatValue(value, measure === 'rate' ? `${unitSymbol(unit ?? '')}/s` : unit, language, digits);
+  };
   const limit = format(threshold, READING_DIGITS);
   const rounded = format(peak.value, measure === 'rate' ? COMPUTED_DIGITS : digitsOfReading(peak.value, threshold));
   const side = condition === 'above' || condition === 'below' || condition === 'beyond' ? condition : 'unknown';

@@ -356,11 +356,23 @@ function clockOf({ key, nonce, created_us: createdUs }: AdmittedPack): SenderClo
 }
 
 export function targetOf(record: DeviceRecord): RuleTargetDevice {
-  const { id, zones, tags, status, metrics, calibrations, voided } = record;
+  const { id, zones, tags, status, metrics, calibrations, voided, restarts } = record;
   const { hardware_since_ms: sinceMs, replaced_ms: replacedMs, relayed: isRelayed } = record;
   const hardwareSinceUs = sinceMs === undefined ? undefined : sinceMs * 1000;
   const replacedUs = replacedMs === undefined ? undefined : replacedMs * 1000;
-  return { device: id, zones, tags, status, metrics, calibrations, voided, hardwareSinceUs, replacedUs, isRelayed };
+  return {
+    device: id,
+    zones,
+    tags,
+    status,
+    metrics,
+    calibrations,
+    voided,
+    restarts,
+    hardwareSinceUs,
+    replacedUs,
+    isRelayed,
+  };
 }
 
 interface TransitionWithCause extends Pick<TransitionWithReadingIndex, 'rule' | 'transition'> {

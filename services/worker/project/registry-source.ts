@@ -19,6 +19,7 @@ import { VOIDED_RANGES_SQL } from '../../../control/fleet/voids/list-voids.ts';
 import { loadSensorLabels } from '../../../control/fleet/metrics/metric-labels.ts';
 import { loadValueUnits } from '../../../control/fleet/metrics/value-units.ts';
 import { ignoreMissingMigration } from '../../../platform/postgres/missing-migration.ts';
+import { loadRestarts } from '../../../control/fleet/meters/restarts.ts';
 
 /** Registry data loaded from the database, in the record formats of contracts/redis/registry.ts. */
 export interface RegistryRows {
@@ -102,7 +103,7 @@ export async function loadRegistryRows(database: Pool, afterVersion: string): Pr
   );
   const devicesAfter = zones.rows.some((zone) => !zone.is_site) ? '0' : afterVersion;
   const devices = await database.query<{ record: DeviceRecordJson }>(DEVICES, [devicesAfter]);
-  await addUnitsAndLabels(database, new Map(devices.rows.map(({ record }) => [record.id, record])));
+  await addMetricDetails(database, new Map(devices.rows.map(({ record }) => [record.id, record])));
   const apiKeys = await database.query<{ id: string; record: ApiKeyRecord }>(API_KEYS, [afterVersion]);
   const probeDevices = await database.query<ProbeDeviceRow>(PROBE_DEVICES, [afterVersion]);
   // Reads the table instead of `current_rules`, so that rules reach the workers while the migration waits.
@@ -135,13 +136,17 @@ export async function loadRegistryRows(database: Pool, afterVersion: string): Pr
 }
 
 /** Queries of their own, so that devices reach ingest and the workers while the migration waits. */
-async function addUnitsAndLabels(database: Pool, records: ReadonlyMap<string, DeviceRecordJson>): Promise<void> {
+async function addMetricDetails(database: Pool, records: ReadonlyMap<string, DeviceRecordJson>): Promise<void> {
   if (records.size === 0) return;
   const ids = [...records.keys()];
   const labels = await loadSensorLabels(database, ids).catch(ignoreMissingMigration);
   for (const { device, metric, label } of labels ?? []) {
     const record = records.get(device);
     if (record !== undefined) record.labels = { ...record.labels, [metric]: label };
+  }
+  for (const [device, restarts] of (await loadRestarts(database, ids).catch(ignoreMissingMigration)) ?? []) {
+    const record = records.get(device);
+    if (record !== undefined) record.restarts = restarts;
   }
   const units = await loadValueUnits(database, ids).catch(ignoreMissingMigration);
   for (const { device, name, statedUnit, displayUnit } of units ?? []) {

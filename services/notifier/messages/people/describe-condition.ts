@@ -34,7 +34,7 @@ export function describeCondition(headline: string, scene: Scene): Description |
     case 'formula':
       return describeResult(headline, scene);
     case 'rate':
-      return describeRate(scene);
+      return scene.measurement.evidence.per === undefined ? describeRate(scene) : describeConsumption(scene);
     case 'deviation':
       return describeDeviation(scene);
     case 'absence':
@@ -64,6 +64,21 @@ function describeRate(scene: Scene): Description | undefined {
   const worst = peak ?? rate;
   const reached = texts.reached(format(isTooFast ? Math.abs(worst) : worst));
   return { statement: texts.backToNormal, sentences: [period, reached] };
+}
+
+function describeConsumption(scene: Scene): Description | undefined {
+  const { facts, measurement, context, texts } = scene;
+  const { measure } = measurement.evidence;
+  const { per, limit, peak, show, format } = showNumbers('rate', scene);
+  if (per === undefined || measure === undefined || limit === undefined) return undefined;
+  const inWindow = (amount: number): string => ALERT_TEXTS[context.language].inWindow[per](format(amount));
+  const period = describePeriod(texts.overLimit(inWindow(limit)), scene);
+  if (facts.end !== undefined) {
+    const statement = withMetricName(texts.consumptionBack, scene);
+    return { statement, sentences: [period, texts.reached(inWindow(peak ?? show(measure)))] };
+  }
+  const statement = withMetricName(texts.used(inWindow(show(measure))), scene);
+  return { statement: dateIfOld(statement, measuredMsOf(measurement), scene), sentences: [period] };
 }
 
 function describeDeviation(scene: Scene): Description | undefined {

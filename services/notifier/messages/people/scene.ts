@@ -96,6 +96,7 @@ export function showNumbers(measure: 'value' | 'rate', scene: Scene) {
     value: null,
     peak: excursion?.peak ?? null,
     window_s: excursion?.window_s,
+    per: measure === 'rate' ? evidence.per : undefined,
   };
   const shown = showExcursion(numbers, findDisplayUnit(metricOf(scene), scene));
   return { ...shown, ruleUnit: numbers.unit, format: (value: number) => formatShown(value, shown.unit, scene) };
