@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { timestampSchema } from './common.ts';
-import { displayUnitField } from './metrics.ts';
+import { displayUnitField, metricDisplayFields } from './metrics.ts';
 import { boundSchema, consumptionFields, timeZoneNameSchema } from './records.ts';
 
 /** Meters: `/v1/devices/{id}/metrics/{metric}/consumption` and `…/restarts`. */
@@ -25,7 +25,7 @@ export const consumptionSchema = z.object({
   device: z.string(),
   metric: z.string(),
   unit: z.string().nullable(),
-  ...displayUnitField,
+  ...metricDisplayFields,
   per: perSchema,
   time_zone: z.string(),
   ...consumptionFields,

@@ -235,9 +235,9 @@ export const gatewaySyncRequestSchema = z.object({
   /** Metrics that a rule reads and whose latest value was dropped, by the platform's device ids and metric names. */
   dropped_values: droppedValuesSchema.optional(),
   misreadings: misreadingsSchema.optional(),
-  /** The units that adopted sensors state, where the adoption's `stated_units` differ. By the platform's ids and names. */
+  /** The units that adopted sensors state, and their announced counters, where the adoption's differ. By the platform's ids and names. */
   descriptions: z
-    .array(z.object({ device: name, metric: name, unit: name }))
+    .array(z.object({ device: name, metric: name, unit: name, counter: z.boolean().optional() }))
     .max(GATEWAY_LIMITS.descriptions)
     .optional(),
   /** What adopted sensors call their values, where the adoption's `labels` differ. By the platform's ids and names. */
@@ -277,6 +277,8 @@ export const syncedAdoptionSchema = adoptionSchema.extend({
   voided: z.array(voidedRangeSchema).optional(),
   /** The descriptions that the platform has, by metric. A platform of release 0.7.0 takes none, and omits this. */
   stated_units: z.record(z.string(), z.string()).optional(),
+  /** Whether a description calls the metric a counter, for those that say. Omitted like `stated_units`. */
+  counters: z.record(z.string(), z.boolean()).optional(),
   /** The sensor's own labels that the platform has, by metric. A platform of release 0.7.0 omits this too. */
   labels: z.record(z.string(), z.string()).optional(),
   /** Only the sensor of this origin gets the id. Null until a gateway has reported it; omitted by release 0.7.0. */

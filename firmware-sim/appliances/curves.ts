@@ -35,3 +35,17 @@ export const pulse =
     (timeMs / MINUTE_MS) % periodMinutes < onMinutes ? value : 0;
 
 export const ALWAYS_ZERO: Curve = () => 0;
+
+/** The demo's meters were installed then. */
+const METERS_SINCE_MS = Date.UTC(2026, 0);
+
+/**
+ * The total of a meter whose rate follows the day in UTC, so that a change of the clocks cannot make it fall.
+ * @param swing how far the rate strays from its mean, from 0 to 1
+ */
+export const counting =
+  (meanPerHour: number, swing: number, peakHourUtc: number): Curve =>
+  (timeMs) => {
+    const hours = (timeMs - METERS_SINCE_MS) / HOUR_MS;
+    return meanPerHour * (hours + ((swing * 24) / TURN) * Math.sin((TURN * (hours - peakHourUtc)) / 24));
+  };

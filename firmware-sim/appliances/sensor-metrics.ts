@@ -1,7 +1,7 @@
 /** What each of the demo's sensors measures. Outside its incidents, every value stays within the demo's limits. */
 import type { DemoSensorId } from '../../core/demo/demo-sensors.ts';
 import type { MetricFormat } from '../pack.ts';
-import { ALWAYS_ZERO, cycle, daily, draining, pulse, type Curve } from './curves.ts';
+import { ALWAYS_ZERO, counting, cycle, daily, draining, pulse, type Curve } from './curves.ts';
 
 /** A spell beyond a limit, which only the history has. */
 export interface Incident {
@@ -36,6 +36,7 @@ const humidity = (curve: Curve) => measured('humidity', '%RH', 0, curve);
 // Not `battery` or `level`: a user's rule in volts or metres would be refused while only the demo sends that name.
 const battery = (periodHours: number) => measured('battery_level', '/100', 0, draining(98, 55, periodHours));
 const fillLevel = (curve: Curve) => measured('fill_level', '/100', 1, curve);
+const LOCAL_NOON_UTC = 12 + new Date(0).getTimezoneOffset() / 60;
 const whileWatering = (value: number) => pulse(value, 40, 240);
 
 export const SENSOR_METRICS: Readonly<Record<DemoSensorId, readonly SensorMetric[]>> = {
@@ -43,6 +44,7 @@ export const SENSOR_METRICS: Readonly<Record<DemoSensorId, readonly SensorMetric
   'demo-52-tank': [
     { ...fillLevel(cycle(55, 90, 700)), incident: { hoursAgo: 4, minutes: 110, peak: 12 } },
     temperature(daily(8, 12, 17)),
+    measured('water_total', 'l', 0, counting(14, 0.9, LOCAL_NOON_UTC)),
     battery(410),
   ],
   'demo-53-server-room': [
@@ -73,6 +75,7 @@ export const SENSOR_METRICS: Readonly<Record<DemoSensorId, readonly SensorMetric
   'demo-59-power-meter': [
     measured('power', 'W', 0, daily(3200, 7800, 12)),
     measured('mains_voltage', 'V', 0, cycle(228, 233, 190)),
+    measured('energy_total', 'kWh', 2, counting(5.5, 0.4, LOCAL_NOON_UTC)),
   ],
   'demo-60-greenhouse': [
     temperature(daily(13, 27, 14)),

@@ -13,6 +13,7 @@ export interface SetMetricOptions extends OutputOptions {
   readonly unit?: string;
   readonly hide?: boolean;
   readonly show?: boolean;
+  readonly counter?: boolean;
   readonly mergeInto?: string;
 }
 
@@ -21,14 +22,15 @@ const FIELD_NAMES = { merged_into: '--merge-into', display_unit: '--unit' };
 const nullIfEmpty = (text: string | undefined) => (text === '' ? null : text);
 
 export async function setMetric(device: string, metric: string, options: SetMetricOptions): Promise<void> {
-  const { label, unit, hide, show, mergeInto } = options;
+  const { label, unit, hide, show, counter, mergeInto } = options;
   if (hide && show) throw new UsageFailure('give either --hide or --show');
-  if ((label ?? unit ?? hide ?? show ?? mergeInto) === undefined)
-    throw new UsageFailure('nothing to change: give --label, --unit, --hide, --show or --merge-into');
+  if ((label ?? unit ?? hide ?? show ?? counter ?? mergeInto) === undefined)
+    throw new UsageFailure('nothing to change: give --label, --unit, --hide, --show, --counter or --merge-into');
   const given = {
     label: nullIfEmpty(label),
     display_unit: nullIfEmpty(unit),
     hidden: show ? false : hide,
+    counter,
     merged_into: nullIfEmpty(mergeInto),
   };
   const change = unwrapOutcome(parseInput(metricChangeSchema, given), FIELD_NAMES);
@@ -39,6 +41,7 @@ export async function setMetric(device: string, metric: string, options: SetMetr
     ...(changed.display_unit === undefined
       ? []
       : [`is shown in ${unitSymbol(changed.display_unit) || changed.display_unit}`]),
+    ...(changed.counter === true || counter === false ? [changed.counter ? 'is a counter' : 'is no counter'] : []),
     changed.merged_into === null ? 'is not merged' : `is merged into ${changed.merged_into} up to ${changed.merged_at}`,
     changed.hidden ? 'and is hidden' : 'and is not hidden',
   ];

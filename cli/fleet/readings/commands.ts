@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { addCommand } from '../../command.ts';
 import type { exportReadings } from './export-readings.ts';
+import type { printConsumption } from './print-consumption.ts';
 import type { printReadings } from './print-readings.ts';
 
 export function addReadingCommands(program: Command): void {
@@ -22,6 +23,21 @@ export function addReadingCommands(program: Command): void {
     .option('--csv', 'print CSV that is safe to open in a spreadsheet')
     .action(async (device: string, options: Parameters<typeof printReadings>[1]) =>
       (await import('./print-readings.ts')).printReadings(device, options),
+    );
+  addCommand(program, {
+    usage: 'consumption <device> <metric>',
+    description: 'print what a meter has counted in each hour, day or month',
+    examples: ['consumption meter-1 energy', 'consumption meter-1 water --per month --from 2026-01-01 --to 2026-12-31'],
+  })
+    .option('--per <period>', 'hour, day or month', 'day')
+    .option(
+      '--from <time>',
+      'first day, a time with its offset, or how long ago (default: one day, 30 days or 12 months)',
+    )
+    .option('--to <time>', 'last day, or the time at which the range ends (default: now)')
+    .option('--time-zone <name>', "time zone of the periods (default: the installation's)")
+    .action(async (device: string, metric: string, options: Parameters<typeof printConsumption>[2]) =>
+      (await import('./print-consumption.ts')).printConsumption(device, metric, options),
     );
   addCommand(program, {
     usage: 'export [device...]',

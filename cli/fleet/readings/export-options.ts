@@ -77,6 +77,6 @@ export function parseExportQuery(devices: readonly string[], options: ExportOpti
 }
 
 /** Converts a duration before now, such as `7d`, to a timestamp; leaves anything else as it is. */
-function resolveDuration(text: string): string {
+export function resolveDuration(text: string): string {
   return /^\d{1,6}[smhd]$/.test(text) ? new Date(Date.now() - parseDurationMs(text)).toISOString() : text;
 }

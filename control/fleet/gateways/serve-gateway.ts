@@ -83,7 +83,7 @@ async function saveOwnDescriptions(
   const { rows } = await database.query<{ id: string }>(`SELECT d.id FROM ${OWN_DEVICES}`, [gateway]);
   const own = new Set(rows.map(({ id }) => id));
   const isOwn = ({ device }: { readonly device: string }): boolean => own.has(device);
-  const stated = descriptions.filter(isOwn).map((each) => ({ ...each, isStated: true }));
+  const stated = descriptions.filter(isOwn).map((each) => ({ ...each, isStated: true, isAnnounced: true }));
   await saveDescriptions(database, stated);
   await saveSentLabels(database, labels.filter(isOwn));
 }
@@ -116,6 +116,8 @@ export async function syncGateway(
        (SELECT coalesce(json_object_agg(m.name, m.unit), '{}') FROM metrics m WHERE m.device_id = d.id) AS metrics,
        (SELECT coalesce(json_object_agg(u.metric, u.unit), '{}') FROM metric_descriptions u
         WHERE u.device_id = d.id AND u.is_stated) AS stated_units,
+       (SELECT coalesce(json_object_agg(u.metric, u.counter), '{}') FROM metric_descriptions u
+        WHERE u.device_id = d.id AND u.counter IS NOT NULL) AS counters,
        (SELECT coalesce(json_object_agg(l.name, l.reported_json::json), '{}') FROM sent_labels l WHERE l.device_id = d.id) AS labels,
        a.origin, coalesce(a.metric_origins, '{}') AS metric_origins, extract(epoch FROM d.replaced_at)::float8 AS replaced_at
      FROM ${OWN_DEVICES} AND NOT d.disabled ORDER BY d.id`,

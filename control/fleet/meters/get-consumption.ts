@@ -1,11 +1,11 @@
 import { MAX_CONSUMPTION_DAYS, type Consumption, type ConsumptionQuery } from '../../../contracts/api/consumption.ts';
 import { periodEndMs, periodStartMs } from '../../../core/records/period.ts';
 import { successResult } from '../../../core/result.ts';
-import { displayUnitOf } from '../../../core/telemetry/value-unit.ts';
 import type { Actor } from '../../actor.ts';
 import { fieldErrorOutcome, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { loadTimeZone } from '../../time-zone.ts';
+import { displayFieldsOf } from '../metrics/metric-settings.ts';
 import { findMeter, type MeterAddress } from './find-meter.ts';
 import { loadConsumption, toConsumptionFields } from './load-consumption.ts';
 import { localDateOf } from '../../../core/records/report-period.ts';
@@ -61,7 +61,7 @@ export async function getConsumption(
     device: meter.device,
     metric: meter.name,
     unit: meter.unit,
-    display_unit: displayUnitOf(meter) ?? undefined,
+    ...displayFieldsOf(meter),
     per: query.per,
     time_zone: timeZone,
     ...toConsumptionFields(computed?.whole),

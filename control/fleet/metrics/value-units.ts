@@ -57,17 +57,22 @@ export interface MetricDescription {
   readonly unit: string;
   /** False for a familiar unit, which replaces no other description. */
   readonly isStated: boolean;
+  /** Set if it comes from a gateway's report. Only that knows `counter`, and so may change it. */
+  readonly isAnnounced?: boolean;
+  readonly counter?: boolean | undefined;
 }
 
 /** A gateway could name metrics without end. Some descriptions outlast a mapping, or never get a reading. */
 const MAX_DESCRIPTIONS_PER_DEVICE = 4 * MAX_METRICS_PER_DEVICE;
 
 const NEW_DESCRIPTIONS = `
-  SELECT DISTINCT ON (device, metric) device, metric, given.unit, "isStated"
-  FROM jsonb_to_recordset($1) AS given (device text, metric text, unit text, "isStated" boolean)
+  SELECT DISTINCT ON (device, metric) device, metric, given.unit, "isStated", CASE WHEN "isAnnounced" THEN given.counter
+    ELSE (SELECT u.counter FROM metric_descriptions u WHERE u.device_id = device AND u.metric = given.metric) END
+  FROM jsonb_to_recordset($1) AS given (device text, metric text, unit text, "isStated" boolean, "isAnnounced" boolean, counter boolean)
   WHERE EXISTS (SELECT FROM devices WHERE id = device) AND NOT EXISTS (
     SELECT FROM metric_descriptions u WHERE u.device_id = device AND u.metric = given.metric
-      AND (NOT "isStated" OR u.is_stated AND u.unit = given.unit))
+      AND (NOT "isStated" OR u.is_stated AND u.unit = given.unit
+        AND ("isAnnounced" IS NOT true OR u.counter IS NOT DISTINCT FROM given.counter)))
     AND (SELECT count(*) FROM metric_descriptions u WHERE u.device_id = device AND u.metric <> given.metric) < ${MAX_DESCRIPTIONS_PER_DEVICE}
   ORDER BY device, metric, "isStated" DESC`;
 
@@ -83,8 +88,9 @@ export async function writeDescriptions(
 ): Promise<void> {
   await client.query(
     `WITH written AS (
-       INSERT INTO metric_descriptions (device_id, metric, unit, is_stated) ${NEW_DESCRIPTIONS}
-       ON CONFLICT (device_id, metric) DO UPDATE SET unit = excluded.unit, is_stated = true RETURNING device_id)
+       INSERT INTO metric_descriptions (device_id, metric, unit, is_stated, counter) ${NEW_DESCRIPTIONS}
+       ON CONFLICT (device_id, metric) DO UPDATE SET unit = excluded.unit, is_stated = true, counter = excluded.counter
+       RETURNING device_id)
      UPDATE devices SET registry_version = $2 WHERE id IN (TABLE written)`,
     [toJson(descriptions), registryVersion],
   );

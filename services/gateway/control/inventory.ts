@@ -28,6 +28,7 @@ import { ALL_METRICS, DropLog } from './drop-log.ts';
 import { FieldLog } from './field-log.ts';
 import { MisreadingLog } from './misreading-log.ts';
 import { canRenameMetrics, renameMetric } from './rename-metric.ts';
+import { isCounter } from '../../../core/telemetry/counter.ts';
 import { statedUnitsOf } from '../../../core/telemetry/mapped-units.ts';
 
 /** Shares of a sync request. The rest is for the status. */
@@ -208,17 +209,30 @@ export class Inventory implements NameObserver {
     });
   }
 
-  /** The stated units that the platform lacks. */
+  /** The stated units that the platform lacks, and the announced counters that it would guess wrongly. */
   descriptions(adopted: readonly SyncedAdoption[]): GatewaySyncRequest['descriptions'] {
     return adopted
-      .flatMap(({ sensor, device, fields, stated_units: known }) => {
+      .flatMap(({ sensor, device, fields, stated_units: known, counters }) => {
         if (known === undefined) return [];
         const values = this.latestValues(sensor).map((value) => this.#withOrigin(sensor, value));
-        return [...statedUnitsOf(values, fields)].flatMap(([metric, unit]) =>
-          known[metric] === unit ? [] : { device, metric, unit },
-        );
+        const announced = this.#unexpectedCounters(sensor, fields);
+        return [...statedUnitsOf(values, fields)].flatMap(([metric, unit]) => {
+          const counter = counters && announced.get(metric);
+          if (known[metric] === unit && counters?.[metric] === counter) return [];
+          return { device, metric, unit, ...(counter !== undefined && { counter }) };
+        });
       })
       .slice(0, GATEWAY_LIMITS.descriptions);
+  }
+
+  /** By the platform's metric names. */
+  #unexpectedCounters(sensor: string, fields: FieldMapping | null): ReadonlyMap<string, boolean> {
+    const heard = this.#decoder.device(sensor);
+    const entries = heard?.metrics.flatMap(({ name: own, unit, isCounter: announced }) => {
+      const name = renameMetric(heard, fields ?? {}, own);
+      return announced === undefined || announced === isCounter({ name, unit }) ? [] : [[name, announced] as const];
+    });
+    return new Map(entries);
   }
 
   /** Those that fit into a sync request. */

@@ -175,6 +175,8 @@ export interface DiscoveredMetric {
   readonly name: string;
   /** What the sensor calls it, if its name cannot spell that. */
   readonly title?: string | undefined;
+  /** Set if the sensor announces whether it is a meter's running total. */
+  readonly isCounter?: boolean | undefined;
   /** Primary SenML unit. */
   readonly unit: string | null;
   readonly kind: 'number' | 'boolean';

@@ -23,6 +23,7 @@ const storedMetricSchema = z.object({
   label: z.string().optional(),
   /** What the sensor calls it, if its name cannot spell that. */
   title: z.string().optional(),
+  isCounter: z.boolean().optional(),
   /** The last announced unit. */
   sourceUnit: z.string().optional(),
   /** Fingerprint of `SourceValue.family`. */

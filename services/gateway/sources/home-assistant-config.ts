@@ -7,6 +7,7 @@ import { parseScalar, parseStateWord } from './scalar.ts';
 import { quote, truncate } from './source.ts';
 import { isTopicFilter } from './topic-filter.ts';
 import { MAX_TEMPLATE_LENGTH, parseValueTemplate, toPythonText } from './value-template.ts';
+import { counterOfClass } from './home-assistant-names.ts';
 
 export const MAX_TOPIC_LENGTH = 256;
 const MAX_TEXT_LENGTH = 100;
@@ -23,6 +24,7 @@ export const entitySchema = z.object({
   template: z.string().optional(),
   unit: z.string().optional(),
   deviceClass: z.string().optional(),
+  isCounter: z.boolean().optional(),
   isDiagnostic: z.boolean(),
   /** Present for a binary sensor. */
   payloads: z.object({ on: z.string(), off: z.string() }).optional(),
@@ -168,6 +170,7 @@ function parseEntity(
     template,
     unit: text('unit_of_measurement', 'unit_of_meas'),
     deviceClass,
+    isCounter: counterOfClass(text('state_class', 'stat_cla'), deviceClass),
     isDiagnostic: text('entity_category', 'ent_cat') === 'diagnostic',
     payloads: component === 'binary_sensor' ? payloads : undefined,
   };

@@ -16,3 +16,9 @@ export const CHIP_TEMPERATURE = /(?:^|[_-])(?:device|chip|cpu|mcu|relay)[_-]?tem
 export function usualNameOfClass(deviceClass: string, isBinary: boolean): string | undefined {
   return USUAL_NAMES.get(`${isBinary ? 'binary' : 'numeric'} ${deviceClass}`);
 }
+
+/** Whether a state class makes a value a counter. A `total` may also fall, and nobody consumes a device's uptime. */
+export function counterOfClass(stateClass: string | undefined, deviceClass: string | undefined): boolean | undefined {
+  if (stateClass === 'measurement') return false;
+  return stateClass === 'total_increasing' && deviceClass !== 'duration' ? true : undefined;
+}

@@ -263,6 +263,7 @@ export class HomeAssistantSource {
       key,
       metric,
       title: metric === objectId ? entity.title : undefined,
+      isCounter: entity.isCounter,
       fallbackMetric: objectId,
       value,
       unit: isHumidity && entity.unit === '%' ? '%RH' : entity.unit,

@@ -338,6 +338,7 @@ class SourceRouter implements MessageDecoder {
       unit: metric.unit,
       kind: metric.kind,
       ...(metric.title !== undefined && { title: metric.title }),
+      ...(metric.isCounter !== undefined && { isCounter: metric.isCounter }),
       ...(metric.rateHz !== undefined && { rateHz: metric.rateHz }),
     }));
     const notUnderstood = this.#homeAssistant.notUnderstood(id);

@@ -53,6 +53,10 @@ export class MetricAssigner {
       this.#onChange();
     }
     if (metric.title === undefined) this.#noteTitle(metric, value);
+    if (metric.isCounter !== value.isCounter) {
+      metric.isCounter = value.isCounter;
+      this.#onChange();
+    }
     if (family !== undefined) metric.family ??= fingerprint(family);
     return metric;
   }

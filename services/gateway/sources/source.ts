@@ -40,6 +40,8 @@ export interface SourceValue extends SourceField {
   readonly metric: string;
   /** What people call the value, if that is not `metric`. */
   readonly title?: string | undefined;
+  /** Set if the sensor announces whether it is a meter's running total. */
+  readonly isCounter?: boolean | undefined;
   /** For a mapped value: the key that it has without the mapping. */
   readonly ownKey?: string | undefined;
   /** Proposed if another key already has `metric`. */
