@@ -226,6 +226,8 @@ const reportExcursionSchema = excursionSchema.extend({
   formula: formulaResultSchema.pick({ text: true, unit: true }).optional(),
   /** Present for a formula's alert from before release 0.7.0. Reports left those out, so the device's `digest` still does. */
   not_in_digest: z.literal(true).optional(),
+  /** Present if its alert is part of an outage, or of a recurrence of three crossings or more: the id of that. */
+  group: z.string().optional(),
   /** Present if it went on under other limits than `threshold`: those, in order and in `unit`. */
   later_thresholds: z.array(z.number()).optional(),
   /** Present if its metric's unit was corrected later: the name that its readings have now. */
@@ -252,6 +254,8 @@ const reportDeviceSchema = z.object({
   metrics: z.array(reportMetricSchema),
   /** The counters among the chosen metrics, watched or not. They are not part of `digest`. */
   meters: z.array(reportMeterSchema).optional(),
+  /** How often the device was checked in the period, about once a minute, and found online. Absent if never. Not part of `digest`. */
+  uptime: z.object({ samples: z.int(), online: z.int() }).optional(),
   /** Only of the metrics whose names cannot spell what their sensor calls them. */
   labels: labelsSchema.optional(),
   /** Every excursion that overlaps the period, oldest first, once however many alerts covered it. */

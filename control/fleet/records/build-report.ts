@@ -121,6 +121,7 @@ export async function buildReport(
         ...figures,
         ...(meters.length > 0 && { meters }),
         ...(labels.length > 0 && { labels: Object.fromEntries(labels) }),
+        uptime: await loadUptime(stores, id, range),
         maintenance: maintenance.value,
         digest: digestFigures(figures),
         reviews: await listReviews(database, figures, query),
@@ -184,6 +185,15 @@ async function findLater(stores: Stores, all: readonly Calibration[], series: Na
   if (later === undefined) return undefined;
   const since = { from: new Date(period.fromMs).toISOString(), to: later.recorded_at };
   return (await listReplacements(stores, series.device, since)).length === 0 ? later : undefined;
+}
+
+async function loadUptime({ database }: Stores, device: string, { from, to }: Pick<Report, 'from' | 'to'>) {
+  const { rows } = await database.query<NonNullable<ReportDevice['uptime']>>(
+    `SELECT sum(samples)::int AS samples, sum(heard)::int AS online FROM device_hours
+     WHERE device_id = $1 AND time >= $2 AND time < $3 HAVING sum(samples) > 0`,
+    [device, from, to],
+  );
+  return rows[0];
 }
 
 async function listReplacements(

@@ -6,6 +6,7 @@ import { isSeverityAtLeast } from '../../../core/notifications/route-match.ts';
 import { successResult } from '../../../core/result.ts';
 import { DAY_MS } from '../../../core/time/units.ts';
 import type { Actor } from '../../actor.ts';
+import { IS_GROUPED_CROSSING_SQL, OUTAGE_ID_SQL } from '../../alerting/alerts/causes.ts';
 import { alertVisibleSql, SELECT_ALERT_SQL, type StoredAlert } from '../../alerting/alerts/stored-alert.ts';
 import { outageOfAlertSql } from '../../alerting/outages/stored-outage.ts';
 import { toApiAlerts } from '../../alerting/alerts/to-alert-response.ts';
@@ -135,6 +136,12 @@ async function loadExcursions(database: Pool, actor: Actor, ids: readonly string
     'SELECT DISTINCT alert_id, severity FROM alert_transitions WHERE alert_id = ANY($1) AND severity IS NOT NULL',
     [ids],
   );
+  const { rows: groups } = await database.query<{ id: string; group_id: string | null }>(
+    `SELECT a.id, coalesce(${OUTAGE_ID_SQL},
+       (SELECT later.recurrence_id FROM alerts later WHERE ${IS_GROUPED_CROSSING_SQL} LIMIT 1)) AS group_id
+     FROM alerts a WHERE a.id = ANY($1)`,
+    [ids],
+  );
   const outlines = new Map(rows.map((row) => [row.id, outlineExcursion(row)]));
   return (await toApiAlerts(database, actor, rows)).map((alert) => {
     const { id, headline, status, state, formula } = alert;
@@ -148,6 +155,7 @@ async function loadExcursions(database: Pool, actor: Actor, ids: readonly string
         (highest, level) => (isSeverityAtLeast(highest, level.severity) ? highest : level.severity),
         alert.severity,
       );
+    const group = groups.find((each) => each.id === id)?.group_id;
     const listed = {
       alert: id,
       headline,
@@ -159,6 +167,7 @@ async function loadExcursions(database: Pool, actor: Actor, ids: readonly string
       unmonitored: alert.unmonitored === true,
       ...(alert.end_reason && { end_reason: alert.end_reason }),
       ...(isFormula && outline?.raise.since_us === undefined && { not_in_digest: true as const }),
+      ...(group && { group }),
       ...(alert.past && { past: alert.past }),
       actions: actions
         .filter((action) => action.alert_id === id)

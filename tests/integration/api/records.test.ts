@@ -114,6 +114,22 @@ test('a site selects the devices of a report and an export, keeps their digests,
   assert.deepEqual([await sitesFound(token), await sitesFound(outsider)], [['Kitchen'], []]);
 });
 
+test("a device's uptime has the samples of the period's hours, and leaves its digest alone", async () => {
+  const query = 'device=fridge-1&from=2025-10-26&to=2025-10-26';
+  const [before] = (await report(query)).devices;
+  await api.stores.database.query(
+    `CREATE TABLE device_hours_test PARTITION OF device_hours FOR VALUES FROM ('2025-10-01') TO ('2025-11-01');
+     INSERT INTO device_hours (device_id, time, samples, heard, packs) VALUES
+       ('fridge-1', '2025-10-25T23:00Z', 60, 0, 0), ('fridge-1', '2025-10-26T00:00Z', 60, 60, 0),
+       ('fridge-1', '2025-10-26T23:00Z', 60, 30, 0), ('fridge-1', '2025-10-27T00:00Z', 60, 0, 0),
+       ('fridge-2', '2025-10-26T00:00Z', 60, 0, 0)`,
+  );
+  const [after] = (await report(query)).devices;
+  await api.stores.database.query('DROP TABLE device_hours_test');
+  assert.deepEqual([before?.uptime, after?.uptime], [undefined, { samples: 120, online: 90 }]);
+  assert.equal(after?.digest, before?.digest);
+});
+
 test('text cannot run as a formula, and semicolons come with decimal commas', async () => {
   const range = 'from=2025-10-26T22:50:00Z&to=2025-10-30&separator=semicolon';
   const { text } = await fetchBytes(`/v1/readings/export?device=fridge-2&device=fridge-1&${range}`);

@@ -305,3 +305,31 @@ test("a formula's alerts are listed, but those of earlier releases leave the dig
   assert.equal(digestOf(2), digestOf(1));
   assert.notEqual(digestOf(3), digestOf(1));
 });
+
+test('the crossings of a recurrence share a group from the third on, and so do the alerts of an outage', async () => {
+  const [recurrence, outage] = [seededUuid(), seededUuid()];
+  const cross = (hour: number, more: Partial<Transition>): Step[] => [
+    [hour, 'raised', 8, more],
+    [hour + 1, 'cleared', 8, more],
+  ];
+  const values = { 0: 4, 1: 9, 2: 4, 3: 9, 4: 4, 5: 9, 6: 4 };
+  const groupsOf = async ({ list }: Awaited<ReturnType<typeof record>>) => (await list()).map(({ group }) => group);
+  const first = seededUuid();
+  const twice = await record(values, ...cross(1, { alert_id: first }), ...cross(3, { recurrence: first, crossing: 2 }));
+  assert.deepEqual(await groupsOf(twice), [undefined, undefined]);
+  const thrice = await record(
+    values,
+    ...cross(1, { alert_id: recurrence }),
+    ...cross(3, { recurrence, crossing: 2 }),
+    ...cross(5, { recurrence, crossing: 3 }),
+  );
+  assert.deepEqual(await groupsOf(thrice), [recurrence, recurrence, recurrence]);
+
+  await stores.database.query(
+    `WITH offline AS (UPDATE alerts SET rule_kind = 'absence' WHERE id = $1 RETURNING subject, raised_at, ended_at),
+       outage AS (INSERT INTO outages (id, cause, began_at) SELECT $2, 'site', raised_at FROM offline)
+     INSERT INTO outage_devices (outage_id, device_id, silent_since, back_at) SELECT $2, * FROM offline`,
+    [first, outage],
+  );
+  assert.deepEqual(await groupsOf(twice), [outage, undefined]);
+});
