@@ -3,7 +3,9 @@ import type { ErasedDevice } from '../../../contracts/api/erasure.ts';
 import {
   MAX_REPORT_DEVICES,
   type Premises,
+  type Report,
   type ReportDevice,
+  type ReportMetric,
   type ReportVoid,
 } from '../../../contracts/api/records.ts';
 import { isColdMetric } from '../../../core/records/cold-store.ts';
@@ -11,6 +13,7 @@ import { probesOfExcursion } from '../../../core/records/excursion-mkt.ts';
 import { loadMonitors } from '../../fleet/overview/monitors.ts';
 import { periodEndMs, periodStartMs } from '../../../core/records/period.ts';
 import type { ScheduledPeriod } from '../../../core/records/report-period.ts';
+import { summariseSites, type SiteSummary } from '../../../core/records/site-summary.ts';
 import { successResult } from '../../../core/result.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { listErasedDevices } from '../../fleet/erasure/erased-devices.ts';
@@ -34,8 +37,9 @@ export interface ReportSummary extends Pick<ScheduledPeriod, 'from' | 'to'> {
   /** The names of the sites that the report is limited to. A summary that an earlier release stored has none. */
   readonly sites?: readonly string[];
   readonly devices: readonly ReturnType<typeof summariseDevice>[];
-  /** A summary that an earlier release stored has none. */
+  /** A summary that an earlier release stored may lack these two. */
   readonly erased?: readonly ErasedDevice[];
+  readonly bySite?: readonly SiteSummary[];
   /** Part of the period is past its retention period. */
   readonly hasExpiredData: boolean;
 }
@@ -91,8 +95,7 @@ export async function summarisePeriod(
   if (!ids.ok) return ids;
   const premises = await loadPremises(stores.database);
   const isAllCold = premises !== null || (await loadMonitors(stores.database)) === 'cold-store';
-  const devices = [];
-  let hasExpiredData = false;
+  const reports: Report[] = [];
   for (const id of ids.value) {
     const report = await buildReport(
       stores,
@@ -101,9 +104,9 @@ export async function summarisePeriod(
       signal,
     );
     if (!report.ok) return report;
-    devices.push(...report.value.devices.map((device) => summariseDevice(device, isAllCold)));
-    hasExpiredData ||= Object.values(report.value.retained_from).some((time) => time !== null);
+    reports.push(report.value);
   }
+  const devices = reports.flatMap((report) => report.devices.map((device) => summariseDevice(device, isAllCold)));
   devices.sort((a, b) => a.name.localeCompare(b.name, schedule.language, { numeric: true }));
   return successResult({
     from,
@@ -111,9 +114,10 @@ export async function summarisePeriod(
     calendar: { period: schedule.period, time_zone: timeZone },
     premises,
     sites: await loadSiteNames(stores.database, author.value, schedule),
+    bySite: summariseSites(reports),
     devices,
     erased,
-    hasExpiredData,
+    hasExpiredData: reports.some((report) => Object.values(report.retained_from).some((time) => time !== null)),
   });
 }
 
@@ -130,9 +134,9 @@ async function loadSiteNames(database: Pool, author: Actor, schedule: StoredSche
 }
 
 /** The five highest 24-hour MKTs. A summary that an earlier release stored has none. */
-function listMkts(alerts: ReportDevice['excursions'], name: string) {
+function listMkts(alerts: ReportDevice['excursions'], names: readonly (string | undefined)[]) {
   const all = alerts.flatMap((alert) =>
-    alert.mkt_24h && probesOfExcursion(alert)[0] === name ? { at: alert.started_at, ...alert.mkt_24h } : [],
+    alert.mkt_24h && names.includes(probesOfExcursion(alert)[0]) ? { at: alert.started_at, ...alert.mkt_24h } : [],
   );
   return all.length === 0 ? undefined : all.sort((a, b) => (b.value ?? -1e9) - (a.value ?? -1e9)).slice(0, 5);
 }
@@ -144,38 +148,63 @@ function listWorstVoids(voids: readonly ReportVoid[]) {
   return { count: voids.length, worst: worstFirst.slice(0, MAX_LISTED_VOIDS) };
 }
 
-/** Leaves out the long lists, so that the notifier has little to parse. */
-function summariseDevice(
-  { id, name, metrics, excursions: alerts, maintenance, mutes, ...device }: ReportDevice,
-  isAllCold: boolean,
-) {
-  const hasMkt = isAllCold || metrics.some(isColdMetric);
-  const isBeforeService = device.before_service;
-  const probes = (isBeforeService ? [] : metrics).map(
-    ({ metric, unit, readings, min, max, mean, mkt, limits, gaps, calibrations, ...rest }) => ({
-      metric: findLabel(device.labels, metric) ?? metric,
-      unit,
-      displayUnit: rest.display_unit,
-      readings,
-      min,
-      max,
-      mean,
-      mkt: hasMkt ? mkt : null,
-      limits,
-      exemptions: rest.exemptions,
-      continuedAs: rest.continued_as,
-      outOfRangeS: rest.out_of_range_s,
-      excursions: alerts.filter((alert) => probesOfExcursion(alert).includes(metric) && alert.measure !== 'silence')
-        .length,
-      mkts: hasMkt ? listMkts(alerts, metric) : undefined,
-      voids: listWorstVoids(rest.voids),
-      gaps: gaps.length,
-      gapsMs: gaps.reduce((sum, gap) => sum + Date.parse(gap.to) - Date.parse(gap.from), 0),
-      calibration: calibrations.at(-1),
-      laterCalibration: rest.later_calibration,
-      isOverdue: calibrations.some(({ overdue }) => overdue),
-    }),
+const rowNameOf = ({ metric, continued_as: successor }: ReportMetric): string =>
+  successor?.after === 'merge' ? successor.metric : metric;
+
+/** @param parts a metric and those that were merged into it. The report may lack the former. */
+function summariseProbe(device: ReportDevice, parts: readonly ReportMetric[], hasMkt: boolean) {
+  const [first] = parts;
+  if (first === undefined) return [];
+  const name = rowNameOf(first);
+  const target = parts.find(({ metric }) => metric === name);
+  const { unit, limits, gaps, calibrations, ...rest } = target ?? first;
+  const names = parts.map(({ metric }) => metric);
+  const merged = names.filter((each) => each !== name);
+  const alerts = device.excursions.filter(
+    (alert) => alert.measure !== 'silence' && probesOfExcursion(alert).some((each) => names.includes(each)),
   );
-  const otherAlerts = probes.reduce((left, { excursions }) => left - excursions, alerts.length);
-  return { id, name: name ?? id, isBeforeService, probes, otherAlerts, pauses: maintenance.length + mutes.length };
+  const isMeter = device.meters?.some(({ metric }) => metric === name) === true;
+  const extremes = isMeter ? [] : parts.flatMap(({ min, max }) => [min ?? [], max ?? []].flat());
+  const outOfRange = parts.flatMap((part) => part.out_of_range_s ?? []);
+  return {
+    metric: findLabel(device.labels, name) ?? name,
+    unit,
+    displayUnit: rest.display_unit,
+    readings: parts.reduce((sum, { readings }) => sum + readings, 0),
+    min: extremes.length === 0 ? null : Math.min(...extremes),
+    max: extremes.length === 0 ? null : Math.max(...extremes),
+    mean: isMeter ? null : (target?.mean ?? null),
+    mkt: hasMkt ? (target?.mkt ?? null) : null,
+    limits,
+    exemptions: rest.exemptions,
+    continuedAs: target?.continued_as,
+    ...(merged.length > 0 && { merged }),
+    outOfRangeS: outOfRange.length === 0 ? null : outOfRange.reduce((sum, seconds) => sum + seconds),
+    excursions: alerts.length,
+    mkts: hasMkt ? listMkts(alerts, names) : undefined,
+    voids: listWorstVoids(parts.flatMap(({ voids }) => voids)),
+    gaps: gaps.length,
+    gapsMs: gaps.reduce((sum, gap) => sum + Date.parse(gap.to) - Date.parse(gap.from), 0),
+    calibration: calibrations.at(-1),
+    laterCalibration: rest.later_calibration,
+    isOverdue: calibrations.some(({ overdue }) => overdue),
+  };
+}
+
+/** Leaves out the long lists, so that the notifier has little to parse. */
+function summariseDevice(device: ReportDevice, isAllCold: boolean) {
+  const { id, name, metrics, meters, maintenance, mutes, before_service: isBeforeService } = device;
+  const hasMkt = isAllCold || metrics.some(isColdMetric);
+  // The units differ if the target's was corrected after the merge.
+  const rows = Map.groupBy(isBeforeService ? [] : metrics, (metric) => `${rowNameOf(metric)} ${metric.unit}`);
+  const probes = [...rows.values()].flatMap((parts) => summariseProbe(device, parts, hasMkt));
+  return {
+    id,
+    name: name ?? id,
+    isBeforeService,
+    probes,
+    ...(meters && !isBeforeService && { meters: meters.map(({ days: _days, ...meter }) => meter) }),
+    otherAlerts: probes.reduce((left, { excursions }) => left - excursions, device.excursions.length),
+    pauses: maintenance.length + mutes.length,
+  };
 }

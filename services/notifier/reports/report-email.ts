@@ -1,6 +1,8 @@
 import type { ErasedDevice } from '../../../contracts/api/erasure.ts';
 import type { ReportSchedule } from '../../../contracts/api/report-schedules.ts';
 import type { ReportSummary } from '../../../control/notifications/reports/summarise-period.ts';
+import { describeSite, formatConsumption, SITE_SUMMARY_WORDS } from '../../../core/records/site-summary-words.ts';
+import type { SiteSummary } from '../../../core/records/site-summary.ts';
 import { displayIn } from '../../../core/telemetry/value-unit.ts';
 import { roundReading } from '../../../core/text/shown-numbers.ts';
 import { html } from '../../../platform/sending/mail/html.ts';
@@ -23,12 +25,13 @@ const formatLocalMinute = (time: string, timeZone: string): string =>
   new Date(time).toLocaleString('sv', { timeZone }).slice(0, 16);
 
 export function renderReportEmail(summary: ReportSummary, schedule: ReportSchedule, publicUrl: string): RenderedEmail {
-  const { from, to, premises, sites = [], devices, erased = [] } = summary;
+  const { from, to, premises, sites = [], bySite = [], devices, erased = [] } = summary;
   const { language, time_zone: timeZone } = schedule;
   const t = REPORT_TEXTS[language];
   const blocks = devices.map((device) => describeDevice(device, schedule));
   const flagged = blocks.filter((each) => each.some(({ needsReview }) => needsReview)).length;
-  const sections = [...erased.map((device) => describeErased(device, schedule)), ...blocks.flat()];
+  const siteBlocks = bySite.map((site) => describeSummary(site, schedule));
+  const sections = [...siteBlocks, ...erased.map((device) => describeErased(device, schedule)), ...blocks.flat()];
   const title = t.titles[schedule.period];
   const verdict = joinNonEmpty(
     [
@@ -91,6 +94,16 @@ export function renderReportEmail(summary: ReportSummary, schedule: ReportSchedu
   return { subject, text, html: layout.renderEmailLayout({ language, title: subject, preview: verdict, rows }) };
 }
 
+const styleOf = ({ language }: ReportSchedule) => ({ language, locale: language, duration: formatSeconds });
+
+function describeSummary(site: SiteSummary, schedule: ReportSchedule) {
+  const { name, devices, figures, meters, remarks } = describeSite(site, styleOf(schedule));
+  return {
+    heading: stripControlCharacters(`${name} (${devices})`),
+    facts: [...figures, ...meters, ...remarks].map((fact) => fact.map(stripControlCharacters)),
+  };
+}
+
 function describeErased(device: ErasedDevice, { language, time_zone: timeZone }: ReportSchedule) {
   const t = REPORT_TEXTS[language];
   // Swedish has the ISO order.
@@ -110,16 +123,23 @@ function describeErased(device: ErasedDevice, { language, time_zone: timeZone }:
 }
 
 /** One block for each probe. The first also has what concerns the whole device. */
-function describeDevice({ name, isBeforeService, probes, otherAlerts, pauses }: Device, schedule: ReportSchedule) {
+function describeDevice(device: Device, schedule: ReportSchedule) {
+  const { name, isBeforeService, probes, meters = [], otherAlerts, pauses } = device;
   const t = REPORT_TEXTS[schedule.language];
   const noProbe: Fact = [t.readings, isBeforeService ? t.notInService : t.noProbe];
+  const withoutProbe = meters.length > 0 ? [] : [noProbe];
+  const { consumption } = SITE_SUMMARY_WORDS[schedule.language];
   const hasOnlyAlerts = probes.length === 0 && !isBeforeService;
   const general: Fact[] = [
+    ...meters.map((meter): Fact => [
+      stripControlCharacters(`${consumption} (${meter.label ?? meter.metric})`),
+      formatConsumption(meter, styleOf(schedule)),
+    ]),
     [t.otherAlerts, otherAlerts > 0 || hasOnlyAlerts ? String(otherAlerts) : undefined, otherAlerts > 0],
     [t.pauses, pauses > 0 ? String(pauses) : undefined],
   ];
   return (probes.length === 0 ? [undefined] : probes).map((probe, index) => {
-    const all: Fact[] = [...(probe ? describeProbe(probe, schedule) : [noProbe]), ...(index === 0 ? general : [])];
+    const all: Fact[] = [...(probe ? describeProbe(probe, schedule) : withoutProbe), ...(index === 0 ? general : [])];
     const needsReview = all.some((fact) => fact[2]);
     return {
       needsReview,
@@ -151,6 +171,7 @@ function describeProbe(probe: Device['probes'][number], { language, time_zone: t
   const exemptMs = exemptions.reduce((sum, { from, to }) => sum + Date.parse(to) - Date.parse(from), 0);
   return [
     [t.continuedAs[successor?.after ?? 'merge'], successor?.metric],
+    [t.merged, probe.merged?.join(', ')],
     [t.limits, limits.filter((each, index) => each !== limits[index - 1]).join(t.later) || t.none],
     [t.exempt, exemptMs > 0 ? formatDuration(exemptMs) : undefined, exemptMs > 0],
     [t.readings, probe.readings.toLocaleString(language), probe.readings === 0],
@@ -158,7 +179,7 @@ function describeProbe(probe: Device['probes'][number], { language, time_zone: t
     [t.max, value(probe.max, 4)],
     [t.mean, value(probe.mean, 3)],
     [t.mkt, value(probe.mkt, 3)],
-    [t.outOfRange, outOfRangeS === null ? undefined : formatTimeOutOfRange(outOfRangeS), Boolean(outOfRangeS)],
+    [t.outOfRange, outOfRangeS === null ? undefined : formatSeconds(outOfRangeS), Boolean(outOfRangeS)],
     [t.excursions, String(excursions), excursions > 0],
     ...mkts,
     [t.otherMkts, mkts.length > 0 && excursions > mkts.length ? String(excursions - mkts.length) : undefined],
@@ -195,6 +216,6 @@ function describeVoids(
   return [...listed, [t.otherVoids, others > 0 ? String(others) : undefined, others > 0]];
 }
 
-function formatTimeOutOfRange(seconds: number): string {
+function formatSeconds(seconds: number): string {
   return seconds > 0 ? formatDuration(seconds * 1000) : '0 min';
 }

@@ -14,6 +14,8 @@ import { createTopicLedger } from '../../../services/notifier/channels/fcm/topic
 import { createChannelSenders } from '../../../services/notifier/channels/open-senders.ts';
 import { loadNotifierConfig } from '../../../services/notifier/config.ts';
 import { ReportMailer } from '../../../services/notifier/reports/report-mailer.ts';
+import { ReadingsStore } from '../../../services/worker/persist/readings-store.ts';
+import { evenTimes, rowPack } from '../../../testbed/readings/waveforms.ts';
 import { planRollbackTo } from '../../support/compat/rollback-plan.ts';
 import { eventually } from '../../support/eventually.ts';
 import { insertSite } from '../../support/insert-site.ts';
@@ -21,7 +23,7 @@ import { MailServer, smtpReply } from '../../../testbed/stack/mail-server.ts';
 import { headerOf, partOf } from '../../support/mail-parts.ts';
 import { openApiOnScene } from '../../support/running-api.ts';
 import { runJobs } from '../../support/running-jobs.ts';
-import { COLD_STORE } from '../../support/scenes/cold-store.ts';
+import { COLD_STORE, usOf } from '../../support/scenes/cold-store.ts';
 
 const RECIPIENTS = ['ana@example.org', 'ben@example.org'];
 const { signal } = new AbortController();
@@ -156,6 +158,40 @@ test('the email has the display unit', async () => {
     partOf(site.server.mails[0]!, 'text/plain'),
     /Limits: at most 46.4 °F\s+Readings: 294\s+Minimum: 29.3 °F\s+Maximum: 52.25 °F.*11:00: 39.5 °F/s,
   );
+});
+
+test('the email opens with the sites, and counts a merged metric for its target', async () => {
+  await using site = await openSchedule();
+  const timesUs = evenTimes(usOf('2025-10-24T20:00:00Z'), 12, 600e6);
+  const metrics = { temprature: () => 12, water: (_: number, index: number) => 50 + index };
+  const pack = rowPack({ device: 'fridge-1', timesUs, metrics });
+  await new ReadingsStore(site.database, 1).store([{ ...pack, units: ['Cel', 'm3'] }]);
+  await site.ask('PATCH', '/v1/devices/fridge-1/metrics/temprature', { merged_into: 'temperature' });
+  await site.database.query(
+    `UPDATE alert_transitions SET evidence = replace(evidence::text, 'temperature', 'temprature')::jsonb;
+     UPDATE alerts SET excursion = NULL`,
+  );
+  await site.catchUp();
+  await site.send();
+  const text = partOf(site.server.mails[0]!, 'text/plain').replaceAll('\r', '');
+  assert.match(
+    text,
+    /^Kitchen \(1 device\)\nIncidents: 1\nTime out of range: 2 h 30 min\nUptime: Not measured\nCámara 1: 11\sm³$/m,
+  );
+  assert.deepEqual(text.match(/Cámara 1: temp.*/g), ['Cámara 1: temperature']);
+  assert.match(text, /: temprature\n.*Readings: 306\n.*Maximum: 12 °C.*range: ▲ 2 h 30 min\nExcursions: ▲ 1\n/s);
+  assert.match(text, /^Consumption \(water\): 11\sm³$/m);
+  assert.doesNotMatch(text, /Other alerts/);
+});
+
+test('a summary that an earlier release stored is sent without the sites', async () => {
+  await using site = await openSchedule();
+  await site.catchUp();
+  await site.database.query(`UPDATE report_emails SET summary = summary::jsonb - 'bySite'`);
+  await site.send();
+  const text = partOf(site.server.mails[0]!, 'text/plain');
+  assert.match(text, /Cámara 1: temperature/);
+  assert.doesNotMatch(text, /Incidents/);
 });
 
 test('a report gives no MKT for a device that is no cold store', async () => {
