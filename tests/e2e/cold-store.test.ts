@@ -373,7 +373,7 @@ test('a cold store is set up and run from the browser', async (t) => {
   await page.emulateMediaType('print');
   assert.deepEqual(await visibleTexts(page, 'nav, button'), []);
   const records = await visibleTexts(page, '.device-record');
-  const recordOf = (fridge: Fridge): string[] => [records[devices.indexOf(fridge)]!];
+  const recordOf = (fridge: Fridge): string[] => [records.find((text) => text.startsWith(`${fridge.name} `))!];
   for (const fridge of devices) {
     const values = fridge.sent.map(({ value }) => value + fridge.offset);
     const statistics = [Math.min(...values), Math.max(...values), fridge.meanByTime()]
@@ -382,17 +382,11 @@ test('a cold store is set up and run from the browser', async (t) => {
     const excursions = [warm, cold, calibrated].includes(fridge) ? 1 : 0;
     // Time out of range counts whole minutes, so it depends on when the test runs.
     const outside = fridge === oldest || fridge === replaced ? '0' : '.+';
-    const due = fridge === calibrated ? dueOn : 'No calibration recorded';
+    const due = fridge === calibrated ? `due ${dueOn}` : 'No calibration was recorded';
     // The days before the fridges were added are neither days without data nor a gap, except after older readings.
-    const [gaps, emptyDays] = fridge === oldest ? [1, '(.+ No data )?'] : [0, ''];
-    await shows(
-      page,
-      new RegExp(
-        `^${fridge.name} temperature \\(°C\\) ${excursions} ${gaps} ${outside} ${statistics} \\S+ ${due}$`,
-        'm',
-      ),
-      'tr',
-    );
+    const [gaps, emptyDays] = fridge === oldest ? ['Data gaps (1)', '(.+ No data )?'] : ['No data gaps', ''];
+    assertContains(recordOf(fridge), `${fridge.name}: temperature (°C)`, `Excursions (${excursions})`, gaps, due);
+    assert.match(recordOf(fridge).join(), new RegExp(`Whole period ${statistics} \\S+ ${outside} ${values.length} `));
     assert.match(
       recordOf(fridge).join(),
       new RegExp(`Remarks ${emptyDays}${dateOf(startMs)} ${statistics} \\S+ ${outside} ${values.length} `),
@@ -434,7 +428,8 @@ test('a cold store is set up and run from the browser', async (t) => {
   );
   await page.goto(/Open the full report: (\S+)/.exec(reports[0]!)![1]!);
   await shows(page, `Period ${dayOfWeek(-7)} 00:00 to ${dayOfWeek(0)} 00:00`);
-  await shows(page, /^Fridge 1 temperature \(°C\) 0 \d 0 3\.0 5\.0 4\.0 /m, 'tr');
+  await click(page, 'Details: Fridge 1');
+  await shows(page, /^Fridge 1 .*Whole period 3\.0 5\.0 4\.0 \S+ 0 2 .*Excursions \(0\)/m, '.device-record');
   await shows(page, 'Last sent:');
 
   assert.deepEqual(

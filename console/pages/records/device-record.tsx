@@ -1,9 +1,10 @@
+import { useState } from 'preact/hooks';
 import type { Report, ReportDevice, ReportExcursion } from '../../../contracts/api/records.ts';
 import { probesOfExcursion } from '../../../core/records/excursion-mkt.ts';
 import { END_REASON_WORDS } from '../../../core/text/end-reason-words.ts';
 import { reportTextsFor } from '../../i18n/plain-report.ts';
 import { language, texts, userLocale } from '../../i18n/texts.ts';
-import { MetricRecord } from './metric-record.tsx';
+import { MeterRecord, MetricRecord } from './metric-record.tsx';
 import {
   createMetricFormat,
   nameMetric,
@@ -12,6 +13,7 @@ import {
   splitSilences,
   type ReportClock,
 } from './report-format.ts';
+import { describeSites, Facts } from './site-record.tsx';
 import { UnbrokenDates } from './unbroken-dates.tsx';
 
 interface DeviceRecordProps {
@@ -21,42 +23,55 @@ interface DeviceRecordProps {
   readonly isColdStore: boolean;
 }
 
-export function DeviceRecord({ device, report, clock, isColdStore }: DeviceRecordProps) {
+/** Only the screen's style sheet folds the details, so that every way of printing has them. */
+export function DeviceRecord(props: DeviceRecordProps & { readonly startsOpen: boolean }) {
+  const { device, report, clock, isColdStore } = props;
+  const [isOpen, setOpen] = useState(props.startsOpen);
   const t = reportTextsFor(isColdStore);
-  const { id, name, site, created_at: createdAt, retired_at: retiredAt, metrics, maintenance } = device;
+  const { id, name, site, created_at: createdAt, retired_at: retiredAt, metrics, meters = [], maintenance } = device;
   const { excursions, silences } = splitSilences(device.excursions);
+  const [summary] = describeSites({ ...report, devices: [device] });
   const facts = [
     name !== null && id,
-    site !== null && t.site(site),
     createdAt > report.from && t.added(clock.time(createdAt)),
     retiredAt !== null && t.retired(clock.time(retiredAt)),
     // A printed page may be handed over on its own.
     report.premises?.name,
     `${t.timeZone}: ${report.time_zone}`,
   ];
+  const toggleLabel = `${t.details}: ${name ?? id}`;
   // These sections may start a printed page.
   const heading = (text: string) => <h3>{`${name ?? id}: ${text}`}</h3>;
   return (
     <section class="panel device-record">
       <header>
-        <h2>{name ?? id}</h2>
-        <span class="soft small">
-          <UnbrokenDates>{facts.filter(Boolean).join(' · ')}</UnbrokenDates>
-        </span>
+        <h2>
+          {name ?? id} {site !== null && <span class="soft small">{t.site(site)}</span>}
+        </h2>
+        <button class="btn" aria-expanded={isOpen} aria-label={toggleLabel} onClick={() => setOpen(!isOpen)}>
+          {t.details}
+        </button>
       </header>
-      <div class="body">
-        {metrics.length === 0 && <p class="flagged">{t.noReadings}</p>}
+      <div class={isOpen ? 'body' : 'body folded'}>
+        <p class="soft small">
+          <UnbrokenDates>{facts.filter(Boolean).join(' · ')}</UnbrokenDates>
+        </p>
+        {summary && <Facts class="figures" facts={summary.figures} />}
+        {metrics.length + meters.length === 0 && <p class="flagged">{t.noReadings}</p>}
+        {meters.map((meter) => (
+          <MeterRecord key={meter.metric} meter={meter} device={device} />
+        ))}
         {metrics.map((metric) => (
           <MetricRecord key={metric.metric} {...{ metric, device, report, clock, isColdStore }} />
         ))}
-        {heading(t.excursions)}
+        {heading(`${t.excursions} (${excursions.length})`)}
         {excursions.length === 0 && <p>{t.noExcursions}</p>}
         {excursions.map((excursion) => (
           <ExcursionRecord key={excursion.alert} {...{ excursion, device, clock, isColdStore }} />
         ))}
         {silences.length > 0 && (
           <>
-            {heading(t.silences)}
+            {heading(`${t.silences} (${silences.length})`)}
             {silences.map((silence) => (
               <ExcursionRecord key={silence.alert} excursion={silence} {...{ device, clock, isColdStore }} />
             ))}
@@ -137,7 +152,7 @@ function ExcursionRecord({ excursion, device, clock, isColdStore }: ExcursionPro
   const limits = [threshold ?? [], excursion.later_thresholds ?? []]
     .flat()
     .map((limit) => `${side} ${formatExcursionValue(limit, excursion, texts.value, locale)}`);
-  const facts = [
+  const facts: [string, string][] = [
     [t.start, clock.time(excursion.started_at, 'second')],
     [t.end, excursion.ended_at === null ? noEnd : clock.time(excursion.ended_at, 'second')],
     [t.duration, durationS === null ? '–' : formatLength(durationS)],
@@ -162,14 +177,7 @@ function ExcursionRecord({ excursion, device, clock, isColdStore }: ExcursionPro
         {device.name ?? device.id}: <a href={`/alerts/${excursion.alert}`}>{excursion.headline}</a>{' '}
         <span class="soft">{labels.filter(Boolean).join(' · ')}</span>
       </h4>
-      <dl>
-        {(measure === 'boolean' || measure === 'silence' ? facts.slice(0, 3) : facts).map(([label, value]) => (
-          <div key={label}>
-            <dt>{label}</dt>
-            <dd>{value}</dd>
-          </div>
-        ))}
-      </dl>
+      <Facts class="figures" facts={measure === 'boolean' || measure === 'silence' ? facts.slice(0, 3) : facts} />
       <ul>
         {limits.length > 1 && <li class="flagged">{t.severalLimits}</li>}
         {excursion.ended_by_rule_change === true && <li class="flagged">{texts.value.excursion.endedByRuleChange}</li>}

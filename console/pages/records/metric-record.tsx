@@ -1,10 +1,13 @@
 import type { ComponentChildren } from 'preact';
-import type { Report, ReportDay, ReportDevice, ReportMetric } from '../../../contracts/api/records.ts';
+import type { Report, ReportDay, ReportDevice, ReportMeter, ReportMetric } from '../../../contracts/api/records.ts';
 import { probesOfExcursion } from '../../../core/records/excursion-mkt.ts';
+import { formatConsumption, SITE_SUMMARY_WORDS } from '../../../core/records/site-summary-words.ts';
 import { describeBand } from '../../components/band-text.ts';
+import { Table } from '../../components/layout.tsx';
 import { formatNumber } from '../../format/measures.ts';
 import { reportTextsFor } from '../../i18n/plain-report.ts';
-import { userLocale } from '../../i18n/texts.ts';
+import { recordTexts } from '../../i18n/records.ts';
+import { language, userLocale } from '../../i18n/texts.ts';
 import { ReportChart } from './report-chart.tsx';
 import {
   createMetricFormat,
@@ -14,18 +17,44 @@ import {
   splitSilences,
   type ReportClock,
 } from './report-format.ts';
+import { summaryStyle } from './site-record.tsx';
 import { UnbrokenDates } from './unbroken-dates.tsx';
 import { VoidRecords } from './void-records.tsx';
 
 /** A longer period is listed by month, with only the days that have remarks. */
 const MAX_DAILY_ROWS = 62;
+const STATISTICS = ['min', 'max', 'mean', 'mkt'] as const;
 
 /** Lets a wide table scroll sideways on a phone, also by keyboard. */
-export function ScrollingTable({ label, children }: { readonly label: string; readonly children: ComponentChildren }) {
+function ScrollingTable({ label, children }: { readonly label: string; readonly children: ComponentChildren }) {
   return (
     <div class="scrolling" role="group" aria-label={label} tabIndex={0}>
       {children}
     </div>
+  );
+}
+
+export function MeterRecord({ meter, device }: { readonly meter: ReportMeter; readonly device: ReportDevice }) {
+  const t = recordTexts.value;
+  const isMonthly = meter.days.length > MAX_DAILY_ROWS;
+  const periods = Map.groupBy(meter.days, ({ date }) => (isMonthly ? date.slice(0, 7) : date));
+  const rows = Array.from(periods, ([label, days]) => {
+    const amounts = days.flatMap((day) => day.consumption ?? []);
+    const consumption = amounts.length === 0 ? null : amounts.reduce((sum, amount) => sum + amount);
+    return { ...meter, label, consumption, estimated: days.some((day) => day.estimated) };
+  });
+  return (
+    <>
+      <h3>{`${device.name ?? device.id}: ${meter.label ?? meter.metric}`}</h3>
+      <Table class="meter" columns={[t.date, [SITE_SUMMARY_WORDS[language.value].consumption, 'num']]}>
+        {[...rows, { ...meter, label: t.wholePeriod }].map((row, index) => (
+          <tr key={row.label} class={index === rows.length ? 'total' : undefined}>
+            <td class="nowrap">{row.label}</td>
+            <td class="num">{formatConsumption(row, summaryStyle())}</td>
+          </tr>
+        ))}
+      </Table>
+    </>
   );
 }
 
@@ -72,12 +101,15 @@ export function MetricRecord({ metric, device, report, clock, isColdStore }: Met
     if (outsideS && !marked.includes(t.excursion)) marked.push(t.outsideLimits);
     return [t.coverage[coverage], ...new Set(marked), approximate && t.approximate].filter(Boolean).join(', ');
   };
-  const columns = [t.min, t.max, t.mean, ...(isColdStore ? [t.mkt] : []), t.outOfRange, t.readings];
+  // A running total has no meaningful minimum, mean or maximum: `MeterRecord` shows its consumption instead.
+  const isMeter = device.meters?.some((meter) => meter.metric === (successor ?? metric).metric) === true;
+  const statistics = isMeter ? [] : STATISTICS.filter((name) => isColdStore || name !== 'mkt');
+  const columns = [...statistics.map((name) => t[name]), t.outOfRange, t.readings];
   const row = (label: string, values: ReportDay | ReportMetric | ReportMetric['months'][number]) => (
     <tr key={label} class={'date' in values ? undefined : 'total'}>
       <td class="nowrap">{label}</td>
       {[
-        ...[values.min, values.max, values.mean, ...(isColdStore ? [values.mkt] : [])].map(format.value),
+        ...statistics.map((name) => format.value(values[name])),
         ...[formatTimeOutside(values), formatNumber(values.readings, locale)],
       ].map((text, index) => (
         <td key={index} class="num">
@@ -89,7 +121,7 @@ export function MetricRecord({ metric, device, report, clock, isColdStore }: Met
   );
   return (
     <>
-      <ReportChart metric={metric} label={format.label} report={report} />
+      {!isMeter && <ReportChart metric={metric} label={format.label} report={report} />}
       <ul>
         {successor && <li class="flagged">{t.continuedAs[successor.after](successor.metric)}</li>}
         <VoidRecords metric={metric} clock={clock} />
@@ -161,7 +193,11 @@ export function MetricRecord({ metric, device, report, clock, isColdStore }: Met
       </ScrollingTable>
       {isMonthly && <p class="soft small">{t.monthly}</p>}
       {unalertedS > 0 && <p>{t.withoutAlert(formatExactDuration(unalertedS))}</p>}
-      {metric.gaps.length === 0 ? <p>{t.noGaps(gapLimit)}</p> : <h3>{`${deviceName}: ${t.gaps}`}</h3>}
+      {metric.gaps.length === 0 ? (
+        <p>{t.noGaps(gapLimit)}</p>
+      ) : (
+        <h3>{`${deviceName}: ${t.gaps} (${metric.gaps.length})`}</h3>
+      )}
       {metric.gaps.length > 0 && (
         <ul>
           {metric.gaps.map(({ from, to }) => (

@@ -1,24 +1,16 @@
 import type { RenderableProps } from 'preact';
 import type { ErasedDevice } from '../../../contracts/api/erasure.ts';
-import type { Report, ReportDevice, ReportMetric } from '../../../contracts/api/records.ts';
-import { probesOfExcursion } from '../../../core/records/excursion-mkt.ts';
+import type { Report } from '../../../contracts/api/records.ts';
+import { bySite } from '../../../core/records/site-summary.ts';
 import { currentUser } from '../../api/session.ts';
-import { Table } from '../../components/layout.tsx';
 import { useZones } from '../../components/use-zones.ts';
 import { erasureTexts } from '../../i18n/erasure.ts';
 import { reportTextsFor } from '../../i18n/plain-report.ts';
 import { recordTexts } from '../../i18n/records.ts';
 import { siteTexts } from '../../i18n/sites.ts';
-import { userLocale } from '../../i18n/texts.ts';
 import { DeviceRecord } from './device-record.tsx';
-import { ScrollingTable } from './metric-record.tsx';
-import {
-  createMetricFormat,
-  createReportClock,
-  formatTimeOutside,
-  nameMetric,
-  splitSilences,
-} from './report-format.ts';
+import { createReportClock } from './report-format.ts';
+import { describeSites, SiteRecord } from './site-record.tsx';
 import { UnbrokenDates } from './unbroken-dates.tsx';
 
 interface ReportDocumentProps {
@@ -102,7 +94,7 @@ export function ReportDocument({ report, zone, isColdStore, children }: Renderab
       .filter(Boolean)
       .join(' · ');
   };
-  const coldStoreColumns = isColdStore ? [t.mkt, t.calibrationDue] : [];
+  const notInService = devices.filter((device) => device.before_service).map(({ id, name }) => name ?? id);
   return (
     <article class="report" aria-labelledby="report-title">
       <section class="panel">
@@ -157,105 +149,19 @@ export function ReportDocument({ report, zone, isColdStore, children }: Renderab
             .map((erased) => (
               <ErasedDeviceNotice key={`${erased.id} ${erased.erased_at}`} erased={erased} clock={clock} />
             ))}
-          <ScrollingTable label={t.summary}>
-            <Table
-              columns={[
-                ...[t.device, t.metric],
-                ...[t.excursions, t.gaps, t.outOfRange, t.min, t.max, t.mean, ...coldStoreColumns].map(
-                  (name) => [name, 'num'] as const,
-                ),
-              ]}
-            >
-              {report.devices.map((device) => (
-                <SummaryRows key={device.id} device={device} end={report.to} isColdStore={isColdStore} />
-              ))}
-            </Table>
-          </ScrollingTable>
-          {isColdStore && devices.some(({ metrics }) => metrics.some(({ mkt }) => mkt !== null)) && <p>{t.mktHint}</p>}
-          <p class="soft small">{t.method}</p>
+          {describeSites(report).map((site, index) => (
+            <SiteRecord key={index} site={site} />
+          ))}
+          <p class="soft small">{t.summaryHint}</p>
         </div>
       </section>
-      {inService.map((device) => (
-        <DeviceRecord key={device.id} {...{ device, report, clock, isColdStore }} />
+      {inService.toSorted(bySite).map((device) => (
+        <DeviceRecord key={device.id} startsOpen={inService.length === 1} {...{ device, report, clock, isColdStore }} />
       ))}
+      {notInService.length > 0 && <p>{`${t.notInService}: ${notInService.join(', ')}`}</p>}
+      {isColdStore && devices.some(({ metrics }) => metrics.some(({ mkt }) => mkt !== null)) && <p>{t.mktHint}</p>}
+      <p class="soft small">{t.method}</p>
       <footer class="soft">{t.endOfReport(devices.length)}</footer>
     </article>
-  );
-}
-
-interface SummaryRowsProps {
-  readonly device: ReportDevice;
-  readonly end: string;
-  readonly isColdStore: boolean;
-}
-
-function SummaryRows({ device, end, isColdStore }: SummaryRowsProps) {
-  const t = recordTexts.value;
-  const columnsAfterCount = isColdStore ? 7 : 5;
-  const metrics = device.before_service ? [] : device.metrics;
-  const name = device.name ?? device.id;
-  const { excursions, silences } = splitSilences(device.excursions);
-  const count = (value: number) => <td class={value > 0 ? 'num flagged' : 'num'}>{value}</td>;
-  const subjects = excursions.flatMap((each) => (each.metric === null ? each.headline : probesOfExcursion(each)));
-  const countOf = (subject: string) => count(subjects.filter((each) => each === subject).length);
-  // Alerts about a metric without statistics, such as a door, get their own rows.
-  const unlisted = new Set(subjects.filter((subject) => !metrics.some(({ metric }) => metric === subject)));
-  const noMetrics = device.before_service ? t.notInService : t.noReadings;
-  const notes = [metrics.length === 0 && noMetrics, silences.length > 0 && `${t.silences}: ${silences.length}`];
-  return (
-    <>
-      {metrics.map((metric) => {
-        const format = createMetricFormat(metric, userLocale.value.locale, nameMetric(device, metric.metric));
-        return (
-          <tr key={metric.metric}>
-            <td>{name}</td>
-            <td>
-              {format.label}
-              {metric.voids.length > 0 && <div class="flagged">{t.deletedReadings}</div>}
-            </td>
-            {countOf(metric.metric)}
-            {count(metric.gaps.length)}
-            <td class={metric.out_of_range_s ? 'num flagged nowrap' : 'num'}>{formatTimeOutside(metric)}</td>
-            {[metric.min, metric.max, metric.mean, ...(isColdStore ? [metric.mkt] : [])].map((value, index) => (
-              <td key={index} class="num">
-                {format.value(value)}
-              </td>
-            ))}
-            {isColdStore && <CalibrationCell metric={metric} end={end} />}
-          </tr>
-        );
-      })}
-      {[...unlisted].map((subject) => (
-        <tr key={subject}>
-          <td>{name}</td>
-          <td>{nameMetric(device, subject)}</td>
-          {countOf(subject)}
-          <td colSpan={columnsAfterCount} />
-        </tr>
-      ))}
-      {notes.some(Boolean) && (
-        <tr>
-          <td>{name}</td>
-          <td colSpan={columnsAfterCount + 2} class={device.before_service ? 'soft' : 'flagged'}>
-            {notes.filter(Boolean).join('. ')}
-          </td>
-        </tr>
-      )}
-    </>
-  );
-}
-
-function CalibrationCell({ metric, end }: { readonly metric: ReportMetric; readonly end: string }) {
-  const t = recordTexts.value;
-  const { calibrations, later_calibration: later } = metric;
-  const last = later ?? calibrations.find(({ ended_at: to }) => Date.parse(to ?? end) >= Date.parse(end));
-  const isOverdue = calibrations.some(({ overdue }) => overdue);
-  const withoutDate = calibrations.length > 0 ? t.calibrationEnded : t.none;
-  const due = last ? <span class="nowrap">{last.due_on}</span> : withoutDate;
-  return (
-    <td class={isOverdue ? 'num flagged' : 'num'}>
-      {isOverdue ? t.overdue : due}
-      {later && <div>({t.laterMark})</div>}
-    </td>
   );
 }

@@ -64,6 +64,8 @@ test('the pages of room thermometers fold away the words of earthquakes, cold st
   await browser.go(page, '/records');
   await press(page, 'Show report');
   await showsPlainly('End of report');
+  await page.evaluate(`document.querySelectorAll('.device-record button').forEach((button) => button.click())`);
+  await showsPlainly('Whole period');
   await click(page, 'More options');
   await click(page, 'Report for a cold store');
   await shows(page, /Premises.*Excursions.*MKT/s, '.report');

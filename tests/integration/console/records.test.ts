@@ -4,15 +4,24 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
+import { ReadingsStore } from '../../../services/worker/persist/readings-store.ts';
+import { evenTimes, rowPack } from '../../../testbed/readings/waveforms.ts';
 import { says, untilLoaded, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
-import { assertForEverybody, fill, openConsoleBrowser, press, shows } from '../../support/console-browser.ts';
+import {
+  assertForEverybody,
+  fill,
+  openConsoleBrowser,
+  press,
+  pressByKeyboard,
+  shows,
+} from '../../support/console-browser.ts';
 import { eventually } from '../../support/eventually.ts';
 import { addVoid } from '../../../control/fleet/voids/change-voids.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
 import { Registry } from '../../../testbed/registry/registry.ts';
 import { openApiOnScene, type RunningApi } from '../../support/running-api.ts';
-import { COLD_STORE } from '../../support/scenes/cold-store.ts';
+import { COLD_STORE, usOf } from '../../support/scenes/cold-store.ts';
 
 const ADDRESS = '/records?from=2025-10-25&to=2025-10-28&time_zone=Europe/Madrid';
 
@@ -35,14 +44,21 @@ after(async () => {
 const visibleText = async (): Promise<string> =>
   String(await page.evaluate('document.body.innerText')).replaceAll(/\s+/g, ' ');
 
+/** The text on paper, which includes the folded details. */
+async function printedText(): Promise<string> {
+  await page.emulateMediaType('print');
+  const text = await visibleText();
+  await page.emulateMediaType();
+  return text;
+}
+
 test('the printed report has the daily values, gaps and excursions, and nothing of the console', async () => {
   await press(page, 'Show report');
   await says(page, 'End of report: 2 devices');
   await assertForEverybody(page);
-  await page.emulateMediaType('print');
-  const text = await visibleText();
-  await page.emulateMediaType();
+  const text = await printedText();
   for (const expected of [
+    'Kitchen 1 device Incidents 1 Time out of range 30 min Uptime Not measured With incidents Cámara 1',
     'Europe/Madrid (UTC+02:00, UTC+01:00)',
     '2025-10-26 −1.50 11.25 4.08 4.14 30 min 150 Excursion',
     '2025-10-27 4.00 4.00 4.00 4.00 0 133 Incomplete',
@@ -53,16 +69,16 @@ test('the printed report has the daily values, gaps and excursions, and nothing 
     'Do not judge an excursion by the MKT of a day or a period',
     'Acknowledged by Ana Ruiz (ana): Door was ajar',
     'Moved the <b>fish</b> to fridge 2',
-    '=Freezer; "two" Not in service in this period',
-    'No calibration recorded',
+    'Not in service in this period: =Freezer; "two"',
+    'Cámara 1: Data gaps (2)',
     'No calibration was recorded for this period',
-    'Cámara 1: Excursions',
+    'Cámara 1: Excursions (1)',
     'Cámara 1: Too warm',
     'Reviewed by (name, date, signature)',
   ]) {
     assert.ok(text.includes(expected), `${expected} is not in: ${text}`);
   }
-  assert.doesNotMatch(text, /Show report|Mark as reviewed|Overview/);
+  assert.doesNotMatch(text, /Show report|Mark as reviewed|Overview|Details/);
 });
 
 test('a review replaces the signature line', async () => {
@@ -93,7 +109,6 @@ test('the report explains a gap in an excursion and a later certificate, and fir
   await says(page, 'Its duration includes a data gap');
   const text = await visibleText();
   assert.match(text, /certificate C-1, due 2026-01-01\. Recorded later/);
-  assert.match(text, /2026-01-01 \(recorded later\)/);
   assert.match(text, /Readings cover only 23 h 40 min of it/);
   assert.doesNotMatch(text, /The limits changed/);
 });
@@ -128,8 +143,8 @@ test('a move to wider limits is not shown as the end of monitoring', async () =>
 test('a phone shows the time out of range without scrolling, and breaks no date', async () => {
   await page.setViewport({ width: 375, height: 800 });
   const faults = await page.evaluate(`(() => {
-    const summary = document.querySelector('.report .scrolling');
-    const isCut = summary.querySelector('th:nth-child(5)').getBoundingClientRect().right > summary.getBoundingClientRect().right;
+    const figures = [...document.querySelectorAll('.site-record .figures dd')];
+    const isCut = figures.length === 0 || figures.some((each) => each.getBoundingClientRect().right > innerWidth);
     const faults = isCut ? ['Out of range'] : [];
     const walker = document.createTreeWalker(document.querySelector('.report'), NodeFilter.SHOW_TEXT);
     while (walker.nextNode()) {
@@ -166,4 +181,29 @@ test('the report lists an exemption, and marks its days', async () => {
   await says(page, 'End of report');
   assert.match(await visibleText(), /Exempt from limits: 2025-10-26 13:00 to 2025-10-29 00:00\./);
   assert.match(await visibleText(), /2025-10-27 [^A-Z]+ Incomplete, Exempt from limits/);
+});
+
+test("several devices are folded on screen and complete in print, and a meter's record has its consumption", async () => {
+  const { database } = api.stores;
+  await new Registry(database).registerDevices([deviceRegistration('meter', { name: '<b>Main</b>', site: 'Kitchen' })]);
+  const timesUs = evenTimes(usOf('2025-10-24T22:00:00Z'), 48, 3600e6);
+  const pack = rowPack({ device: 'meter', timesUs, metrics: { energy: (_, hour) => (100 + hour) * 3.6e6 } });
+  await new ReadingsStore(database, 1).store([{ ...pack, units: ['J'] }]);
+  await browser.load(page, `${ADDRESS}&show=report`);
+  await shows(page, /Kitchen 2 devices.*Consumption <b>Main<\/b> 47 kWh/, '.site-record');
+  assert.doesNotMatch(await visibleText(), /Whole period/);
+  await assertForEverybody(page);
+  const days =
+    /2025-10-25 23 kWh 2025-10-26 24 kWh 2025-10-27 Not measured 2025-10-28 Not measured Whole period 47 kWh/;
+  const printed = await printedText();
+  assert.match(printed, days);
+  assert.match(printed, /Cámara 1: Too warm/);
+  assert.doesNotMatch(printed, /No numeric readings/);
+  await pressByKeyboard(page, 'Details');
+  await shows(page, days, '.device-record:has([aria-expanded=true])');
+
+  // A chosen counter is among the report's metrics, as a watched one is.
+  await browser.load(page, '/records?from=2025-10-25&to=2025-12-31&time_zone=UTC&devices=meter&metrics=energy&show');
+  await shows(page, '2025-10 46 kWh 2025-11 Not measured 2025-12 Not measured Whole period 46 kWh');
+  assert.doesNotMatch(await visibleText(), /Min Max Mean/);
 });
