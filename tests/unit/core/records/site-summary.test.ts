@@ -104,7 +104,9 @@ test('the three largest meters of each unit are listed by name, and never added 
 });
 
 test('remarks name up to five devices', () => {
-  const withGaps = [...'abcdefg'].map((id) => device(id, { metrics: [{ ...metric(0), gaps: [{}] }] }));
+  const withGaps = ['a', 'b', 'c', 'd', 'e', 'f', 'g'].map((id) =>
+    device(id, { metrics: [{ ...metric(0), gaps: [{}] }] }),
+  );
   const probe = device('probe', { metrics: [{ ...metric(60), voids: [{}], calibrations: [{ overdue: true }] }] });
   assert.deepEqual(
     summarise([...withGaps, probe])[0]
