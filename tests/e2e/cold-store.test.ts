@@ -428,7 +428,6 @@ test('a cold store is set up and run from the browser', async (t) => {
   );
   await page.goto(/Open the full report: (\S+)/.exec(reports[0]!)![1]!);
   await shows(page, `Period ${dayOfWeek(-7)} 00:00 to ${dayOfWeek(0)} 00:00`);
-  await click(page, 'Details: Fridge 1');
   await shows(page, /^Fridge 1 .*Whole period 3\.0 5\.0 4\.0 \S+ 0 2 .*Excursions \(0\)/m, '.device-record');
   await shows(page, 'Last sent:');
 
