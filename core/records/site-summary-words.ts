@@ -62,14 +62,16 @@ export interface SummaryStyle {
 }
 
 type SummaryFact = readonly [label: string, value: string];
+type Consumption = Omit<Meter, 'metric' | 'days'> & { readonly isPartial?: boolean };
 
-export function formatConsumption(meter: Omit<Meter, 'metric'>, { language, locale }: SummaryStyle): string {
+export function formatConsumption(meter: Consumption, { language, locale }: SummaryStyle): string {
   const t = SITE_SUMMARY_WORDS[language];
   if (meter.consumption === null) return t.unknown;
   const { unit, scale } = displayIn(meter.unit, meter.display_unit);
   const number = roundReading(scale(meter.consumption), unit).toLocaleString(locale, { maximumFractionDigits: 6 });
   const amount = `${number}\u00a0${valueSymbol(unit)}`.trimEnd();
-  return meter.estimated ? t.estimated(amount) : amount;
+  const bounded = meter.isPartial === true ? t.atLeast(amount) : amount;
+  return meter.estimated ? t.estimated(bounded) : bounded;
 }
 
 export function describeSite(summary: SiteSummary, style: SummaryStyle) {

@@ -10,6 +10,7 @@ export interface Meter {
   readonly display_unit?: string | undefined;
   readonly consumption: number | null;
   readonly estimated: boolean;
+  readonly days: readonly { readonly consumption: number | null }[];
 }
 
 interface Device {
@@ -93,9 +94,10 @@ function summariseDevices(devices: readonly Device[]) {
 /** Meters are never added up, because one may be a sub-meter of another. */
 function selectMeters(devices: readonly Device[]) {
   const all = devices.flatMap(({ meters = [], ...device }) =>
-    meters.map(({ metric, label = metric, unit, display_unit, consumption, estimated }) => {
+    meters.map(({ metric, label = metric, unit, display_unit, consumption, estimated, days }) => {
       const name = meters.length === 1 ? nameOf(device) : `${nameOf(device)}: ${label}`;
-      return { name, unit, display_unit, consumption, estimated };
+      const isPartial = days.some((day) => day.consumption === null);
+      return { name, unit, display_unit, consumption, estimated, isPartial };
     }),
   );
   const meters = [...Map.groupBy(all, ({ unit }) => unit).values()].flatMap((ofUnit) =>

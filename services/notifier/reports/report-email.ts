@@ -126,20 +126,18 @@ function describeErased(device: ErasedDevice, { language, time_zone: timeZone }:
 function describeDevice(device: Device, schedule: ReportSchedule) {
   const { name, isBeforeService, probes, meters = [], otherAlerts, pauses } = device;
   const t = REPORT_TEXTS[schedule.language];
-  const noProbe: Fact = [t.readings, isBeforeService ? t.notInService : t.noProbe];
-  const withoutProbe = meters.length > 0 ? [] : [noProbe];
-  const { consumption } = SITE_SUMMARY_WORDS[schedule.language];
+  const noProbe: Fact[] = meters.length > 0 ? [] : [[t.readings, isBeforeService ? t.notInService : t.noProbe]];
   const hasOnlyAlerts = probes.length === 0 && !isBeforeService;
   const general: Fact[] = [
     ...meters.map((meter): Fact => [
-      stripControlCharacters(`${consumption} (${meter.label ?? meter.metric})`),
+      stripControlCharacters(`${SITE_SUMMARY_WORDS[schedule.language].consumption} (${meter.label ?? meter.metric})`),
       formatConsumption(meter, styleOf(schedule)),
     ]),
     [t.otherAlerts, otherAlerts > 0 || hasOnlyAlerts ? String(otherAlerts) : undefined, otherAlerts > 0],
     [t.pauses, pauses > 0 ? String(pauses) : undefined],
   ];
   return (probes.length === 0 ? [undefined] : probes).map((probe, index) => {
-    const all: Fact[] = [...(probe ? describeProbe(probe, schedule) : withoutProbe), ...(index === 0 ? general : [])];
+    const all: Fact[] = [...(probe ? describeProbe(probe, schedule) : noProbe), ...(index === 0 ? general : [])];
     const needsReview = all.some((fact) => fact[2]);
     return {
       needsReview,

@@ -190,7 +190,7 @@ test("several devices are folded on screen and complete in print, and a meter's 
   const pack = rowPack({ device: 'meter', timesUs, metrics: { energy: (_, hour) => (100 + hour) * 3.6e6 } });
   await new ReadingsStore(database, 1).store([{ ...pack, units: ['J'] }]);
   await browser.load(page, `${ADDRESS}&show=report`);
-  await shows(page, /Kitchen 2 devices.*Consumption <b>Main<\/b> 47 kWh/, '.site-record');
+  await shows(page, /Kitchen 2 devices.*Consumption <b>Main<\/b> at least 47 kWh/, '.site-record');
   assert.doesNotMatch(await visibleText(), /Whole period/);
   await assertForEverybody(page);
   const days =

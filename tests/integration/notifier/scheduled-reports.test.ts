@@ -176,7 +176,7 @@ test('the email opens with the sites, and counts a merged metric for its target'
   const text = partOf(site.server.mails[0]!, 'text/plain').replaceAll('\r', '');
   assert.match(
     text,
-    /^Kitchen \(1 device\)\nIncidents: 1\nTime out of range: 2 h 30 min\nUptime: Not measured\nCámara 1: 11\sm³$/m,
+    /^Kitchen \(1 device\)\nIncidents: 1\nTime out of range: 2 h 30 min\nUptime: Not measured\nCámara 1: at least 11\sm³$/m,
   );
   assert.deepEqual(text.match(/Cámara 1: temp.*/g), ['Cámara 1: temperature']);
   assert.match(text, /: temprature\n.*Readings: 306\n.*Maximum: 12 °C.*range: ▲ 2 h 30 min\nExcursions: ▲ 1\n/s);

@@ -26,6 +26,7 @@ const meter = (name: string, unit: string, consumption: number | null) => ({
   unit,
   consumption,
   estimated: false,
+  days: [{ consumption }],
 });
 
 /** Each site as one line. Every device is in a report of its own, as for an email. */
@@ -101,6 +102,11 @@ test('the three largest meters of each unit are listed by name, and never added 
     'Well: Not measured',
     'Other meters, in the details: 1',
   ]);
+});
+
+test('the consumption of a meter that lacks some days is a lower bound', () => {
+  const stopped = { ...meter('water', 'm3', 2), days: [{ consumption: 2 }, { consumption: null }] };
+  assert.match(summarise([device('Well', { meters: [stopped] })]).join(), /Well: at least 2 m³$/);
 });
 
 test('remarks name up to five devices', () => {
