@@ -38,6 +38,7 @@ const SECTIONS: readonly ManualSection[] = [
       page('docs/build-a-sensor.md', 'Build a sensor', 'Send readings from Python or an ESP32.'),
       page('docs/limits.md', 'Set limits', 'Alert when a value is too high or too low, or a device is offline.'),
       page('docs/units.md', 'Choose units', 'Show a value in °F, ppm or l/min, and set its limit in that unit.'),
+      page('docs/meters.md', 'Read meters', 'See energy or water by hour, day and month, and alert on a burst pipe.'),
       page('docs/notifications.md', 'Get notified', 'Set up a phone, email, on-call hours and escalation.'),
       page('docs/cold-store.md', 'Monitor a cold store', 'Watch fridges, calibrate probes and print a report.'),
       page('docs/corrections.md', 'Correct mistakes', 'Relabel a metric, delete readings or erase a device.'),

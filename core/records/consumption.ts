@@ -110,7 +110,7 @@ export function computeConsumption(
     const before = samples[index - 1] ?? sample;
     const isVague = vagueStarts.has(startOfHourUs(sample[0]));
     const { fromUs, toUs } = spanOfStep(before, sample, isVague, nowUs);
-    const isUnknown = isVague || (toUs - fromUs > 1 && isSkipped(before, sample));
+    const isUnknown = isVague || (toUs - fromUs > 1 && isSkipped(before, sample) && sample[1] !== before[1]);
     return { fromUs, toUs, amount: totalOf(sample) - totalOf(before), isUnknown };
   });
   const largest = hours.reduce((size, { min, max }) => Math.max(size, -min, max), 1);

@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { advanceCounter } from '../detection/kinds/rate-counter.ts';
 import type { RateSample } from '../detection/kinds/rate-samples.ts';
-import { DAY_US } from '../time/units.ts';
+import { DAY_US, HOUR_US } from '../time/units.ts';
 import type { VoidedRange } from './voids.ts';
 import type { ProbeOffset } from './calibration.ts';
 
@@ -67,12 +67,16 @@ function recount(
   return addedUs === 0 && added === 0 ? samples : recounted;
 }
 
+const crosses = (restarts: readonly Restart[], [beforeUs]: RateSample, [timeUs]: RateSample): boolean =>
+  restarts.some((restart) => beforeUs < restart.to_us && restart.from_us <= timeUs);
+
 /** Leaves the steps across restarts out of the totals. Returns `samples` itself if they already are. */
 export function withRestarts(samples: readonly RateSample[], restarts: readonly Restart[]): readonly RateSample[] {
   if (restarts.length === 0) return samples;
-  const crosses = ([beforeUs]: RateSample, [timeUs]: RateSample): boolean =>
-    restarts.some((restart) => beforeUs < restart.to_us && restart.from_us <= timeUs);
-  return recount(samples, (before, sample) => (!isSkipped(before, sample) && crosses(before, sample)) || undefined);
+  return recount(
+    samples,
+    (before, sample) => (!isSkipped(before, sample) && crosses(restarts, before, sample)) || undefined,
+  );
 }
 
 /** Takes deleted readings out of the totals, also those between two samples, such as a spike that was counted and fell back. */
@@ -102,4 +106,26 @@ export function toMeterSamples(readings: readonly MeterReading[]): readonly Rate
     ({ newest } = step);
   }
   return samples;
+}
+
+/** A change of meter is a step of this many times the largest ordinary one. */
+const MIN_JUMP_RATIO = 5;
+
+/** The end of a jump within an hour of a time, unless that time is a reading's own. @param known their steps do not count */
+export function findJumpUs(
+  samples: readonly RateSample[],
+  known: readonly Restart[],
+  atUs: number,
+): number | undefined {
+  if (samples.some(([timeUs]) => timeUs === atUs)) return undefined;
+  const largestFirst = samples
+    .flatMap((sample, index) => {
+      const before = samples[index - 1];
+      if (before === undefined || crosses(known, before, sample)) return [];
+      return { fromUs: before[0], toUs: sample[0], change: sample[1] - before[1] };
+    })
+    .sort((a, b) => Math.abs(b.change) - Math.abs(a.change));
+  const jump = largestFirst.find(({ fromUs, toUs }) => fromUs <= atUs + HOUR_US && toUs >= atUs - HOUR_US);
+  const ordinary = largestFirst.find((step) => step !== jump && step.change > 0)?.change ?? 0;
+  return jump !== undefined && Math.abs(jump.change) > MIN_JUMP_RATIO * ordinary ? jump.toUs : undefined;
 }

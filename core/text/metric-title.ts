@@ -17,6 +17,10 @@ const SPANISH_TITLES = new Map([
   ['Battery low', 'Batería baja'],
   ['Status', 'Estado'],
   ['Soil moisture', 'Humedad del suelo'],
+  ['Energy', 'Energía'],
+  ['Energy total', 'Energía total'],
+  ['Water', 'Agua'],
+  ['Water total', 'Agua total'],
   ['Water leak', 'Fuga de agua'],
 ]);
 

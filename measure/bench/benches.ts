@@ -42,6 +42,7 @@ import { runSitesBench } from './sites/sites-bench.ts';
 import { runSizingBench } from './sizing/sizing-bench.ts';
 import { runSmallBench } from './small/small-bench.ts';
 import { runUnitCost } from './unit-cost/unit-cost-bench.ts';
+import { runMetersBench } from './meters/meters-bench.ts';
 import { runVoidsBench } from './voids/voids-bench.ts';
 import { runWaveformsBench } from './waveforms/waveforms-bench.ts';
 
@@ -150,6 +151,10 @@ const BENCH_BY_NAME: Readonly<Record<string, Omit<Bench, 'name'>>> = {
   voids: {
     description: 'charts with 100 voids, and without any beside the previous release',
     run: runVoidsBench,
+  },
+  meters: {
+    description: "a meter's year by month beside its chart, and Home with 10,000 meters beside the previous release",
+    run: runMetersBench,
   },
   scrape: {
     description: "Prometheus' scrape of the values of 10,000 devices, and what it costs alerts",

@@ -101,6 +101,8 @@ export interface Evidence {
       }
     | undefined;
   readonly silent_metrics?: readonly { readonly metric: string; readonly since_us: number }[] | undefined;
+  /** Of a limit on consumption: its sliding window. `limit` and `measure` are per second. */
+  readonly per?: 'hour' | 'day' | undefined;
   readonly offline_since_us?: number | undefined;
   readonly still_reporting?: true | undefined;
   readonly fraction?: number | undefined;

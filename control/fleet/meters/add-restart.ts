@@ -1,8 +1,9 @@
 import type { AddedRestart, NewRestart } from '../../../contracts/api/consumption.ts';
-import { toMeterSamples, type MeterReading } from '../../../core/records/meter-total.ts';
+import type { RateSample } from '../../../core/detection/kinds/rate-samples.ts';
+import { findJumpUs, restartsOf, toMeterSamples } from '../../../core/records/meter-total.ts';
 import { successResult } from '../../../core/result.ts';
 import { displayUnitOf } from '../../../core/telemetry/value-unit.ts';
-import { HOUR_US, MINUTE_US } from '../../../core/time/units.ts';
+import { MINUTE_US } from '../../../core/time/units.ts';
 import { readSeries } from '../../../platform/postgres/readings/read-series.ts';
 import { formatTimestamptz, type Queryable } from '../../../platform/postgres/readings/series-query.ts';
 import type { Actor } from '../../actor.ts';
@@ -14,11 +15,10 @@ import { touchDevices } from '../devices/write-devices.ts';
 import type { ConfiguredSeries } from '../metrics/metric-settings.ts';
 import { loadSeriesAs } from '../readings/series-views.ts';
 import { findMeter, type MeterAddress } from './find-meter.ts';
+import { loadRestarts } from './restarts.ts';
 
 /** On each side of the given time: an hour of readings at one a second. */
 const NEARBY_READINGS = 3600;
-/** A step is a jump if it is this many times the median of the others. */
-const MIN_JUMP_RATIO = 20;
 /** Every restart is in the device's registry record. */
 const MAX_RESTARTS = 200;
 
@@ -38,8 +38,9 @@ export async function addRestart(
       return fieldErrorOutcome('at', 'is in the future: record the meter once it is changed');
     const { meter } = found.value;
     const { device, metricId, name: metric, unit } = meter;
-    const readings = await readNearby(client, meter, givenUs);
-    const atUs = findJumpUs(readings, givenUs) ?? givenUs;
+    const samples = await readNearby(client, meter, givenUs);
+    const known = restartsOf(metric, { restarts: (await loadRestarts(client, [device])).get(device) });
+    const atUs = findJumpUs(samples, known, givenUs) ?? givenUs;
     const { rowCount } = await client.query(
       `INSERT INTO counter_restarts SELECT $1, $2, $3, false
        WHERE (SELECT count(*) FROM counter_restarts WHERE device_id = $1 AND metric_id = $2) < ${MAX_RESTARTS}
@@ -55,8 +56,8 @@ export async function addRestart(
     const after = {
       metric,
       at: formatTimestamptz(atUs),
-      old_meter: toApiReading(readings.findLast(({ timeUs }) => timeUs < atUs)),
-      new_meter: toApiReading(readings.find(({ timeUs }) => timeUs >= atUs)),
+      old_meter: toApiReading(samples.findLast(([timeUs]) => timeUs < atUs)),
+      new_meter: toApiReading(samples.find(([timeUs]) => timeUs >= atUs)),
     };
     return successResult({
       result: { device, unit, display_unit: displayUnitOf(meter) ?? undefined, ...after },
@@ -65,30 +66,15 @@ export async function addRestart(
   });
 }
 
-const toApiReading = (reading: MeterReading | undefined) =>
-  reading === undefined ? null : { at: formatTimestamptz(reading.timeUs), value: reading.value };
+function toApiReading(sample: RateSample | undefined) {
+  return sample === undefined ? null : { at: formatTimestamptz(sample[0]), value: sample[1] };
+}
 
 /** The readings around a time, without those of dropouts. */
-async function readNearby(database: Queryable, meter: ConfiguredSeries, atUs: number): Promise<MeterReading[]> {
+async function readNearby(database: Queryable, meter: ConfiguredSeries, atUs: number): Promise<readonly RateSample[]> {
   const series = await loadSeriesAs(database, [meter], 'kept');
   const filter = { numbersOnly: true, limit: NEARBY_READINGS };
   const [before = []] = await readSeries(database, series, { ...filter, toUs: atUs, newest: true });
   const [after = []] = await readSeries(database, series, { ...filter, fromUs: atUs });
-  const readings = [...before, ...after].map(({ timeUs, value }) => ({ timeUs, value: Number(value) }));
-  return toMeterSamples(readings).map(([timeUs, value]) => ({ timeUs, value }));
-}
-
-/** The end of the largest step within an hour of a time, if that step is a jump. */
-function findJumpUs(readings: readonly MeterReading[], atUs: number): number | undefined {
-  const largestFirst = readings
-    .flatMap(({ timeUs, value }, index) => {
-      const before = readings[index - 1];
-      if (before === undefined || before.value === value) return [];
-      return { fromUs: before.timeUs, toUs: timeUs, size: Math.abs(value - before.value) };
-    })
-    .sort((a, b) => b.size - a.size);
-  const largest = largestFirst.find(({ fromUs, toUs }) => fromUs <= atUs + HOUR_US && toUs >= atUs - HOUR_US);
-  const others = largestFirst.filter((step) => step !== largest);
-  const median = others[Math.floor(others.length / 2)]?.size ?? 0;
-  return largest !== undefined && largest.size >= MIN_JUMP_RATIO * median ? largest.toUs : undefined;
+  return toMeterSamples([...before, ...after].map(({ timeUs, value }) => ({ timeUs, value: Number(value) })));
 }

@@ -4,16 +4,20 @@
  */
 import { advanceMeter, restartsOf, totalOf, withRestarts, type MeterChanges } from '../../records/meter-total.ts';
 import type { RateRule } from '../rules/rule.ts';
-import { classifyAgainstLimits, ownProperty } from '../state/hysteresis.ts';
+import { classifyAgainstLimits, ownProperty, type HysteresisState } from '../state/hysteresis.ts';
 import type { NumericReading } from '../state/reading-evaluation.ts';
 import { hasOpenDrop } from './rate-counter.ts';
-import { rateOf, windowUsOf } from './rate-measure.ts';
+import { rateOf, windowUsOf, type RateStep } from './rate-measure.ts';
 import { earlierSamples, neededSamples, withStep, type RateSample } from './rate-samples.ts';
-import type { RateState, RateStep } from './rate.ts';
+
+interface Counted extends HysteresisState {
+  readonly samples: Readonly<Record<string, readonly RateSample[]>>;
+  readonly newest?: RateStep['newest'] | undefined;
+}
 
 export function advanceConsumption(
   rule: RateRule,
-  before: RateState,
+  before: Counted,
   reading: NumericReading,
   changes: MeterChanges = {},
 ): RateStep {

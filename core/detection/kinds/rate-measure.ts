@@ -17,6 +17,13 @@ export interface MeasuredRate {
   readonly from: RateSample;
 }
 
+/** What a reading makes of its metric's samples, and the rate at that reading. */
+export interface RateStep {
+  readonly samples: readonly RateSample[];
+  readonly newest: Readonly<Record<string, RateSample>>;
+  readonly rate: MeasuredRate | undefined;
+}
+
 /** Readings that are further apart than this multiple of `over_s` flatten a change that takes one window. */
 export const MAX_REFERENCE_AGE = 2;
 /** Fraction of `over_s` that must remain after counter resets are excluded. */

@@ -10,7 +10,7 @@ import { advanceHysteresis, isNewerReading, ownProperty, type HysteresisState } 
 import type { ConditionKind } from './condition-kind.ts';
 import { advanceConsumption } from './rate-consumption.ts';
 import { advanceCounter } from './rate-counter.ts';
-import { measureSlope, measureSteps, windowUsOf, type MeasuredRate } from './rate-measure.ts';
+import { measureSlope, measureSteps, windowUsOf, type MeasuredRate, type RateStep } from './rate-measure.ts';
 import { earlierSamples, neededSamples, withNewest, withSample, withStep, type RateSample } from './rate-samples.ts';
 
 export interface RateState extends HysteresisState {
@@ -34,13 +34,6 @@ export const RATE: ConditionKind<RateRule, RateState> = {
   withoutHistory: withoutSamples,
   withoutTimes: withoutSamples,
 };
-
-/** What a reading makes of its metric's samples, and the rate at that reading. */
-export interface RateStep {
-  readonly samples: readonly RateSample[];
-  readonly newest: RateState['newest'];
-  readonly rate: MeasuredRate | undefined;
-}
 
 export function evaluateRate(
   rule: RateRule,

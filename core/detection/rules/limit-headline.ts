@@ -5,10 +5,11 @@ import { hasHash } from '../../identity/name-hash.ts';
 
 const HEADLINES = {
   en: (label: string, thing: string) => ({
+    // Before `high`, which has the same ending.
+    consumption: `${label} use too high`,
     high: `${label} too high`,
     low: `${label} too low`,
     range: `${label} out of range`,
-    consumption: `${label}: high consumption`,
     state: `${thing} alarm`,
     exempt: `${label}: no limit`,
     offline: 'Sensor silent',

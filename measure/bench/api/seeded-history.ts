@@ -10,6 +10,17 @@ export interface SeededHistory {
   readonly toMs: number;
 }
 
+/** `sql` is the value of the reading at `time`, which is number `n` of its day. */
+const TEMPERATURE = { name: 'temperature', unit: 'Cel', sql: '20 + 5 * sin(n / 1000.0)' };
+
+interface HistoryOptions {
+  readonly readings: number;
+  readonly days: number;
+  readonly metric?: typeof TEMPERATURE;
+  /** Defaults to the last midnight. */
+  readonly toMs?: number;
+}
+
 /** Batch size that keeps each statement within the statement timeout. */
 const ROWS_PER_STATEMENT = 500_000;
 
@@ -20,18 +31,17 @@ const ROWS_PER_STATEMENT = 500_000;
 export async function seedReadingHistory(
   database: Pool,
   devices: readonly string[],
-  { readings, days }: { readonly readings: number; readonly days: number },
+  { readings, days, metric = TEMPERATURE, toMs = Math.floor(Date.now() / DAY_MS) * DAY_MS }: HistoryOptions,
 ): Promise<SeededHistory> {
-  const toMs = Math.floor(Date.now() / DAY_MS) * DAY_MS;
   const fromMs = toMs - days * DAY_MS;
   const partitions = new PartitionCreator(database);
   const daysUs = Array.from({ length: days }, (_, day) => (fromMs + day * DAY_MS) * 1000);
   for (const table of ['readings', 'readings_minute', 'readings_hour', 'device_hours'] as const) {
-    await partitions.ensureFor(table, daysUs);
+    await partitions.ensureFor(table, [...daysUs, toMs * 1000 - 1]);
   }
   await database.query(
-    `INSERT INTO metrics (device_id, metric_id, name, unit) SELECT id, 1, 'temperature', 'Cel' FROM unnest($1::text[]) id`,
-    [devices],
+    `INSERT INTO metrics (device_id, metric_id, name, unit) SELECT id, 1, $2, $3 FROM unnest($1::text[]) id`,
+    [devices, metric.name, metric.unit],
   );
   const stepUs = Math.round((days * DAY_MS * 1000) / readings);
   const perDay = Math.ceil(readings / days);
@@ -41,7 +51,7 @@ export async function seedReadingHistory(
     for (const [day, fromUs] of daysUs.entries()) {
       await database.query(
         `INSERT INTO readings (device_id, metric_id, time, value, received_at, late)
-         SELECT id, 1, time, 20 + 5 * sin(n / 1000.0), time, false
+         SELECT id, 1, time, ${metric.sql}, time, false
          FROM unnest($1::text[]) id,
               (SELECT n, timestamptz 'epoch' + ($2::bigint + n * $3::bigint) * interval '1 microsecond' AS time
                FROM generate_series(0, $4::bigint - 1) n) made`,

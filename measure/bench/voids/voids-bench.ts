@@ -6,20 +6,20 @@ import { registerFleet } from '../../../testbed/load/register-fleet.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { PREVIOUS_RELEASE } from '../../../testbed/releases/releases.ts';
 import type { Report } from '../../../testbed/report/report.ts';
-import { median, round } from '../../../testbed/report/statistics.ts';
+import { round } from '../../../testbed/report/statistics.ts';
 import { formatRange } from '../api/concurrent-requests.ts';
 import { seedReadingHistory } from '../api/seeded-history.ts';
-import { startBenchApi, type BenchApi } from '../bench-api.ts';
+import { startBenchApi } from '../bench-api.ts';
 import { openBenchStack } from '../bench-stack.ts';
 import type { BenchContext } from '../bench.ts';
 import { findCompiledTree, resolveReleaseOption } from '../find-compiled-tree.ts';
 import { reportFields } from '../report-fields.ts';
+import { timeInTurns } from '../time-in-turns.ts';
 
 const DAYS = 30;
 const READINGS = DAYS * 8640;
 const VOIDS = 100;
-const WARM_UP_ROUNDS = 30;
-const ROUNDS = 100;
+const TURNS = { warmUp: 30, rounds: 100 };
 /** One chart of each resolution. */
 const CHARTS = [
   ['raw', 3 * HOUR_MS],
@@ -61,11 +61,10 @@ export async function runVoidsBench(context: BenchContext): Promise<Report> {
     progress(`timing charts of ${name} values`);
     const pathOf = (device = ''): string =>
       `/v1/devices/${device}/readings?corrected=true&${formatRange(toMs - lengthMs, toMs)}`;
-    const [releaseMs = NaN, plainMs = NaN, voidedMs = NaN] = await timeInTurns([
-      [release, pathOf(plain)],
-      [api, pathOf(plain)],
-      [api, pathOf(voided[index])],
-    ]);
+    const [releaseMs = NaN, plainMs = NaN, voidedMs = NaN] = await timeInTurns(
+      [() => release.get(pathOf(plain)), () => api.get(pathOf(plain)), () => api.get(pathOf(voided[index]))],
+      TURNS,
+    );
     fields[`${name}_release_ms`] = round(releaseMs, 2);
     fields[`${name}_ms`] = round(plainMs, 2);
     fields[`${name}_voided_ms`] = round(voidedMs, 2);
@@ -74,17 +73,4 @@ export async function runVoidsBench(context: BenchContext): Promise<Report> {
   fields['voided_ratio'] = round(Math.max(...ratios.map(([ratio]) => ratio)), 2);
   fields['release_ratio'] = round(Math.max(...ratios.map(([, ratio]) => ratio)), 2);
   return reportFields({ fields, problems: [] }, CLASSES);
-}
-
-/** The median time of each request. */
-async function timeInTurns(requests: readonly (readonly [BenchApi, string])[]): Promise<number[]> {
-  const times = requests.map((): number[] => []);
-  for (let turn = -WARM_UP_ROUNDS; turn < ROUNDS; turn += 1) {
-    for (const [index, [api, path]] of requests.entries()) {
-      const startedMs = performance.now();
-      await api.get(path);
-      if (turn >= 0) times[index]?.push(performance.now() - startedMs);
-    }
-  }
-  return times.map((each) => median(each));
 }

@@ -150,6 +150,7 @@ test('a heard sensor becomes a device only by adoption, with the settings that i
       metrics: {},
       voided: [],
       stated_units: {},
+      counters: {},
     },
     {
       sensor: 'eui-1',
@@ -160,6 +161,7 @@ test('a heard sensor becomes a device only by adoption, with the settings that i
       metrics: {},
       voided: [],
       stated_units: { temperature: 'Cel' },
+      counters: {},
     },
   ]);
   const { body: device } = await ask('GET', '/v1/devices/eui-1');

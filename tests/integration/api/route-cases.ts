@@ -208,6 +208,18 @@ export const ROUTE_CASES: Readonly<Record<string, RouteCases>> = {
   'GET /v1/devices/{id}/metrics/{metric}/states': ofDevice(`/metrics/x/states?${RANGE}`, (body) =>
     assert.deepEqual(body, { items: [], truncated: false }),
   ),
+  'GET /v1/devices/{id}/metrics/{metric}/consumption': ofDevice('/metrics/x/consumption', ({ items }: { items: [] }) =>
+    assert.equal(items.length, 30),
+  ),
+  'POST /v1/devices/{id}/metrics/{metric}/restarts': {
+    needs: 'operator',
+    right: { path: '/v1/devices/north-1/metrics/x/restarts', body: {}, status: 201 },
+    elsewhere: {
+      theirs: { path: '/v1/devices/south-1/metrics/x/restarts', body: {} },
+      missing: { path: '/v1/devices/no-such/metrics/x/restarts', body: {} },
+    },
+    bad: { path: '/v1/devices/north-1/metrics/x/restarts', body: { at: 'yesterday' }, pointer: '/at' },
+  },
   'GET /v1/devices/{id}/clock': ofDevice('/clock', ({ samples }: { samples: readonly unknown[] }) =>
     assert.equal(samples.length, 1),
   ),

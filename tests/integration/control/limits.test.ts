@@ -458,3 +458,46 @@ test('the history of a value is calibrated, omits deleted readings, and falls ba
     ends.push((await set({ metric: 'temperature', device, above: 8 })).limit.recovers_below);
   assert.deepEqual(ends, [7.9, 7.8, 7.6]);
 });
+
+test('a limit on consumption is inherited, keeps its period, and is refused beside release 0.7.0', async () => {
+  await using stores = await openWorkerStores();
+  const { region, attempt, set } = await openSites(stores);
+  const startUs = Date.now() * 1000 - 1e6;
+  const meters = (step: number, m3: number) =>
+    ['north-1', 'south-1'].map((device) => ({ device, readings: [numberReading('water', startUs + step, m3, 'm3')] }));
+  await region.send(...meters(0, 4832.1));
+  const all = await set({ metric: 'water', above: 500, unit: 'l', per: 'day' });
+  assert.partialDeepStrictEqual(all.limit, {
+    above: 500,
+    per: 'day',
+    recovers_below: 490,
+    headline: 'Water use too high',
+  });
+  assert.equal((await set({ metric: 'water', above: 500 })).change, 'none');
+  const barn = await set({ metric: 'water', site: 'barn', above: 900, margin: 50 });
+  assert.partialDeepStrictEqual(barn.limit, { above: 900, per: 'day', unit: 'l', margin: 50 });
+  await region.project();
+  await region.send(...meters(1, 4832.6));
+  await region.send(...meters(2, 4832.712));
+  const raised = (await readTransitions(stores.redis)).map(({ transition: { subject, evidence } }) => {
+    return [subject, evidence.per, Math.round((evidence.measure ?? 0) * 86_400)];
+  });
+  assert.deepEqual(raised, [['south-1', 'day', 612]]);
+
+  const onTotal = await set({ metric: 'water', device: 'north-1', above: 5000, unit: 'm3', per: null });
+  assert.deepEqual([onTotal.limit.per, onTotal.limit.margin], [undefined, undefined]);
+  assert.match(onTotal.warnings.join(), /is a counter, and the limit is on its total reading/);
+  assert.match(
+    JSON.stringify(refusalOf(await attempt({ metric: 'water', below: 5, per: 'day' }))),
+    /only an upper limit/,
+  );
+  assert.match(JSON.stringify(refusalOf(await attempt({ metric: 'water', above: 5, margin: 6 }))), /must not exceed/);
+  const { blockers } = await planRollbackTo('0.7.0', stores.database);
+  assert.deepEqual(
+    blockers.map(({ object }) => object),
+    ['the limit on consumption limit-water', 'the limit on consumption limit-water-barn'],
+  );
+  const older = JSON.stringify({ service: 'worker', machine: 'a', version: '0.7.0' });
+  await stores.redis.zadd(redisKeys.processes, Date.now() + 60_000, older);
+  assert.match(JSON.stringify(refusalOf(await attempt({ metric: 'water', above: 600 }))), /upgrade-unfinished/);
+});

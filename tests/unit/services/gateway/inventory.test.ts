@@ -147,3 +147,25 @@ test('an rtl_433 event is read once, on whichever topics it is published', () =>
     assert.deepEqual(counts, [1, 0, 0], topic);
   }
 });
+
+test('an announced state class is reported where the platform would guess otherwise, until the platform has it', () => {
+  const { decoder, announce } = openDecoder();
+  const inventory = new Inventory(decoder);
+  const entities = {
+    rain: { stat_cla: 'total_increasing', unit_of_meas: 'mm' },
+    energy: { stat_cla: 'total_increasing', unit_of_meas: 'kWh' },
+    cistern: { stat_cla: 'measurement', unit_of_meas: 'm³' },
+    uptime: { stat_cla: 'total_increasing', unit_of_meas: 's', dev_cla: 'duration' },
+  };
+  for (const [topic, config] of Object.entries(entities)) {
+    announce(topic, config);
+    const message = { topic, payload: Buffer.from('5') };
+    inventory.record(message, START_S, decoder.decode({ ...message, at: START_S }));
+  }
+  const units = { rain: 'mm', energy: 'kWh', cistern: 'm3', uptime: 's' };
+  const adoption = { sensor: 'node', device: 'node', model: null, fields: null, key_id: null, stated_units: units };
+  const reported = (counters: Record<string, boolean>) =>
+    inventory.descriptions([{ ...adoption, counters }])?.map(({ metric, counter }) => `${metric} ${counter}`);
+  assert.deepEqual(reported({}), ['rain true', 'cistern false']);
+  assert.deepEqual(reported({ rain: true, cistern: false }), []);
+});

@@ -293,3 +293,16 @@ test('an earthquake SMS leaves at once, whenever it joins a backlog of Extreme a
     assert.deepEqual([sentS.get('warning'), sentS.size], [warnedS, 7]);
   }
 });
+
+test('a route for limits gets a limit on consumption, and no other rate rule', () => {
+  const world = new NotificationWorld();
+  world.setRoute('duty', { channels: ['siren'], kinds: ['threshold'] });
+  const evidence = { rule_version: 1, readings: [] };
+  world.report('Severe', 'dev-1', { rule_kind: 'rate', evidence });
+  const used = world.report('Severe', 'dev-2', { rule_kind: 'rate', evidence: { ...evidence, per: 'day' } });
+  world.advance(1);
+  assert.deepEqual(
+    world.attempts.map(({ alert }) => alert),
+    [used],
+  );
+});

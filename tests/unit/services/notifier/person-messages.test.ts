@@ -10,7 +10,8 @@ import { teamsPreset } from '../../../../services/notifier/channels/presets/team
 import { buildWebPushPayload } from '../../../../services/notifier/channels/push-body.ts';
 import { renderSms } from '../../../../services/notifier/channels/sms-text.ts';
 import { QUORUM_RULES, quorumOf } from '../../../../testbed/alerts/quorums.ts';
-import { compose, track, type Setting } from '../../../support/composed-alert.ts';
+import { consumptionLimit } from '../../../support/consumption-limit.ts';
+import { compose, FOR_PROGRAMS, track, type Setting } from '../../../support/composed-alert.ts';
 import { FIXED_NOW_MS, useFixedDate } from '../../../support/fixed-date.ts';
 import { differenceRule, formulaChange } from '../../../support/formula-alerts.ts';
 
@@ -262,4 +263,34 @@ test('ntfy has a button only for an active alert that nobody has acknowledged, o
     [false, hasButton(track(LOW, { acknowledged_by: 'ana' }))],
   ] as const;
   for (const [index, [expected, actual]] of cases.entries()) assert.equal(await actual, expected, `case ${index}`);
+});
+
+test('a limit on consumption is worded in amounts, for people and for programs', async () => {
+  const limit = consumptionLimit({ above: 500, per: 'day', unit: 'l' }, 'mains');
+  const used = (litres: number, agoS = 0) => {
+    const peak = { metric: 'water', value: 812 / 86_400, time_us: 0 };
+    const more = { measure: litres / 86_400, per: 'day', unit: 'l', ...(litres < 500 && { peak }) };
+    const change = reading(48_000, { metric: 'water', limit: limit.limit, agoS, more });
+    return { ...change, rule_kind: 'rate', headline: limit.headline };
+  };
+  const setting: Setting = { rule: limit, units: [['water', 'l']] };
+  assert.deepEqual(await phone(track(used(500.4)), setting), [
+    'Mains meter: used 500.4 l in 24 hours',
+    'Above the limit of 500 l in 24 hours since T.',
+    'Alert: Water use too high (minor).',
+  ]);
+  assert.deepEqual(await phone(track(used(612)), { ...setting, language: 'es' }), [
+    'Mains meter: consumió 612 l en 24 horas',
+    'Por encima del límite de 500 l en 24 horas desde las T.',
+    'Alerta: Agua: consumo alto (leve).',
+  ]);
+  const ended = track(used(612, 7200), { ...used(480), kind: 'cleared' });
+  assert.deepEqual((await phone(ended, { ...setting, reason: 'resolved' })).slice(0, 2), [
+    'Mains meter: use back within its limit',
+    'Above the limit of 500 l in 24 hours for 2 h, from T. It reached 812 l in 24 hours.',
+  ]);
+  const forPrograms = async (alert: TrackedAlert) =>
+    (await compose(alert, { ...setting, ...FOR_PROGRAMS })).content.text;
+  assert.match(await forPrograms(track(used(612))), /Mains meter used 612 l in 24 hours, above 500 l\./);
+  assert.match(await forPrograms(ended), /Peak: 812 l in 24 hours, above 500 l in 24 hours\./);
 });
