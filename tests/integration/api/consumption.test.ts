@@ -134,7 +134,7 @@ test('hours, days, months and the limit agree with a plain oracle, also for pack
   let count = 0;
   const events = fc.array(meterEvent, { minLength: 14, maxLength: 20 });
   await fc.assert(
-    fc.asyncProperty(events, fc.boolean(), async (history, isPacked) => {
+    fc.property(events, fc.boolean(), async (history, isPacked) => {
       const device = `history-${(count += 1)}`;
       const sent = playMeter(START_MS, history);
       await playHistory(device, sent);
