@@ -47,6 +47,10 @@ export function formatLongDate(ms: number, userLocale: LocaleSettings): string {
   return getFormatter(userLocale, { day: 'numeric', month: 'long' }).format(ms);
 }
 
+/** Formats a month as `Jan 2027`. */
+export const formatMonth = (ms: number, userLocale: LocaleSettings): string =>
+  getFormatter(userLocale, { month: 'short', year: 'numeric' }).format(ms);
+
 /** Formats a timestamp as `17:39` if it is today, otherwise as `16 Feb, 17:39`. */
 export function formatDateTime(ms: number, userLocale: LocaleSettings, now: number): string {
   const clock = formatTimeOfDay(ms, userLocale, 'minute');

@@ -378,7 +378,7 @@ export const en = {
     stationCode: 'Station code',
     readings: 'Readings',
     timeRange: 'Time range',
-    timeRanges: { minutes: '10 min', hour: '1 h', day: '1 day', week: '7 days', month: '30 days' },
+    timeRanges: { minutes: '10 min', hour: '1 h', day: '1 day', week: '7 days', month: '30 days', year: '1 year' },
     noReadings: 'No readings in this time range',
     lastReading: (time: string) => `Last reading: ${time}.`,
     resetZoom: 'Reset zoom',

@@ -390,7 +390,7 @@ export const es: Texts = {
     stationCode: 'Código de estación',
     readings: 'Lecturas',
     timeRange: 'Periodo',
-    timeRanges: { minutes: '10 min', hour: '1 h', day: '1 día', week: '7 días', month: '30 días' },
+    timeRanges: { minutes: '10 min', hour: '1 h', day: '1 día', week: '7 días', month: '30 días', year: '1 año' },
     noReadings: 'No hay lecturas en este periodo',
     lastReading: (time) => `Última lectura: ${time}.`,
     resetZoom: 'Restablecer zoom',

@@ -18,6 +18,7 @@ const en = {
     day: (range: string) => `${range} in 24 h`,
     week: (range: string) => `${range} in 7 days`,
     month: (range: string) => `${range} in 30 days`,
+    year: (range: string) => `${range} in a year`,
   },
   currentLimit: (source: string) => `Current limit, ${source}`,
   handles: {
@@ -163,6 +164,7 @@ const es: typeof en = {
     day: (range) => `${range} en 24 h`,
     week: (range) => `${range} en 7 días`,
     month: (range) => `${range} en 30 días`,
+    year: (range) => `${range} en un año`,
   },
   currentLimit: (source) => `Límite actual, ${source}`,
   handles: {

@@ -17,13 +17,14 @@ export const RANGES = {
   day: { lengthMs: 86_400_000, refreshMs: 30_000 },
   week: { lengthMs: 7 * 86_400_000, refreshMs: 300_000 },
   month: { lengthMs: 30 * 86_400_000, refreshMs: 600_000 },
+  year: { lengthMs: 365 * 86_400_000, refreshMs: 3_600_000 },
 } as const;
 export type RangeName = keyof typeof RANGES;
 const RANGE_NAMES = Object.keys(RANGES) as RangeName[];
 
 /** The shortest range that reaches back to a time. */
 export const rangeCovering = (ageMs: number): RangeName =>
-  RANGE_NAMES.find((name) => RANGES[name].lengthMs > ageMs) ?? 'month';
+  RANGE_NAMES.find((name) => RANGES[name].lengthMs > ageMs) ?? 'year';
 
 export function rangeUntilNow(name: RangeName): TimeRange {
   const nowMs = Math.ceil(serverNowMs());

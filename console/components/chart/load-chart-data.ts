@@ -4,13 +4,18 @@ import type { Device, ReadingsResponse } from '../../../contracts/api/devices.ts
 import { alertsApi } from '../../../contracts/api/endpoints/alerts.ts';
 import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
 import { rulesApi } from '../../../contracts/api/endpoints/rules.ts';
+import type { TextStates } from '../../../contracts/api/text-states.ts';
 import { ruleLimits } from '../../../core/detection/rules/rule-limits.ts';
+import { devicePathParam } from '../../../core/identity/derive-device-id.ts';
 import { callApi } from '../../api/api.ts';
 import { useResource } from '../../api/use-resource.ts';
 import type { ChartThreshold, TimeRange } from './chart-model.ts';
 import type { ChartSpan } from './lane-plot.tsx';
 
-const MAX_PAGES = 30;
+/** On/off values and texts have no rollups. A page covers 30,000 readings, so this is a year of one every 5 s. */
+const MAX_PAGES = 220;
+/** Each text state is a row of a list. */
+const MAX_TEXT_STATES = 5000;
 const MAX_ALERTS = 50;
 const MAX_RULES = 20;
 /** An excursion that starts within the range can raise its alert this much later. */
@@ -35,6 +40,27 @@ export async function loadReadings(
       for (const field of ['min', 'max', 'mean'] as const) known?.[field].push(...series[field]);
     }
     after = more.next;
+  }
+  return all;
+}
+
+/** Loads the periods of a metric's texts. A response has only the newest, so this pages backwards. */
+export async function loadTextStates(device: string, [fromMs, toMs]: TimeRange, metric: string, signal: AbortSignal) {
+  const params = { id: devicePathParam(device), metric };
+  const from = new Date(fromMs).toISOString();
+  const all: TextStates = { items: [], truncated: true };
+  for (let page = 0; page < MAX_PAGES && all.truncated && all.items.length < MAX_TEXT_STATES; page++) {
+    const [oldest] = all.items;
+    const query = { from, to: oldest?.from ?? new Date(toMs).toISOString() };
+    const { items, truncated } = await callApi(devicesApi.listTextStates, { params, query, signal });
+    const last = items.at(-1);
+    // A page can end within a state.
+    if (last?.to === query.to && last.value === oldest?.value) {
+      last.to = oldest.to;
+      all.items.shift();
+    }
+    all.items.unshift(...items);
+    all.truncated = truncated;
   }
   return all;
 }

@@ -1,7 +1,4 @@
-import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
 import type { TextStates } from '../../../contracts/api/text-states.ts';
-import { devicePathParam } from '../../../core/identity/derive-device-id.ts';
-import { callApi } from '../../api/api.ts';
 import { serverNowMs } from '../../api/clock.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { formatDateTime, roundDuration } from '../../format/times.ts';
@@ -9,6 +6,7 @@ import { chartTexts } from '../../i18n/charts.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
 import { AsyncContent } from '../async-content.tsx';
 import type { TimeRange } from './chart-model.ts';
+import { loadTextStates } from './load-chart-data.ts';
 import './chart.css';
 
 const COLOURS = 8;
@@ -30,9 +28,7 @@ export function StateStrip({ device, metric, period }: StateStripProps) {
     `${device} ${metric} ${period.key}`,
     async (signal) => {
       const range = period.resolve();
-      const query = { from: new Date(range[0]).toISOString(), to: new Date(range[1]).toISOString() };
-      const params = { id: devicePathParam(device), metric };
-      return { range, ...(await callApi(devicesApi.listTextStates, { params, query, signal })) };
+      return { range, ...(await loadTextStates(device, range, metric, signal)) };
     },
     period.refreshMs,
   );

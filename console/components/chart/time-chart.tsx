@@ -230,7 +230,7 @@ function describeTime({ bucketMs }: ChartLine, { atMs }: ChartPoint, msPerPx: nu
   const isFine = bucketMs === 0 ? msPerPx < 100 : bucketMs < 1000;
   const coarsePrecision = bucketMs >= 60_000 ? 'minute' : 'second';
   const precision = isFine ? 'tenth' : coarsePrecision;
-  const date = formatShortDate(atMs, locale);
+  const date = formatShortDate(atMs, locale, serverNowMs());
   const start = `${date === formatShortDate(serverNowMs(), locale) ? '' : `${date}, `}${formatTimeOfDay(atMs, locale, precision)}`;
   return bucketMs === 0 ? start : `${start}–${formatTimeOfDay(atMs + bucketMs, locale, precision)}`;
 }

@@ -1,6 +1,7 @@
 import { useMemo, useState } from 'preact/hooks';
 import { serverNowMs } from '../../api/clock.ts';
 import { useResource } from '../../api/use-resource.ts';
+import { TIME_RANGES, type TimeRange as Period } from '../../format/days.ts';
 import { NBSP } from '../../format/measures.ts';
 import { limitTexts } from '../../i18n/limits.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
@@ -19,9 +20,6 @@ import { formatProbeValue } from './limit-text.ts';
 import { displayUnitOfProbe } from './probe.ts';
 import type { ShownValue } from './shown-value.ts';
 import { UnitMenu } from './unit-menu.tsx';
-
-const PERIODS = ['day', 'week', 'month'] as const;
-type Period = (typeof PERIODS)[number];
 
 /** A week, to match the backtest, or a day for a device that is less than two days old. */
 function initialPeriodOf({ device, probe }: ShownValue): Period {
@@ -72,7 +70,7 @@ export function ValueHistory(props: Omit<LimitChartProps, 'lane' | 'range'>) {
         <SegmentedControl
           label={texts.value.device.timeRange}
           value={period}
-          choices={PERIODS.map((value) => ({ value, text: texts.value.device.timeRanges[value] }))}
+          choices={TIME_RANGES.map((value) => ({ value, text: texts.value.device.timeRanges[value] }))}
           onChange={setPeriod}
         />
         <span class="soft">
