@@ -79,6 +79,8 @@ export function describeValueNow(
 ): string | undefined {
   const isStale = stale || isUnreachable;
   if (at === null || value === null || typeof value === 'string') return undefined;
+  // A meter's reading would be taken for the consumption.
+  if (excursion.per !== undefined && !isStale) return undefined;
   const label = isStale ? t.causes.stale(t.ago(roundDuration((nowMs - Date.parse(at)) / 1000))) : t.causes.now;
   if (typeof value === 'boolean') {
     return isStale ? t.excursion.measured(label, formatExcursionValue(excursion, Number(value), t, locale)) : undefined;

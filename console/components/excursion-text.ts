@@ -29,7 +29,8 @@ export function formatExcursionValue(excursion: Excursion, value: number, t: Tex
   }
   if (measure === 'silence') return formatExactDuration(value);
   const { unit, show } = showExcursion(excursion, excursion.display_unit);
-  return formatUnrounded(show(value), unit, locale);
+  const text = formatUnrounded(show(value), unit, locale);
+  return excursion.per === undefined ? text : `${text} ${t.excursion.within[excursion.per]}`;
 }
 
 export const metricTitleIn = ({ metric, labels }: Excursion, t: Texts): string =>
@@ -45,8 +46,8 @@ export function describeThreshold(excursion: Excursion, t: Texts, locale: string
 }
 
 /** The label of the most extreme value: a peak, or the lowest value of an excursion below its threshold. */
-export function peakLabelOf({ measure, condition }: Excursion, t: Texts): string {
-  if (measure === 'rate') return t.excursion.peakRate;
+export function peakLabelOf({ measure, condition, per }: Excursion, t: Texts): string {
+  if (measure === 'rate' && per === undefined) return t.excursion.peakRate;
   return condition === 'below' ? t.excursion.lowest : t.excursion.peak;
 }
 
@@ -167,7 +168,8 @@ function describeCondition(excursion: Excursion, isActive: boolean, t: Texts, lo
     return state === undefined ? words.measured(metricTitleIn(excursion, t), text) : `${state}.`;
   }
   const noteWith = (label: string) => threshold && `${label.toLowerCase()}: ${threshold}`;
-  if (peak === null) return words.measured(words.whenRaised[measure], text, noteWith(words.threshold));
+  if (peak === null)
+    return words.measured(words.whenRaised[excursion.per ? 'consumption' : measure], text, noteWith(words.threshold));
   const peakLabel = isActive ? words.soFar(peakLabelOf(excursion, t)) : peakLabelOf(excursion, t);
   return words.measured(peakLabel, text, noteWith(limitLabelOf(isActive, t)));
 }

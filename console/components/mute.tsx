@@ -28,7 +28,7 @@ export function MuteDialog({ alert, onClose }: { readonly alert: Alert; readonly
   const t = texts.value;
   const { device, rule, headline, excursion } = alert;
   const stored = useApi(rulesApi.get, { params: { id: rule.id } }).current();
-  const isLimit = stored?.kind === 'threshold' && 'limit_for' in stored.definition;
+  const isLimit = stored !== undefined && stored.kind !== 'absence' && 'limit_for' in stored.definition;
   const covered = isLimit && excursion?.metric ? t.causes.mutesLimit(metricTitleIn(excursion, t)) : t.causes.mutesRule;
   const hint = `${t.causes.muteHint} ${covered}`;
   if (device === null) return null;

@@ -31,7 +31,11 @@ const en = {
     is: 'Alert me when it is',
     shows: 'Alert me when it shows',
     lasting: 'for',
+    moreThan: 'Alert me when more than',
+    usedIn: 'is used in any',
   },
+  windows: { day: '24 hours', hour: 'hour' },
+  limitInstead: { reading: 'Limit the meter reading instead', consumption: 'Limit the consumption instead' },
   instruction: { label: 'What to do', hint: 'Sent with each alert, and may be public. Do not write door codes here.' },
   margin: 'Margin',
   defaultMargin: 'auto',
@@ -54,6 +58,7 @@ const en = {
   problems: {
     empty: 'Complete the sentence to see how often it would have alerted, and who would be notified.',
     number: 'Write each limit as a number, such as 70 or -2.5.',
+    amount: 'Write the amount as a number of 0 or more.',
     order: 'The lower limit must be less than the upper limit.',
     margin: 'Write the margin as a number of 0 or more, or leave it empty.',
     delay: 'Write the delay like 30 s or 10 min.',
@@ -113,8 +118,9 @@ const en = {
   exempt: 'exempt',
   noLimit: 'This value is recorded without a limit.',
   textHasNoLimit: 'A text value cannot have a limit.',
-  limitInForce: (condition: string, isState: boolean, source: string) =>
-    `An alert is raised when it ${isState ? 'shows' : 'is'} ${condition}. This limit is set ${source}.`,
+  subjects: { state: 'it shows', reading: 'it is', consumption: 'consumption is' },
+  limitInForce: (subject: string, condition: string, source: string) =>
+    `An alert is raised when ${subject} ${condition}. This limit is set ${source}.`,
   exemptionInForce: (source: string) => `No limit applies, because an exemption is set ${source}.`,
   unitMismatch: (condition: string, value: string) =>
     `The limit (${condition}) cannot alert, because the value (${value}) is in another unit.`,
@@ -138,6 +144,7 @@ const en = {
   beyondNow: 'The current value is already beyond this limit.',
   wouldAlertNow: (count: number, total: number, names: string) =>
     `${count} of ${total} ${plural(total, 'device', 'devices')} would alert at ${plural(total, 'its', 'their')} latest reading${names && `: ${names}`}.`,
+  appliesTo: (count: number) => `It applies to ${count} ${plural(count, 'device', 'devices')}.`,
   doesNotApply: (count: number) =>
     `It skips ${count} more, with ${plural(count, 'its', 'their')} own setting or another unit.`,
   keepsNearer: 'This device keeps its more specific setting.',
@@ -177,7 +184,11 @@ const es: typeof en = {
     is: 'Avisarme cuando esté',
     shows: 'Avisarme cuando indique',
     lasting: 'durante',
+    moreThan: 'Avisarme si se consumen más de',
+    usedIn: 'en cualquier periodo de',
   },
+  windows: { day: '24 horas', hour: 'una hora' },
+  limitInstead: { reading: 'Limitar la lectura del contador', consumption: 'Limitar el consumo' },
   instruction: {
     label: 'Qué hacer',
     hint: 'Se envía con cada alerta y puede ser público. No escriba códigos de puertas.',
@@ -203,6 +214,7 @@ const es: typeof en = {
   problems: {
     empty: 'Complete la frase para ver cuántas veces habría avisado y a quién se notificaría.',
     number: 'Escriba cada límite como un número, por ejemplo 70 o -2,5.',
+    amount: 'Escriba la cantidad como un número de 0 o más.',
     order: 'El límite inferior debe ser menor que el superior.',
     margin: 'Escriba el margen como un número de 0 o más, o déjelo vacío.',
     delay: 'Escriba la espera así: 30 s o 10 min.',
@@ -262,8 +274,9 @@ const es: typeof en = {
   exempt: 'exento',
   noLimit: 'Este valor se registra sin límite.',
   textHasNoLimit: 'Un valor de texto no puede tener límite.',
-  limitInForce: (condition, isState, source) =>
-    `Se emite una alerta cuando ${isState ? 'indica' : 'está'} ${condition}. Este límite está fijado ${source}.`,
+  subjects: { state: 'indica', reading: 'está', consumption: 'el consumo está' },
+  limitInForce: (subject, condition, source) =>
+    `Se emite una alerta cuando ${subject} ${condition}. Este límite está fijado ${source}.`,
   exemptionInForce: (source) => `No se aplica ningún límite, porque hay una exención ${source}.`,
   unitMismatch: (condition, value) =>
     `El límite (${condition}) no puede avisar, porque el valor (${value}) está en otra unidad.`,
@@ -288,6 +301,7 @@ const es: typeof en = {
   beyondNow: 'El valor actual ya está fuera de este límite.',
   wouldAlertNow: (count, total, names) =>
     `${count} de ${total} ${plural(total, 'dispositivo', 'dispositivos')} ${plural(count, 'avisaría', 'avisarían')} con su última lectura${names && `: ${names}`}.`,
+  appliesTo: (count) => `Se aplica a ${count} ${plural(count, 'dispositivo', 'dispositivos')}.`,
   doesNotApply: (count) => `Omite ${count} más, con ajuste propio u otra unidad.`,
   keepsNearer: 'Este dispositivo conserva su ajuste más específico.',
   replacesCondition: (condition) => `Hasta ahora: ${condition}.`,

@@ -3,6 +3,7 @@ import type { ReadingsResponse } from '../../../contracts/api/devices.ts';
 import { converterBetween, isSameScale } from '../../../core/telemetry/unit-conversion.ts';
 import { decimalsForStep } from '../../format/measures.ts';
 import { splitByOffset } from '../../../core/records/calibration.ts';
+import { toMeterSamples, totalOf } from '../../../core/records/meter-total.ts';
 
 /** Unix milliseconds. */
 export type TimeRange = readonly [fromMs: number, toMs: number];
@@ -248,6 +249,13 @@ export function toRateLine(line: ChartLine, windowS: number, perS: number): Char
     return { atMs, min: rate, max: rate, mean: rate };
   });
   return { ...line, points };
+}
+
+/** A counter's increase in a sliding window, without its resets and dropouts. */
+export function toConsumptionLine(line: ChartLine, windowS: number): ChartLine {
+  const samples = toMeterSamples(line.points.map(({ atMs, max }) => ({ timeUs: atMs * 1000, value: max })));
+  const points = samples.map((sample) => ({ atMs: sample[0] / 1000, min: 0, max: 0, mean: totalOf(sample) }));
+  return toRateLine({ ...line, points }, windowS, windowS);
 }
 
 const [MINUTE, HOUR, DAY] = [60_000, 3_600_000, 86_400_000];

@@ -40,7 +40,10 @@ const MIN_DRAG_PX = 6;
 const HOVER_TOLERANCE_PX = 12;
 const DIGIT_PX = 7;
 const TIME_LABEL_PX = 84;
-const TIME_AXIS_PX = 20;
+export const TIME_AXIS_PX = 20;
+
+export const axisWidthOf = (labels: readonly string[]): number =>
+  8 + DIGIT_PX * Math.max(2, ...labels.map(({ length }) => length));
 
 function laneHeight({ isBoolean }: ChartLane, lanes: number): number {
   if (isBoolean) return 56;
@@ -185,7 +188,7 @@ function layOut(
     return { lane, height, scale: valueScaleOf(lane, Math.max(3, Math.round(height / 44))) };
   });
   const labels = scaled.flatMap(({ lane, scale }) => scale.ticks.map((tick) => formatValueTick(lane, scale, tick)));
-  const left = 8 + DIGIT_PX * Math.max(2, ...labels.map(({ length }) => length));
+  const left = axisWidthOf(labels);
   const right = Math.max(left + 1, width - 4);
   const x = (ms: number): number => left + ((ms - range[0]) / (range[1] - range[0])) * (right - left);
   const { ticks, formatTick } = timeAxisOf(range, (right - left) / TIME_LABEL_PX, locale);

@@ -1,10 +1,11 @@
 /** What the chart of a single-device alert shows: its metrics, its period and its lanes. */
 import type { Alert, AlertDetails, Excursion } from '../../../contracts/api/alerts.ts';
 import type { ReadingsResponse } from '../../../contracts/api/devices.ts';
+import { LIMIT_PERIOD_S } from '../../../core/detection/rules/limit-fields.ts';
 import { showExcursion } from '../../../core/text/shown-numbers.ts';
 import { chartTexts } from '../../i18n/charts.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
-import { toChartLane, toRateLine, type ChartLane, type TimeRange } from '../chart/chart-model.ts';
+import { toChartLane, toConsumptionLine, toRateLine, type ChartLane, type TimeRange } from '../chart/chart-model.ts';
 import { spanOfAlert } from '../chart/load-chart-data.ts';
 import { formatExcursionValue, peakLabelOf } from '../excursion-text.ts';
 
@@ -18,7 +19,7 @@ export function plottedRangeOf(alert: Alert, nowMs: number): TimeRange {
   const { fromMs, toMs } = spanOfAlert(alert);
   const marginMs = Math.max(
     excursion?.measure === 'score' ? WAVEFORM_MARGIN_MS : DEFAULT_MARGIN_MS,
-    (excursion?.window_s ?? 0) * 2000,
+    (excursion?.per ? LIMIT_PERIOD_S[excursion.per] : (excursion?.window_s ?? 0)) * 2000,
     (Math.min(toMs, nowMs) - fromMs) / 2,
   );
   return [Math.floor(fromMs - marginMs), Math.ceil(Math.max(toMs + marginMs, Date.parse(alert.ended_at ?? '') || 0))];
@@ -44,7 +45,7 @@ export function lanesOfAlert({ excursion, formula }: Alert, readings: ReadingsRe
 
 /** The readings, with the threshold in the lane that it applies to. */
 function lanesOfExcursion(excursion: Excursion, readings: ReadingsResponse): ChartLane[] {
-  const { measure, threshold, condition, window_s: windowS } = excursion;
+  const { measure, threshold, condition, per, window_s: windowS } = excursion;
   const [series] = readings.series;
   if (series === undefined) return [];
   const { readingUnit, unit, perS, showLimit, peak } = showExcursion(excursion, excursion.display_unit);
@@ -52,6 +53,11 @@ function lanesOfExcursion(excursion: Excursion, readings: ReadingsResponse): Cha
   const limits = threshold === null ? [] : [threshold];
   const thresholds = limits.flatMap((limit) => (condition === 'beyond' ? [limit, -limit] : limit)).map(showLimit);
   if (measure === 'value' && !lane.isBoolean) return [{ ...lane, thresholds, peak: peakMarkOf(excursion, peak) }];
+  if (per !== undefined) {
+    const label = `${chartTexts.value.consumption} ${texts.value.excursion.within[per]}`;
+    const lines = lane.lines.map((line) => ({ ...toConsumptionLine(line, LIMIT_PERIOD_S[per]), label }));
+    return [{ metric: label, unit, isBoolean: false, lines, thresholds }, lane];
+  }
   if (measure !== 'rate' || windowS === undefined) return [lane];
   const label = chartTexts.value.rateOf(series.label ?? series.metric);
   const lines = lane.lines.map((line) => ({ ...toRateLine(line, windowS, perS), label }));

@@ -55,7 +55,7 @@ export function describeCause({ excursion, formula }: Alert, { t, words, setting
   const limit = describeThreshold(excursion, t, locale);
   const isNumeric = measure === 'value' || measure === 'rate' || measure === 'score';
   if (isNumeric && metric !== null && condition !== null && limit !== undefined) {
-    return words.beyondLimit[measure](metricTitleIn(excursion, t), limit);
+    return words.beyondLimit[excursion.per ? 'consumption' : measure](metricTitleIn(excursion, t), limit);
   }
   return describeExcursion({ ...excursion, ...UNFINISHED, peak: null }, false, t, locale);
 }
@@ -72,7 +72,7 @@ export function describeBackdatedStart(alert: AlertDetails, { words, settings }:
 
 /** Peaks can be compared only if they measure the same thing, on the same side of the limit. */
 const peakScaleOf = ({ excursion, formula }: Alert): string =>
-  [excursion?.measure, excursion?.unit, formula?.raised.text, (excursion ?? formula)?.condition].join();
+  [excursion?.measure, excursion?.per, excursion?.unit, formula?.raised.text, (excursion ?? formula)?.condition].join();
 
 function badnessOf(alert: Alert): number {
   const { peak, condition } = periodOf(alert) ?? {};

@@ -1,4 +1,5 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
+import { limitPeriodSchema } from '../../../core/detection/rules/limit-fields.ts';
 import { TEMPERATURE_RANGES } from '../../../core/detection/rules/rule-templates.ts';
 import { isOpening } from '../../../core/text/boolean-words.ts';
 import { valueSymbol } from '../../../core/text/unit-symbol.ts';
@@ -38,17 +39,19 @@ export function ConditionFields(props: FieldProps) {
         <DelayField {...props} />
       </p>
       {isTemperature(props.probe) && <Presets {...props} />}
+      {(props.probe.counter ?? props.draft.per) && <SubjectButton {...props} />}
     </div>
   );
 }
 
 function BoundFields({ draft, onChange }: FieldProps) {
   const t = valueTexts.value;
+  const sides = draft.per === null ? SIDES : (['above'] as const);
   return (
     <>
-      {SIDES.map((side) => (
+      {sides.map((side) => (
         <label key={side}>
-          {t.alertWhen[side]}
+          {t.alertWhen[draft.per === null ? side : 'moreThan']}
           <input
             class="input"
             value={draft[side]}
@@ -60,7 +63,29 @@ function BoundFields({ draft, onChange }: FieldProps) {
           {valueSymbol(draft.unit)}
         </label>
       ))}
+      {draft.per !== null && (
+        <label>
+          {t.alertWhen.usedIn}
+          <Select
+            value={draft.per}
+            options={Object.entries(t.windows)}
+            onValueChange={(per) => onChange({ per: limitPeriodSchema.parse(per) })}
+          />
+        </label>
+      )}
     </>
+  );
+}
+
+/** Switches between a limit on consumption and one on the reading. The numbers of one mean nothing for the other. */
+function SubjectButton({ draft, onChange }: FieldProps) {
+  const per = draft.per === null ? 'day' : null;
+  return (
+    <div class="value-presets">
+      <button type="button" class="btn" onClick={() => onChange({ per, above: '', below: '', margin: '' })}>
+        {valueTexts.value.limitInstead[per === null ? 'reading' : 'consumption']}
+      </button>
+    </div>
   );
 }
 

@@ -1,4 +1,5 @@
 import { useMemo, useState } from 'preact/hooks';
+import type { Consumption } from '../../../contracts/api/consumption.ts';
 import type { BacktestAlert } from '../../../contracts/api/jobs.ts';
 import type { Limit } from '../../../contracts/api/limits.ts';
 import { valueTexts } from '../../i18n/value.ts';
@@ -27,7 +28,7 @@ export interface LimitChartProps {
   readonly onMove?: ((side: Side, bound: number) => void) | undefined;
 }
 
-const toSpan = ({ at, ended_at: endedAt, severity }: BacktestAlert): ChartSpan => ({
+export const toSpan = ({ at, ended_at: endedAt, severity }: BacktestAlert): ChartSpan => ({
   fromMs: Date.parse(at),
   toMs: endedAt === null ? Infinity : Date.parse(endedAt),
   colour: severity.toLowerCase(),
@@ -40,20 +41,32 @@ function withHeadroom(values: readonly number[]): readonly number[] {
   return [low - margin, high + margin];
 }
 
+/** The draft's amount, or else that of the limit in force, if it is for the period of one bar. */
+export function thresholdsOfBars(
+  { per, unit, display_unit: shown }: Consumption,
+  limit: Limit | null,
+  draft?: LimitDraft,
+) {
+  const active = draft ?? limit;
+  if (active?.per !== per || draft?.isExempt) return [];
+  const amount = typeof active.above === 'string' ? parseBound(active.above) : active.above;
+  return typeof amount === 'number' && amount >= 0 ? [convertTo(shown ?? unit, active.unit ?? unit, amount)] : [];
+}
+
 /** A value's readings with the limit in force, and a handle for each side of the draft. */
 export function LimitChart({ shown: { device, probe }, lane, range, limit, draft, alerts, onMove }: LimitChartProps) {
   const t = valueTexts.value;
   // An axis that followed a dragged handle would move it away from the pointer.
   const [frozen, setFrozen] = useState<readonly number[]>();
   const inForce = SIDES.flatMap((side) => {
-    const bound = limit === null || isInOtherUnit(limit, probe) ? null : limit[side];
+    const bound = limit === null || limit.per || isInOtherUnit(limit, probe) ? null : limit[side];
     return bound === null ? [] : convertTo(lane.unit, limit?.unit ?? probe.unit, bound);
   });
   const draftedAt = (side: Side): number | undefined => {
     const bound = parseBound(draft?.[side] ?? '');
     return Number.isNaN(bound) ? undefined : bound;
   };
-  const isDraggable = draft?.isExempt === false && !lane.isBoolean;
+  const isDraggable = draft?.isExempt === false && draft.per === null && !lane.isBoolean;
   const drafted = isDraggable ? SIDES.flatMap((side) => draftedAt(side) ?? []) : [];
   const [low, high] = useMemo(() => extentOf(lane.lines), [lane]);
   const readings = low > high ? [convertTo(lane.unit, probe.unit, Number(probe.value))] : [low, high];

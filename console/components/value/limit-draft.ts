@@ -3,6 +3,7 @@ import type { Limit, LimitInput } from '../../../contracts/api/limits.ts';
 import type { MetricAlerting } from '../../../contracts/api/metric-alerting.ts';
 import type { Severity } from '../../../core/alerts/alert.ts';
 import { sideOfBand } from '../../../core/detection/rules/allowed-band.ts';
+import type { LimitPeriod } from '../../../core/detection/rules/limit-fields.ts';
 import { TEMPERATURE_RANGES } from '../../../core/detection/rules/rule-templates.ts';
 import { converterBetween, isKnownUnit } from '../../../core/telemetry/unit-conversion.ts';
 import { displayIn } from '../../../core/telemetry/value-unit.ts';
@@ -22,6 +23,8 @@ export interface LimitDraft {
   readonly exact: Bounds;
   /** In `unit`. Undefined keeps that of the limit that is replaced, and an empty text restores the default. */
   readonly margin?: string | undefined;
+  /** The window in which `above` limits the consumption. Null limits the reading itself. */
+  readonly per: LimitPeriod | null;
   readonly state: Limit['state'];
   readonly delay: string;
   /** Undefined keeps that of the limit or rule that is replaced. */
@@ -53,7 +56,7 @@ export function parseBound(text: string): number | undefined {
 }
 
 type Bounds = Pick<Limit, 'unit' | 'below' | 'above'>;
-type Condition = Bounds & Pick<Limit, 'state' | 'duration_s'>;
+type Condition = Bounds & Pick<Limit, 'state' | 'duration_s' | 'per'>;
 
 function withBounds(draft: LimitDraft, exact: Bounds, unit: string | null): LimitDraft {
   const textOf = (bound: number | null): string =>
@@ -102,6 +105,7 @@ export function initialDraft(probe: Probe, alerting: MetricAlerting): LimitDraft
     below: '',
     unit: null,
     exact: NO_BOUNDS,
+    per: present === undefined && probe.counter ? 'day' : (present?.per ?? null),
     state: null,
     delay: formatDurationText(present?.duration_s ?? 0),
     severity: undefined,
@@ -122,7 +126,7 @@ export function withPreset(draft: LimitDraft, preset: Preset): LimitDraft {
   return { ...draft, below: textOf(min), above: textOf(max), delay };
 }
 
-type DraftProblem = 'empty' | 'number' | 'order' | 'margin' | 'delay';
+type DraftProblem = 'empty' | 'number' | 'amount' | 'order' | 'margin' | 'delay';
 
 /** Why the draft cannot be saved, if it cannot. */
 export function problemOf(draft: LimitDraft): DraftProblem | undefined {
@@ -131,6 +135,7 @@ export function problemOf(draft: LimitDraft): DraftProblem | undefined {
   const below = parseBound(draft.below);
   if ((draft.state ?? above ?? below) === undefined) return 'empty';
   if (Number.isNaN(above) || Number.isNaN(below)) return 'number';
+  if (draft.per !== null && (above ?? 0) < 0) return 'amount';
   if ((below ?? -Infinity) >= (above ?? Infinity)) return 'order';
   if (!((parseBound(draft.margin ?? '') ?? 0) >= 0)) return 'margin';
   return parseDurationText(draft.delay) === undefined ? 'delay' : undefined;
@@ -146,11 +151,11 @@ export function conditionOf(draft: LimitDraft): Partial<LimitInput> | undefined 
   const typed = parseBound(draft.margin ?? '');
   const margin = typed === undefined ? null : displayIn(draft.unit, unit).scale(typed);
   const bounds = { above: above ?? undefined, below: below ?? undefined, unit: unit ?? undefined };
-  return { ...bounds, ...(draft.margin !== undefined && { margin }), ...options };
+  return { ...bounds, per: draft.per, ...(draft.margin !== undefined && { margin }), ...options };
 }
 
 export function isBeyondDraft({ value, unit }: Probe, draft: LimitDraft): boolean {
-  if (draft.isExempt) return false;
+  if (draft.isExempt || draft.per !== null) return false;
   if (typeof value === 'boolean') return draft.state === (value ? 'on' : 'off');
   const band = { min: parseBound(draft.below) ?? null, max: parseBound(draft.above) ?? null };
   return sideOfBand(convertTo(draft.unit, unit, Number(value)), band) !== undefined;

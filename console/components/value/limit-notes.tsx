@@ -35,7 +35,7 @@ export function describeEffect(
     const listed = outside > names.length ? [...names, '…'] : names;
     const others = (alerting.levels.find(({ limit_for: level }) => level === limit.limit_for)?.devices ?? 0) - total;
     return [
-      t.wouldAlertNow(outside, total, listed.join(', ')),
+      limit.per ? t.appliesTo(total) : t.wouldAlertNow(outside, total, listed.join(', ')),
       watched.unchecked > 0 && limitTexts.value.unchecked(watched.unchecked),
       others > 0 && t.doesNotApply(others),
       keepsNearer && t.keepsNearer,

@@ -31,6 +31,10 @@ export function describeEnd(limit: Limit, probe: Probe): string {
   return lowest === undefined ? t.atMost(highest) : t.between(lowest, highest);
 }
 
+/** `500 l in any 24 hours`, for a limit on consumption. */
+export const withWindow = (amount: string, per: Limit['per']): string =>
+  per === undefined ? amount : `${amount} ${limitTexts.value.conditions.inAny[per]}`;
+
 /** `above 80 % for 30 min`, in the value's display unit. */
 export function describeLimit(limit: Limit, probe: Probe): string {
   const { metric } = probe;
@@ -40,7 +44,7 @@ export function describeLimit(limit: Limit, probe: Probe): string {
   const format = (bound: number): string => formatBound(bound, limit, probe);
   const condition = [
     limit.state !== null && t.quoted(formatBoolean(limit.state === 'on', metric, texts.value)),
-    limit.above !== null && conditions.above(format(limit.above)),
+    limit.above !== null && conditions.above(withWindow(format(limit.above), limit.per)),
     limit.below !== null && conditions.below(format(limit.below)),
   ]
     .filter(Boolean)
@@ -64,6 +68,8 @@ export function describeLimitInForce(limit: Limit | null, probe: Probe, device: 
   const source = describeSource(limit, device);
   if (limit.exempt) return t.exemptionInForce(source);
   if (isInOtherUnit(limit, probe)) return describeUnitMismatch(limit, probe);
-  const raised = t.limitInForce(describeLimit(limit, probe), limit.state !== null, source);
+  const numeric = limit.per === undefined ? 'reading' : 'consumption';
+  const subject = t.subjects[limit.state === null ? numeric : 'state'];
+  const raised = t.limitInForce(subject, describeLimit(limit, probe), source);
   return `${raised} ${describeEnd(limit, probe)}`.trim();
 }

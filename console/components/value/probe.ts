@@ -8,6 +8,7 @@ export interface Probe {
   readonly unit: string | null;
   readonly display_unit?: string | undefined;
   readonly value: number | boolean | string;
+  readonly counter?: true | undefined;
   /** The unit of the limit in force, which labels a value that is stored without one. */
   readonly limitUnit?: string | null | undefined;
 }

@@ -78,7 +78,7 @@ export function ValuePanel({ deviceId, metric, onClose, onChange }: ValuePanelPr
       <AsyncContent from={alerting}>
         {(watching) =>
           isEditable ? (
-            <LimitEditor {...{ shown, corrections, close }} alerting={watching} />
+            <LimitEditor key={latest.counter} {...{ shown, corrections, close }} alerting={watching} />
           ) : (
             <LimitSummary {...{ shown, corrections }} alerting={watching} />
           )

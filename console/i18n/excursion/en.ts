@@ -21,8 +21,10 @@ export const excursion = {
     value: 'Value when raised',
     boolean: 'Value when raised',
     rate: 'Rate when raised',
+    consumption: 'Consumption when raised',
     score: 'Deviation score when raised',
   },
+  within: { hour: 'in an hour', day: 'in 24 hours' },
   formula: {
     title: 'Formula',
     whenRaised: 'When raised',

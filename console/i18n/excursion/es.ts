@@ -21,8 +21,10 @@ export const excursion: typeof en = {
     value: 'Valor al activarse',
     boolean: 'Valor al activarse',
     rate: 'Tasa al activarse',
+    consumption: 'Consumo al activarse',
     score: 'Índice de desviación al activarse',
   },
+  within: { hour: 'en una hora', day: 'en 24 horas' },
   formula: {
     title: 'Fórmula',
     whenRaised: 'Al activarse',

@@ -14,6 +14,7 @@ export const en = {
   metricUnit: (symbol: string) => (symbol === '' ? 'As stored' : `As stored (${symbol})`),
   ratio: 'ratio (0 to 1)',
   perMetric: 'Watch each metric separately (each must report regularly)',
+  consumption: (condition: string) => `${condition}. To change that, select the value on Home or on its device’s page.`,
   offlineSwitch:
     'Alerts when a device goes offline, or goes on without a regular value that another rule watches. It waits for three of their usual intervals, and for at least the time below.',
   offlineNoBacktest:

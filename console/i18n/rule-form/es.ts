@@ -15,6 +15,7 @@ export const es: RuleFormTexts = {
   metricUnit: (symbol) => (symbol === '' ? 'La guardada' : `La guardada (${symbol})`),
   ratio: 'proporción (0 a 1)',
   perMetric: 'Vigilar cada métrica por separado (todas deben llegar con regularidad)',
+  consumption: (condition) => `${condition}. Para cambiarlo, seleccione el valor en Inicio o en su dispositivo.`,
   offlineSwitch:
     'Avisa cuando un dispositivo queda sin conexión, o sigue enviando datos sin un valor regular que otra regla vigila. Espera tres de sus intervalos habituales, y al menos el tiempo indicado abajo.',
   offlineNoBacktest:

@@ -12,6 +12,7 @@ export const en = {
   beyondLimit: {
     value: (metric: string, limit: string) => `${metric} was ${limit}.`,
     rate: (metric: string, limit: string) => `${metric} changed at a rate ${limit}.`,
+    consumption: (metric: string, limit: string) => `${metric}: consumption was ${limit}.`,
     score: (metric: string, limit: string) => `${metric} had a deviation score ${limit}.`,
   },
   limit: (limit: string) => `Limit: ${limit}.`,

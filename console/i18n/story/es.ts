@@ -13,6 +13,7 @@ export const es: StoryTexts = {
   beyondLimit: {
     value: (metric, limit) => `${metric}: ${limit}.`,
     rate: (metric, limit) => `${metric}: tasa de cambio ${limit}.`,
+    consumption: (metric, limit) => `${metric}: consumo ${limit}.`,
     score: (metric, limit) => `${metric}: índice de desviación ${limit}.`,
   },
   limit: (limit) => `Límite: ${limit}.`,

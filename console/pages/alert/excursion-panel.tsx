@@ -35,7 +35,7 @@ function ExcursionFacts({
       return [peakLabelOf(excursion, t), format(peak.value), `${otherMetric}${formatFactTime(peak.at)}`];
     }
     if (measure === 'silence' || measure === 'position' || value === null) return ['', null];
-    return [words.whenRaised[measure], format(value)];
+    return [words.whenRaised[excursion.per ? 'consumption' : measure], format(value)];
   };
   const facts: readonly AlertFact[] = [
     [

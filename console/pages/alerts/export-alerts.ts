@@ -121,6 +121,6 @@ function excursionCells(excursion: Excursion) {
   const limit = excursion.measure === 'boolean' ? [null, null] : [condition, number(threshold)];
   return [
     ...[metric, startedAt, endedAt, durationS, ...limit, number(peak?.value), peak?.at],
-    excursion.measure === 'silence' ? 's' : unitSymbol(unit),
+    excursion.measure === 'silence' ? 's' : `${unitSymbol(unit)}${excursion.per ? `/${excursion.per}` : ''}`,
   ];
 }

@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks';
 import type { DeviceLimits } from '../../../contracts/api/device-limits.ts';
 import type { Device } from '../../../contracts/api/devices.ts';
+import { metersApi } from '../../../contracts/api/endpoints/meters.ts';
 import { rulesApi } from '../../../contracts/api/endpoints/rules.ts';
 import { sideOfBand } from '../../../core/detection/rules/allowed-band.ts';
 import { devicePathParam } from '../../../core/identity/derive-device-id.ts';
@@ -9,12 +10,15 @@ import { Age } from '../../components/age.tsx';
 import { describeBand } from '../../components/band-text.ts';
 import { Icon } from '../../components/icon.tsx';
 import { titleOf } from '../../components/metric/metric-actions.ts';
-import { formatProbeValue } from '../../components/value/limit-text.ts';
+import { describeLimit, formatProbeValue } from '../../components/value/limit-text.ts';
 import { isTemperature, type Probe } from '../../components/value/probe.ts';
+import { Today } from '../../components/value/today.tsx';
 import { ValuePanel } from '../../components/value/value-panel.tsx';
 import { correctionTexts } from '../../i18n/corrections.ts';
 import { limitTexts } from '../../i18n/limits.ts';
+import { meterTexts } from '../../i18n/meters.ts';
 import { overviewTexts } from '../../i18n/overview.ts';
+import { texts } from '../../i18n/texts.ts';
 
 const REFRESH_INTERVAL_MS = 5000;
 
@@ -52,7 +56,7 @@ export function CurrentValues({ device, mayChange, onChanged }: CurrentValuesPro
   const folded = sorted.filter(isFolded);
   const isSilenceUnnoticed = all.some(({ band, detects_silence: detects }) => band && !detects);
   const toItem = (each: Value) => (
-    <CurrentValue key={each.metric} current={each} onOpen={() => setOpened(each.metric)} />
+    <CurrentValue key={each.metric} device={params.id} current={each} onOpen={() => setOpened(each.metric)} />
   );
   return (
     <>
@@ -85,10 +89,25 @@ export function CurrentValues({ device, mayChange, onChanged }: CurrentValuesPro
   );
 }
 
-function CurrentValue({ current, onOpen }: { readonly current: Value; readonly onOpen: () => void }) {
+function CurrentValue({
+  device,
+  current,
+  onOpen,
+}: {
+  readonly device: string;
+  readonly current: Value;
+  readonly onOpen: () => void;
+}) {
   const { tiles } = overviewTexts.value;
   const { metric, label, value, band = null, limit, stale, at } = current;
   const probe = { ...current, limitUnit: limit?.unit };
+  const consumption = useApi(metersApi.getConsumption, {
+    params: { id: device, metric },
+    query: { per: 'hour' },
+    enabled: current.counter === true,
+    intervalMs: REFRESH_INTERVAL_MS,
+  });
+  const today = current.counter && consumption.current();
   const side = sideOfBand(value, band);
   const range = typeof value === 'number' ? describeBand(band, (end) => formatProbeValue(probe, end)) : '';
   return (
@@ -97,7 +116,13 @@ function CurrentValue({ current, onOpen }: { readonly current: Value; readonly o
         <span class="soft name" title={metric}>
           {titleOf(metric, label)} <Icon name="next" />
         </span>
-        <b class={typeof value === 'string' ? 'text' : undefined}>{formatProbeValue(probe)}</b>
+        {today ? (
+          <Today {...today} />
+        ) : (
+          <b class={typeof value === 'string' ? 'text' : undefined}>{formatProbeValue(probe)}</b>
+        )}
+        {today && <span class="soft">{meterTexts.value.reading(formatProbeValue(probe))}</span>}
+        {limit?.per && <span class="soft">{`${texts.value.excursion.threshold}: ${describeLimit(limit, probe)}`}</span>}
         {stale && at !== null && (
           <span class="soft age">
             <Icon name="clock" /> <Age at={at} />

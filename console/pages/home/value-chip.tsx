@@ -7,9 +7,11 @@ import { now } from '../../api/clock.ts';
 import { Age } from '../../components/age.tsx';
 import { startedMsOf } from '../../components/alert-text.ts';
 import { describeBand } from '../../components/band-text.ts';
+import { describeThreshold } from '../../components/excursion-text.ts';
 import { Icon, severityIcon } from '../../components/icon.tsx';
 import { describeMute } from '../../components/mute.tsx';
 import { linePath } from '../../components/trace.ts';
+import { Today } from '../../components/value/today.tsx';
 import { formatBoolean } from '../../format/booleans.ts';
 import { formatInUnit } from '../../format/measures.ts';
 import { roundDuration } from '../../format/times.ts';
@@ -42,6 +44,9 @@ export function ValueChip({ metric, look, alert, isOutdated, onOpen }: Props) {
   // A warning takes the icon's place, and a number does not say what it is.
   const showsName = look.showsName || ((isBeyond || alert !== undefined) && typeof metric.value === 'number');
   const text = formatValue(metric, format);
+  // A limit on the reading itself is shown with the reading.
+  const today = isBeyond ? undefined : metric.today;
+  const exceeded = alert?.excursion?.per && describeThreshold(alert.excursion, texts.value, userLocale.value.locale);
   const allowed = describeLimits(metric, format);
   return (
     <button
@@ -55,8 +60,9 @@ export function ValueChip({ metric, look, alert, isOutdated, onOpen }: Props) {
       onClick={onOpen}
     >
       <Icon name={alert ? severityIcon(alert.severity, alert.status) : plainIcon} />
-      <small class={showsName ? 'label' : 'sr'}>{title}</small> <b>{text}</b>{' '}
-      {crossed !== undefined && <small>{crossed}</small>}
+      <small class={showsName ? 'label' : 'sr'}>{title}</small>{' '}
+      {today === undefined ? <b>{text}</b> : <Today {...metric} consumption={today} />}{' '}
+      {(crossed ?? exceeded) !== undefined && <small>{crossed ?? exceeded}</small>}
       {alert && isBeyond && !isStale && <AlertAge alert={alert} />}
       {metric.muted_until !== undefined && <small>{describeMute(metric.muted_until)}</small>}
       {isStale ? <StaleAge at={metric.at} /> : <Trend metric={metric} isBattery={look.icon === 'battery'} />}
@@ -112,7 +118,7 @@ function StaleAge({ at }: { readonly at: string | null }) {
 
 function Trend({ metric, isBattery }: { readonly metric: TileMetric; readonly isBattery: boolean }) {
   const { value, unit, history } = metric;
-  if (typeof value !== 'number') return null;
+  if (typeof value !== 'number' || metric.counter) return null;
   const display = displayIn(unit, metric.display_unit);
   if (isBattery && display.unit?.startsWith('%') === true) {
     return <span class="meter" style={{ '--level': `${display.convert(value)}%` }} />;

@@ -1,7 +1,7 @@
 import type { TileMetric } from '../../../contracts/api/overview.ts';
 import type { IconName } from '../../components/icon.tsx';
 
-type Named = Pick<TileMetric, 'name' | 'label' | 'unit'>;
+type Named = Pick<TileMetric, 'name' | 'label' | 'unit' | 'counter'>;
 
 interface Kind {
   readonly icon: IconName;
@@ -31,6 +31,7 @@ const kindOf = ({ name, unit }: Named): Kind | undefined =>
   KINDS.find(({ pattern }) => pattern.test(name)) ?? KINDS.find(({ units }) => units?.includes(unit ?? ''));
 
 function iconOf(metric: Named & Pick<TileMetric, 'value'>): IconName {
+  if (metric.counter) return 'clock';
   const fallback = typeof metric.value === 'boolean' ? 'power' : 'gauge';
   return typeof metric.value === 'string' ? 'text' : (kindOf(metric)?.icon ?? fallback);
 }
@@ -49,5 +50,5 @@ export function lookOf<Value extends Named & Pick<TileMetric, 'value'>>(
   const icon = iconOf(metric);
   const isPlain = icon !== 'text' && kindOf(metric)?.plain?.includes(metric.name.toLowerCase()) === true;
   const isShared = row.some((other) => other !== metric && iconOf(other) === icon);
-  return { icon, showsName: !isPlain || isShared || metric.label !== undefined };
+  return { icon, showsName: !(isPlain || metric.counter) || isShared || metric.label !== undefined };
 }

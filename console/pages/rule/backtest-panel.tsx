@@ -97,7 +97,7 @@ function limitOf(
 ): DraggableThreshold | undefined {
   const [value, activeValue, unit] = [getAtPath(definition, 'limit'), getAtPath(stored, 'limit'), definition['unit']];
   const kind = String(definition['kind']);
-  if (!kindHas(kind, 'hasLimit') || typeof value !== 'number') return undefined;
+  if (!kindHas(kind, 'hasLimit') || typeof value !== 'number' || 'per' in definition) return undefined;
   // The limits of a condition are fixed, and a formula with a mistake may be one.
   if (kind === 'formula' && resultTypeOf(definition) !== 'number') return undefined;
   return {

@@ -1,4 +1,6 @@
+import { limitPeriodSchema } from '../../../core/detection/rules/limit-fields.ts';
 import { isRuleKind, type RuleKind } from '../../../core/detection/rules/rule-kinds.ts';
+import { withWindow } from '../../components/value/limit-text.ts';
 import { describeBooleanState, formatBoolean } from '../../format/booleans.ts';
 import { formatDurationText } from '../../format/duration-text.ts';
 import { formatKm, formatSignificant, formatUnrounded, NBSP, withUnit } from '../../format/measures.ts';
@@ -45,8 +47,12 @@ export function describeCondition(rule: RuleDraft): string {
       return compare(formatUnrounded(limit, unit, locale));
     },
     formula: () => formulaTexts.value.describe(formulaOf(rule), describeResult()),
-    rate: () =>
-      t.rate(compare(withUnit(formatSignificant(limit * number('over_s'), locale, 2), unit)), duration('over_s')),
+    rate: () => {
+      const change = limit * number('over_s');
+      const per = limitPeriodSchema.safeParse(rule['per']).data;
+      if (per) return withWindow(compare(withUnit(formatSignificant(change, locale), unit)), per);
+      return t.rate(compare(withUnit(formatSignificant(change, locale, 2), unit)), duration('over_s'));
+    },
     deviation: () => t.deviation(compare(formatSignificant(limit, locale))),
     absence: () => t[isOfflineDraft(rule) ? 'offline' : 'absence'](duration('absent_s')),
     geofence: () => t.geofence(rule['when'] === 'inside', String(rule['zone'])),

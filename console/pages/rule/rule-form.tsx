@@ -13,6 +13,7 @@ import { showsSeismic } from '../../live/overview.ts';
 import { adaptLimitsToMetric } from './change-metric.ts';
 import { isBooleanOperator, operatorOf, withOperator, type Operator } from './condition.ts';
 import { getAtPath, withValueAtPath, type RuleDraft } from './definition.ts';
+import { describeCondition } from './describe-rule.ts';
 import { explainFieldError, isErrorAt, type RuleValidationError } from './field-errors.ts';
 import {
   DURATION_FIELD,
@@ -49,6 +50,9 @@ export function RuleForm({ title, draft, stored, errors, watched, change }: Rule
   const kind = String(draft['kind']);
   const isOffline = isOfflineDraft(draft);
   const isLimit = isLimitDraft(draft);
+  // Its numbers are stored per second, and its window and direction are fixed.
+  const isConsumption = draft['per'] !== undefined;
+  const isRate = kind === 'rate' && !isConsumption;
   const scope = scopeOf(draft);
   const { summary } = useDeviceScope(scope);
   const metric = summary?.metrics.find(({ name }) => name === scope.metrics?.[0]);
@@ -95,15 +99,15 @@ export function RuleForm({ title, draft, stored, errors, watched, change }: Rule
   const lastWatched = useRef(watched);
   if (watched !== undefined || errors.length > 0) lastWatched.current = watched;
 
-  const fields = isRuleKind(kind) ? RULE_FIELDS_BY_KIND[kind] : [];
+  const fields = isRuleKind(kind) && !isConsumption ? RULE_FIELDS_BY_KIND[kind] : [];
   const isStoredActual = (stored['status'] ?? 'Actual') === 'Actual';
-  const hasLevels = kindHas(kind, 'hasLimit') && !isBoolean;
+  const hasLevels = kindHas(kind, 'hasLimit') && !isBoolean && !isConsumption;
   const shownPaths = [
     ...(isLimit ? [] : ['scope']),
     ...['headline', 'triggers', 'intensity_levels', 'strong_motion/intensity'],
     ...(hasOperator ? [...LIMIT_FIELDS, ...RANGE_FIELDS, DURATION_FIELD] : fields).map(({ path }) => path),
     ...(kind === 'formula' ? formulaPathsOf(draft) : []),
-    ...(kind === 'threshold' || kind === 'rate' ? ['unit'] : []),
+    ...(kind === 'threshold' || isRate ? ['unit'] : []),
   ];
   const otherErrors = errors.filter((error) => !shownPaths.some((path) => isErrorAt(error, path)));
   return (
@@ -114,6 +118,7 @@ export function RuleForm({ title, draft, stored, errors, watched, change }: Rule
       <div class="form">
         <FormRow field={{ path: 'headline', label: 'headline', input: 'text' }} form={form} />
         {isLimit && <LimitTarget rule={draft} />}
+        {isConsumption && <p>{ruleFormTexts.value.consumption(describeCondition(draft))}</p>}
         {kind === 'quorum' && <TriggerPicker form={form} />}
         {kind === 'formula' && (
           <>
@@ -142,12 +147,12 @@ export function RuleForm({ title, draft, stored, errors, watched, change }: Rule
         <div class="halves">
           {hasOperator && <ThresholdFields {...{ form, operator, setOperator }} />}
           {isFormulaCondition && <ConditionFields form={form} />}
-          {kind === 'rate' && <RuleUnitSelect form={form} />}
+          {isRate && <RuleUnitSelect form={form} />}
           {fields.map((field) => (
             <FormRow key={field.path} field={field} form={form} />
           ))}
         </div>
-        {kind === 'rate' && (
+        {isRate && (
           <Checkbox
             class="option"
             label={ruleFormTexts.value.sendsChanges}

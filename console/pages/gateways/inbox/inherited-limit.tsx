@@ -1,6 +1,7 @@
 import type { Limit } from '../../../../contracts/api/limits.ts';
 import { converterBetween, storedUnitOf } from '../../../../core/telemetry/unit-conversion.ts';
 import { Icon } from '../../../components/icon.tsx';
+import { withWindow } from '../../../components/value/limit-text.ts';
 import { formatBoolean } from '../../../format/booleans.ts';
 import { formatDisplayValue } from '../../../format/measures.ts';
 import { gatewayTexts } from '../../../i18n/gateways/texts.ts';
@@ -23,7 +24,7 @@ function describeLimit(limit: Limit, sent: SentValue): string {
     const converted = converterOf(limit, sent)?.convert(bound) ?? bound;
     return converted === bound ? own : `${own} (${formatDisplayValue(converted, sent.unit, locale)})`;
   };
-  if (limit.below === null) return limit.above === null ? '' : t.above(format(limit.above));
+  if (limit.below === null) return limit.above === null ? '' : t.above(withWindow(format(limit.above), limit.per));
   return limit.above === null ? t.below(format(limit.below)) : t.outside(format(limit.below), format(limit.above));
 }
 
@@ -34,7 +35,7 @@ function warningOf(limit: Limit, sent: SentValue): string | undefined {
   if (limit.state !== null) return Boolean(sent.value) === (limit.state === 'on') ? t.beyond : undefined;
   const converter = converterOf(limit, sent);
   if (converter === undefined) return t.otherQuantity;
-  const isAbove = limit.above !== null && Number(sent.value) > converter.convert(limit.above);
+  const isAbove = !limit.per && limit.above !== null && Number(sent.value) > converter.convert(limit.above);
   const isBelow = limit.below !== null && Number(sent.value) < converter.convert(limit.below);
   if (isAbove || isBelow) return t.beyond;
   // Such a limit was probably set for numbers that were stored as they came.

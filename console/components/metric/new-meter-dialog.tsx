@@ -1,0 +1,42 @@
+import type { AddedRestart } from '../../../contracts/api/consumption.ts';
+import { metersApi } from '../../../contracts/api/endpoints/meters.ts';
+import { devicePathParam } from '../../../core/identity/derive-device-id.ts';
+import { callApi } from '../../api/api.ts';
+import { showToast } from '../../app/toast.tsx';
+import { getFormText } from '../../format/form-data.ts';
+import { formatValue } from '../../format/values.ts';
+import { meterTexts } from '../../i18n/meters.ts';
+import { texts } from '../../i18n/texts.ts';
+import { Dialog } from '../dialog.tsx';
+import { TextField } from '../form.tsx';
+import { formatTime, type MetricDialogProps } from './metric-actions.ts';
+
+function describeStep({ old_meter: before, new_meter: after, ...source }: AddedRestart): string {
+  const t = meterTexts.value;
+  if (before === null) return t.noStep;
+  const from = formatValue(before.value, source);
+  if (after === null) return t.nextStepLeftOut(from);
+  return t.stepLeftOut(from, formatValue(after.value, source), formatTime(after.at));
+}
+
+export function NewMeterDialog({ device, metric, onChanged, onClose }: MetricDialogProps) {
+  const t = meterTexts.value;
+  const save = async (form: FormData): Promise<void> => {
+    const at = getFormText(form, 'at');
+    const body = at === '' ? {} : { at: new Date(at).toISOString() };
+    const params = { id: devicePathParam(device.id), metric };
+    showToast(describeStep(await callApi(metersApi.addRestart, { params, body })));
+    onChanged();
+  };
+  return (
+    <Dialog
+      title={t.newMeter}
+      hint={t.newMeterHint}
+      submitLabel={texts.value.device.save}
+      onSubmit={save}
+      onClose={onClose}
+    >
+      <TextField label={t.changedAt} hint={t.changedAtHint} name="at" type="datetime-local" />
+    </Dialog>
+  );
+}
