@@ -79,8 +79,6 @@ export function describeValueNow(
 ): string | undefined {
   const isStale = stale || isUnreachable;
   if (at === null || value === null || typeof value === 'string') return undefined;
-  // A meter's reading would be taken for the consumption.
-  if (excursion.per !== undefined && !isStale) return undefined;
   const label = isStale ? t.causes.stale(t.ago(roundDuration((nowMs - Date.parse(at)) / 1000))) : t.causes.now;
   if (typeof value === 'boolean') {
     return isStale ? t.excursion.measured(label, formatExcursionValue(excursion, Number(value), t, locale)) : undefined;
@@ -88,5 +86,6 @@ export function describeValueNow(
   const limit = excursion.measure === 'value' ? describeThreshold(excursion, t, locale) : undefined;
   const display = displayIn(unit ?? excursion.unit, displayUnit);
   const text = formatInUnit(value, display, locale, excursion.threshold ?? undefined);
+  if (excursion.per !== undefined) return t.excursion.measured(label, text, t.excursion.meterReading);
   return t.excursion.measured(label, text, limit && `${t.excursion.limitWhenRaised.toLowerCase()}: ${limit}`);
 }

@@ -2,13 +2,14 @@ import { useState } from 'preact/hooks';
 import type { Consumption } from '../../../contracts/api/consumption.ts';
 import { displayIn } from '../../../core/telemetry/value-unit.ts';
 import { serverNowMs } from '../../api/clock.ts';
+import { hasGlobalRole } from '../../api/permissions.ts';
 import { formatDateTime, formatMonth, formatShortDate, formatTimeOfDay } from '../../format/times.ts';
 import { formatConsumption } from '../../format/values.ts';
 import { meterTexts } from '../../i18n/meters.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
 import { ResponsiveSvg } from '../plot.tsx';
 import { valueScaleOf, type ChartLane, type TimeRange } from './chart-model.ts';
-import { formatValueTick, LanePlot, type ChartSpan } from './lane-plot.tsx';
+import { formatValueTick, LanePlot } from './lane-plot.tsx';
 import { axisWidthOf, TIME_AXIS_PX } from './time-chart.tsx';
 
 const HEIGHT_PX = 180;
@@ -23,7 +24,6 @@ interface ConsumptionChartProps {
   readonly consumption: Consumption;
   /** In the display unit. */
   readonly thresholds: readonly number[];
-  readonly spans: readonly ChartSpan[];
 }
 
 /** Each period with its texts, in the installation's time zone. */
@@ -42,7 +42,7 @@ function barsOf({ items, per, time_zone: timeZone, ...source }: Consumption) {
 }
 
 /** A counter's consumption as bars. The pointer, or a hidden slider, selects the bar whose value is shown above. */
-export function ConsumptionChart({ consumption, thresholds, spans }: ConsumptionChartProps) {
+export function ConsumptionChart({ consumption, thresholds }: ConsumptionChartProps) {
   const t = meterTexts.value;
   const { metric, per, time_zone: timeZone } = consumption;
   const bars = barsOf(consumption);
@@ -93,7 +93,8 @@ export function ConsumptionChart({ consumption, thresholds, spans }: Consumption
         </pattern>
         {drawn}
         <LanePlot
-          {...{ lane, scale, range, spans }}
+          {...{ lane, scale, range }}
+          spans={[]}
           geometry={{ left, right, height: HEIGHT_PX, x, y }}
           timeTicks={[]}
         />
@@ -121,7 +122,8 @@ export function ConsumptionChart({ consumption, thresholds, spans }: Consumption
       {bars.some((bar) => bar.consumption === null) && <p>× {t.noData}</p>}
       {timeZone !== userLocale.value.timeZone && (
         <p>
-          {t.timeZone(timeZone)} <a href="/settings/public-page">{texts.value.frame.publicPage}</a>.
+          {t.timeZone(timeZone)}{' '}
+          <a href={hasGlobalRole('admin') ? '/settings/public-page' : undefined}>{texts.value.frame.publicPage}</a>.
         </p>
       )}
     </div>

@@ -28,7 +28,7 @@ export interface LimitChartProps {
   readonly onMove?: ((side: Side, bound: number) => void) | undefined;
 }
 
-export const toSpan = ({ at, ended_at: endedAt, severity }: BacktestAlert): ChartSpan => ({
+const toSpan = ({ at, ended_at: endedAt, severity }: BacktestAlert): ChartSpan => ({
   fromMs: Date.parse(at),
   toMs: endedAt === null ? Infinity : Date.parse(endedAt),
   colour: severity.toLowerCase(),

@@ -17,7 +17,7 @@ import { StateStrip } from '../chart/state-strip.tsx';
 import { formatLaneValue } from '../chart/time-chart.tsx';
 import { Icon } from '../icon.tsx';
 import { SegmentedControl } from '../segmented-control.tsx';
-import { LimitChart, thresholdsOfBars, toSpan, type LimitChartProps } from './limit-chart.tsx';
+import { LimitChart, thresholdsOfBars, type LimitChartProps } from './limit-chart.tsx';
 import { formatProbeValue } from './limit-text.ts';
 import { displayUnitOfProbe } from './probe.ts';
 import type { ShownValue } from './shown-value.ts';
@@ -103,7 +103,6 @@ export function ValueHistory(props: Omit<LimitChartProps, 'lane' | 'range'>) {
                   key={`${bars.per} ${bars.items.length}`}
                   consumption={bars}
                   thresholds={thresholdsOfBars(bars, props.limit, draft)}
-                  spans={props.alerts?.map(toSpan) ?? []}
                 />
               )}
             </AsyncContent>

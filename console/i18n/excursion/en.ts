@@ -24,6 +24,7 @@ export const excursion = {
     consumption: 'Consumption when raised',
     score: 'Deviation score when raised',
   },
+  meterReading: 'meter reading',
   within: { hour: 'in an hour', day: 'in 24 hours' },
   formula: {
     title: 'Formula',

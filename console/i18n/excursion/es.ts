@@ -24,6 +24,7 @@ export const excursion: typeof en = {
     consumption: 'Consumo al activarse',
     score: 'Índice de desviación al activarse',
   },
+  meterReading: 'lectura del contador',
   within: { hour: 'en una hora', day: 'en 24 horas' },
   formula: {
     title: 'Fórmula',

@@ -62,7 +62,8 @@ export function ValueChip({ metric, look, alert, isOutdated, onOpen }: Props) {
       <Icon name={alert ? severityIcon(alert.severity, alert.status) : plainIcon} />
       <small class={showsName ? 'label' : 'sr'}>{title}</small>{' '}
       {today === undefined ? <b>{text}</b> : <Today {...metric} consumption={today} />}{' '}
-      {(crossed ?? exceeded) !== undefined && <small>{crossed ?? exceeded}</small>}
+      {crossed !== undefined && <small>{crossed}</small>}
+      {exceeded && <small class="wide">{exceeded}</small>}
       {alert && isBeyond && !isStale && <AlertAge alert={alert} />}
       {metric.muted_until !== undefined && <small>{describeMute(metric.muted_until)}</small>}
       {isStale ? <StaleAge at={metric.at} /> : <Trend metric={metric} isBattery={look.icon === 'battery'} />}
