@@ -5,10 +5,12 @@ import {
   groupByAxis,
   segmentsOf,
   toChartLane,
+  toConsumptionLine,
   valueScaleOf,
   withSharedAxisSpans,
   type ChartLane,
 } from '../../../console/components/chart/chart-model.ts';
+import { timeAxisOf } from '../../../console/components/chart/time-axis.ts';
 
 const readings = { from: new Date(0).toISOString(), step_s: null };
 const DISPLAY_UNITS: Record<string, string> = { co2: 'ppm', pressure: 'hPa', battery: '/100' };
@@ -78,4 +80,25 @@ test('humidities in % and %RH share an axis, and other quantities do not', () =>
   });
   const groups = groupByAxis(sources).map((group) => group.map(({ label }) => label));
   assert.deepEqual(groups, [['%', '%RH'], ['Cel'], ['null']]);
+});
+
+test("a year's axis has the starts of months with their years, also on a phone", () => {
+  const settings = { locale: 'en-GB', timeZone: Intl.DateTimeFormat().resolvedOptions().timeZone };
+  const { ticks, formatTick } = timeAxisOf([Date.UTC(2026, 2, 10), Date.UTC(2027, 2, 10)], 3.5, settings);
+  assert.deepEqual(ticks.map(formatTick), ['May 2026', 'Sept 2026', 'Jan 2027']);
+  assert.ok(ticks.every((ms) => new Date(ms).getDate() === 1));
+});
+
+test("the line of a counter's consumption has no spike at a dropout", () => {
+  const points = [100, 110, 120, 0, 140, 190].map((max, hour) => ({
+    atMs: hour * 3_600_000,
+    min: max,
+    max,
+    mean: max,
+  }));
+  const line = toConsumptionLine({ label: 'water', bucketMs: 0, points }, 3600);
+  assert.deepEqual(
+    line.points.map(({ mean }) => Math.round(mean)),
+    [10, 10, 10, 50],
+  );
 });

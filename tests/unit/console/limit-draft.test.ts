@@ -4,6 +4,7 @@ import {
   conditionOf,
   initialDraft,
   inUnit,
+  isBeyondDraft,
   problemOf,
   withPreset,
   type LimitDraft,
@@ -44,6 +45,7 @@ test('a draft is in the display unit, also after a preset', () => {
     above: 46.4,
     below: 35.6,
     unit: 'degF',
+    per: null,
     duration_s: 600,
     severity: undefined,
   });
@@ -56,4 +58,22 @@ test('a draft says why it cannot be saved', () => {
     drafts.map((fields) => problemOf({ ...empty, ...fields })),
     ['empty', 'number', 'order', 'delay', undefined],
   );
+});
+
+const METER = { metric: 'water', unit: 'm3', display_unit: 'l', value: 900, counter: true } as const;
+
+function openMeterLimit(fields: object): LimitDraft {
+  const limit = { exempt: false, duration_s: 0, unit: 'm3', below: null, ...fields };
+  return initialDraft(METER, { ...UNWATCHED, limit } as MetricAlerting);
+}
+
+test("a counter's limit keeps what it compares, and only one on the reading is compared with the reading", () => {
+  const hourly = openMeterLimit({ above: 0.1, per: 'hour' });
+  assert.deepEqual([hourly.above, conditionOf(hourly)?.per, isBeyondDraft(METER, hourly)], ['100', 'hour', false]);
+  const total = openMeterLimit({ above: 800 });
+  assert.deepEqual([conditionOf(total)?.per, isBeyondDraft(METER, total)], [null, true]);
+});
+
+test('a negative amount of consumption cannot be saved', () => {
+  assert.equal(problemOf({ ...initialDraft(METER, UNWATCHED), above: '-1' }), 'amount');
 });
