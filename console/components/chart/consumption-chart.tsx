@@ -45,6 +45,7 @@ function barsOf({ items, per, time_zone: timeZone, ...source }: Consumption) {
 export function ConsumptionChart({ consumption, thresholds }: ConsumptionChartProps) {
   const t = meterTexts.value;
   const { metric, per, time_zone: timeZone } = consumption;
+  const { publicPage } = texts.value.frame;
   const bars = barsOf(consumption);
   const last = bars.length - 1;
   const [selected, setSelected] = useState(last);
@@ -123,7 +124,7 @@ export function ConsumptionChart({ consumption, thresholds }: ConsumptionChartPr
       {timeZone !== userLocale.value.timeZone && (
         <p>
           {t.timeZone(timeZone)}{' '}
-          <a href={hasGlobalRole('admin') ? '/settings/public-page' : undefined}>{texts.value.frame.publicPage}</a>.
+          {hasGlobalRole('admin') ? <a href="/settings/public-page">{publicPage}</a> : publicPage}.
         </p>
       )}
     </div>
