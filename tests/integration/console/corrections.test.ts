@@ -109,7 +109,7 @@ test('a mistyped metric and a test reading are corrected on the device page', as
 
   const operator = await browser.open(`${DEVICE_PAGE}#welcome=${await api.createLink('otto')}`);
   await press(operator, LABEL);
-  await shows(operator, /^Rename Hide$/, '.metric-corrections');
+  await shows(operator, /^Rename Hide Mark as counter$/, '.metric-corrections');
   await closePanel(operator);
   await shows(operator, 'Probe test', '.corrections');
   assert.deepEqual(await visibleTexts(operator, '.delete-selection, .corrections button'), ['Undo']);

@@ -338,7 +338,7 @@ test('the value panel backtests a dragged limit, names who is notified, and remo
     'dialog',
   );
   const controls = await visibleTexts(viewer, 'dialog :is(button, input, select, a, [role=slider])');
-  assert.deepEqual(controls, ['Vaccines · Cellar', '', '1 day', '7 days', '30 days']);
+  assert.deepEqual(controls, ['Vaccines · Cellar', '', '1 day', '7 days', '30 days', '1 year']);
 
   await page.bringToFront();
   await clickOn(page, HUMIDITY);

@@ -90,7 +90,7 @@ test("a year's axis has the starts of months with their years, also on a phone",
 });
 
 test("the line of a counter's consumption has no spike at a dropout", () => {
-  const points = [100, 110, 120, 0, 140, 190].map((max, hour) => ({
+  const points = [900, 910, 920, 0, 940, 990].map((max, hour) => ({
     atMs: hour * 3_600_000,
     min: max,
     max,
