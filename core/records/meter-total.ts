@@ -30,13 +30,13 @@ export const MAX_DROPOUT_US = 2 * DAY_US;
 
 export const totalOf = ([, value, , fallen = 0]: RateSample): number => value + fallen;
 
-/** Like `advanceCounter`, with a horizon for dropouts that does not depend on a rule's window. */
+/** Like `advanceCounter`, but independent of a rule's window. A young meter can gain over 10 % during a dropout to zero. */
 export function advanceMeter(
   newest: Readonly<Record<string, RateSample>>,
   samples: readonly RateSample[],
   reading: { readonly metric: string; readonly timeUs: number; readonly value: number },
 ) {
-  return advanceCounter(newest, samples, reading, reading.value === 0 ? Infinity : MAX_DROPOUT_US / 2);
+  return advanceCounter(newest, samples, reading, reading.value === 0 ? Infinity : MAX_DROPOUT_US / 2, false);
 }
 
 /** Whether the step between two consecutive samples, or a part of it, was left out of the total. */

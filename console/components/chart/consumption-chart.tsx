@@ -2,11 +2,15 @@ import { useState } from 'preact/hooks';
 import type { Consumption } from '../../../contracts/api/consumption.ts';
 import { displayIn } from '../../../core/telemetry/value-unit.ts';
 import { serverNowMs } from '../../api/clock.ts';
-import { hasGlobalRole } from '../../api/permissions.ts';
+import { publicPageSettingsApi } from '../../../contracts/api/endpoints/public-page-settings.ts';
+import { callApi } from '../../api/api.ts';
+import { mayCall } from '../../api/permissions.ts';
+import { reloadAllResources } from '../../api/use-resource.ts';
+import { withErrorToast } from '../../app/toast.tsx';
 import { formatDateTime, formatMonth, formatShortDate, formatTimeOfDay } from '../../format/times.ts';
 import { formatConsumption } from '../../format/values.ts';
 import { meterTexts } from '../../i18n/meters.ts';
-import { texts, userLocale } from '../../i18n/texts.ts';
+import { userLocale } from '../../i18n/texts.ts';
 import { ResponsiveSvg } from '../plot.tsx';
 import { valueScaleOf, type ChartLane, type TimeRange } from './chart-model.ts';
 import { formatValueTick, LanePlot } from './lane-plot.tsx';
@@ -45,7 +49,6 @@ function barsOf({ items, per, time_zone: timeZone, ...source }: Consumption) {
 export function ConsumptionChart({ consumption, thresholds }: ConsumptionChartProps) {
   const t = meterTexts.value;
   const { metric, per, time_zone: timeZone } = consumption;
-  const { publicPage } = texts.value.frame;
   const bars = barsOf(consumption);
   const last = bars.length - 1;
   const [selected, setSelected] = useState(last);
@@ -121,12 +124,26 @@ export function ConsumptionChart({ consumption, thresholds }: ConsumptionChartPr
       </ResponsiveSvg>
       {bars.some((bar) => bar.estimated) && <p class="estimated">{t.estimated}</p>}
       {bars.some((bar) => bar.consumption === null) && <p>× {t.noData}</p>}
-      {timeZone !== userLocale.value.timeZone && (
-        <p>
-          {t.timeZone(timeZone)}{' '}
-          {hasGlobalRole('admin') ? <a href="/settings/public-page">{publicPage}</a> : publicPage}.
-        </p>
-      )}
+      {timeZone !== userLocale.value.timeZone && <TimeZoneNote timeZone={timeZone} />}
     </div>
+  );
+}
+
+function TimeZoneNote({ timeZone }: { readonly timeZone: string }) {
+  const t = meterTexts.value;
+  const own = userLocale.value.timeZone;
+  const adopt = withErrorToast(async () => {
+    await callApi(publicPageSettingsApi.change, { body: { time_zone: own } });
+    reloadAllResources();
+  });
+  return (
+    <p>
+      {t.timeZone(timeZone)}{' '}
+      {mayCall(publicPageSettingsApi.change) && (
+        <button type="button" class="btn" onClick={() => void adopt()}>
+          {t.useTimeZone(own)}
+        </button>
+      )}
+    </p>
   );
 }

@@ -9,7 +9,7 @@ import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
 import { ignoringUnknownFields } from '../../../core/unknown-fields.ts';
 import { readExtremeReading } from '../../../platform/postgres/readings/extreme-reading.ts';
 import type { LoadedSeries } from '../../../platform/postgres/readings/load-windows.ts';
-import { listSeries, type SeriesAs } from '../../../platform/postgres/readings/read-series.ts';
+import { readSeries, listSeries, type SeriesAs } from '../../../platform/postgres/readings/read-series.ts';
 import { readLatestValues, readValues } from '../../../platform/postgres/readings/read-values.ts';
 import type { Queryable } from '../../../platform/postgres/readings/series-query.ts';
 import {
@@ -29,6 +29,7 @@ import {
 import { findPrecedingReading, MIN_LONG_GAP_MS } from './preceding-reading.ts';
 import { findPreviousEndsMs } from './previous-ends.ts';
 import { loadSeriesAs } from '../../fleet/readings/series-views.ts';
+import { loadRestarts } from '../../fleet/meters/restarts.ts';
 
 type Peak = MeasuredExcursion['peak'];
 
@@ -216,14 +217,19 @@ async function findPeakRate(
     ...Object(alert.rule),
     version: outline.raise.rule_version,
   }).data;
-  // A replay would count a change of meter, and what was used before the limit was set. Detection records that peak.
-  if (rule?.kind !== 'rate' || rule.per !== undefined) return null;
+  if (rule?.kind !== 'rate') return null;
   const { name: metric, device } = series;
-  const warmUpUs = series.fromUs - 2 * rule.over_s * 1e6;
+  const warmUpUs = series.fromUs - (rule.per === undefined ? 2 : 1) * rule.over_s * 1e6;
   // After a gap, the reference is older.
   const [reference] = await readLatestValues(database, [{ ...series, fromUs: undefined, toUs: warmUpUs }]);
   const warmedUp = { ...series, fromUs: reference?.timeUs ?? warmUpUs };
-  const [readings = []] = await readValues(database, [warmedUp], { numbersOnly: true, limit: MAX_RATE_READINGS });
+  const filter = { numbersOnly: true, limit: MAX_RATE_READINGS };
+  // As in a meter's charts, neither a deleted reading nor a new offset is consumption.
+  const [readings = []] =
+    rule.per === undefined
+      ? await readValues(database, [warmedUp], filter)
+      : await readSeries(database, await loadSeriesAs(database, [warmedUp], 'kept'), filter);
+  const restarts = rule.per && (await loadRestarts(database, [device])).get(device);
   if (readings.length === MAX_RATE_READINGS) return null;
   // The replay may pick other reference readings than detection did, so the rate that raised the alert is a candidate.
   const { value: raised } = outline;
@@ -231,7 +237,7 @@ async function findPeakRate(
     metric === outline.metric && raised !== null ? [{ metric, value: raised, at_ms: alert.began_ms }] : [];
   let state: RateState = { kind: 'rate', raised: false, metrics: {}, samples: {} };
   for (const { timeUs, value } of readings) {
-    const result = evaluateRate(rule, state, { device, metric, timeUs, value: convert(Number(value)) });
+    const result = evaluateRate(rule, state, { device, metric, timeUs, value: convert(Number(value)) }, { restarts });
     state = result.state;
     const rate = result.measured?.computedValue;
     if (rate !== undefined && timeUs >= series.fromUs) peaks.push({ metric, value: rate, at_ms: timeUs / 1000 });

@@ -43,7 +43,7 @@ export async function loadHistories(
 }
 
 /** The first of the devices that a limit would watch. A wider limit ignores simulated devices. */
-async function loadWatchedDevices(database: Queryable, rule: NumericLimit) {
+export async function loadWatchedDevices(database: Queryable, rule: NumericLimit) {
   const { metrics, zones, devices } = rule.scope;
   const { rows } = await database.query<{ id: string; name: string; zones: string[]; unit: string | null }>(
     `SELECT d.id, coalesce(d.name, d.id) AS name, array_remove(ARRAY[z.id], NULL) AS zones, m.unit

@@ -27,16 +27,20 @@ const MAX_DROPS = 4;
 const dropKey = (metric: string, side: 'before' | 'in', index: number): string =>
   index === 0 ? `${metric} ${side} dropout` : `${metric} ${side} dropout ${index}`;
 
-/** A counter's next sample, the reference candidates that remain valid, and the state's `newest`. */
+/**
+ * A counter's next sample, the reference candidates that remain valid, and the state's `newest`.
+ * @param trustsZero false if a jump from zero to any higher value than before also ends a dropout
+ */
 export function advanceCounter(
   before: NamedSamples,
   samples: readonly RateSample[],
   { metric, timeUs, value }: { readonly metric: string; readonly timeUs: number; readonly value: number },
   overUs: number,
+  trustsZero = true,
 ) {
   const last = ownProperty(before, metric) ?? samples.at(-1);
   const drops = dropsOf(before, metric);
-  const ended = last === undefined ? undefined : drops.find(({ high }) => isReturn(high, last, value));
+  const ended = last === undefined ? undefined : drops.find(({ high }) => isReturn(high, last, value, trustsZero));
   if (ended !== undefined) {
     const { high } = ended;
     // A return to no more than the earlier value may also be consumption after a real reset, so its rate is unknown.
@@ -84,10 +88,16 @@ function mayReturn({ high: [highUs], low: [lowUs] }: Drop, nowUs: number, overUs
   return nowUs - lowUs <= Math.max(MAX_DROPOUT_US, MAX_REFERENCE_AGE * Math.max(overUs, lowUs - highUs));
 }
 
-function isReturn([, high, , earlier = 0]: RateSample, [, low, , fallen = 0]: RateSample, value: number): boolean {
+function isReturn(
+  [, high, , earlier = 0]: RateSample,
+  [, low, , fallen = 0]: RateSample,
+  value: number,
+  trustsZero: boolean,
+): boolean {
   const counted = low + fallen - (high + earlier);
   const isJump = low < high && value > (high + low) / 2 && value - low >= MIN_JUMP_RATIO * counted;
-  return isJump && Math.abs(value - high) <= Math.abs(high) * DROPOUT_TOLERANCE;
+  const isNear = Math.abs(value - high) <= Math.abs(high) * DROPOUT_TOLERANCE;
+  return isJump && (isNear || (!trustsZero && low === 0 && value > high));
 }
 
 /** Accumulates counter resets: any decrease is treated as a reset. */

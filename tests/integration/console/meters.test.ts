@@ -25,6 +25,7 @@ import { ObservedRegion } from '../../support/observed-region.ts';
 import { openApi, type RunningApi } from '../../support/running-api.ts';
 import { runJobs } from '../../support/running-jobs.ts';
 import { startStoringAlerts } from '../../support/storing-alerts.ts';
+import { loadTimeZone } from '../../../control/time-zone.ts';
 
 const NOW_US = Date.now() * 1000;
 const PACK_READINGS = 500;
@@ -134,6 +135,8 @@ test('a burst alarms the chip, and its alert gives amounts', async () => {
   await browser.go(page, '/');
   await shows(page, /Today 1,0\d\d l above 500 l in 24 hours/, `${WATER}[data-level]`);
   await page.goto(String(await page.evaluate(`document.querySelector('#main a[href^="/alerts/"]').href`)));
+  // The peak includes what was used before the limit was set, as the bars do.
+  await shows(page, /1,280 l in 24 hours/);
   await shows(page, /Water: consumption was above 500 l in 24 hours/);
   await shows(page, /^Consumption in 24 hours l/, '.chart-lane');
 });
@@ -187,4 +190,14 @@ test('a year of numbers, on/off values and texts arrives across pages', async ()
   await closePanel();
   await openYear('level');
   await shows(page, '1 to 9 m in a year', '.value-reading');
+});
+
+test("an admin gives the installation the browser's time zone below the bars", async () => {
+  await api.signInAs({ handle: 'root', role: 'admin' });
+  const admin = await browser.open(`/#welcome=${await api.createLink('root')}`);
+  await clickOn(admin, WATER);
+  await clickOn(admin, '.consumption button');
+  await eventually(async () => assert.equal(await admin.$('.consumption button'), null));
+  assert.notEqual(await loadTimeZone(api.stores.database), TIME_ZONE);
+  await admin.close();
 });

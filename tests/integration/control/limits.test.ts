@@ -484,6 +484,12 @@ test('a limit on consumption is inherited, keeps its period, and is refused besi
   });
   assert.deepEqual(raised, [['south-1', 'day', 612]]);
 
+  const hourly = await set({ metric: 'water', device: 'south-1', above: 100, per: 'hour' });
+  assert.doesNotMatch(hourly.warnings.join(), /Already over/);
+  const daily = await set({ metric: 'water', device: 'south-1', above: 600, per: 'day' });
+  assert.match(daily.warnings.join(), /Already over this limit: .*counts only what is used from now on/);
+  resultOf(await deleteRule(stores, ADMIN, daily.rule));
+
   const onTotal = await set({ metric: 'water', device: 'north-1', above: 5000, unit: 'm3', per: null });
   assert.deepEqual([onTotal.limit.per, onTotal.limit.margin], [undefined, undefined]);
   assert.match(onTotal.warnings.join(), /is a counter, and the limit is on its total reading/);

@@ -31,6 +31,7 @@ test("a burst on a meter's first day alerts at once, and ends when it has left t
 test('a reset, a rollover and a dropout of any length raise nothing, and counting goes on after them', async () => {
   assert.deepEqual(await tell([DAILY], every(600, 99_700, 99_990, 10, 200, 230)), ['raised@2400']);
   assert.deepEqual(await tell([HOURLY], every(600, 48_000, 48_050, 0, 0, 48_090, 48_101)), ['raised@3000']);
+  assert.deepEqual(await tell([DAILY], every(600, 300, 400, 0, 600)), []);
   assert.deepEqual(await tell([HOURLY], every(24 * HOUR, 48_000, 0, 0, 0, 0, 48_900)), []);
 });
 
