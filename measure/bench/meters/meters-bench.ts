@@ -16,6 +16,8 @@ import { reportFields } from '../report-fields.ts';
 import { timeInTurns } from '../time-in-turns.ts';
 
 const METERS = 10_000;
+/** More would exceed the statement timeout. */
+const METERS_PER_WRITE = 2000;
 /** The console's page size. */
 const PAGE = 50;
 const TURNS = { warmUp: 20, rounds: 60 };
@@ -35,6 +37,14 @@ export async function runMetersBench(context: BenchContext): Promise<Report> {
   const fleet = createBenchFleet(METERS);
   const [oldest = '', ...others] = fleet.map(({ id }) => id);
   await registerFleet(database, fleet, [], stop);
+  progress(`writing three days of ${METERS} meters`);
+  for (let first = 0; first < others.length; first += METERS_PER_WRITE)
+    await seedReadingHistory(database, others.slice(first, first + METERS_PER_WRITE), {
+      readings: 3 * 48,
+      days: 3,
+      metric: ENERGY,
+      toMs: Date.now(),
+    });
   progress('writing and packing a year of one meter');
   const { fromMs, toMs } = await seedReadingHistory(database, [oldest], {
     readings: 365 * 96,
@@ -42,8 +52,6 @@ export async function runMetersBench(context: BenchContext): Promise<Report> {
     metric: ENERGY,
   });
   await packClosedDays({ database }, { endedByMs: toMs - 2 * DAY_MS, shardCount: 1 });
-  progress(`writing three days of ${METERS} meters`);
-  await seedReadingHistory(database, others, { readings: 3 * 48, days: 3, metric: ENERGY, toMs: Date.now() });
   const release = await startBenchApi(stack, { name: 'release', tree });
   const api = await startBenchApi(stack);
 

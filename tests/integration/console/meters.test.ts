@@ -136,7 +136,7 @@ test('a burst alarms the chip, and its alert gives amounts', async () => {
   await shows(page, /Today 1,0\d\d l above 500 l in 24 hours/, `${WATER}[data-level]`);
   await page.goto(String(await page.evaluate(`document.querySelector('#main a[href^="/alerts/"]').href`)));
   // The peak includes what was used before the limit was set, as the bars do.
-  await shows(page, /1,280 l in 24 hours/);
+  await shows(page, /Peak so far: 1,279\.99 l in 24 hours/);
   await shows(page, /Water: consumption was above 500 l in 24 hours/);
   await shows(page, /^Consumption in 24 hours l/, '.chart-lane');
 });
