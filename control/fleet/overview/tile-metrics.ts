@@ -93,11 +93,13 @@ export class TileMetricLoader {
       charted.map(({ device, metricId, offsets, voids }) => [device, metricId, offsets?.length, voids]),
       sources.map(({ chartId, untilMs }) => [chartId, untilMs]),
     ]);
-    const histories = await this.#histories.get(key, async () =>
-      withMergedHistories(await loadDayHistories(database, charted), plotted, sources),
-    );
+    const [histories, today] = await Promise.all([
+      this.#histories.get(key, async () =>
+        withMergedHistories(await loadDayHistories(database, charted), plotted, sources),
+      ),
+      this.#today.load(database, byDevice.flat(), series),
+    ]);
     const historyOf = new Map(plotted.map((metric, index) => [metric, histories[index]]));
-    const today = await this.#today.load(database, byDevice.flat(), series);
     const shown = byDevice
       .flat()
       .map((metric) => ({ ...metric, history: historyOf.get(metric) ?? null, today: today.get(metric) }));

@@ -17,7 +17,14 @@ import { keptRollupsSql } from './voided-rollups.ts';
 export type MeterSeries = readonly ViewedSeries<'kept'>[];
 
 const SELECTION = ['s.device_id', 's.metric_id', '$4::timestamptz', '$5::timestamptz'] as const;
-const NEAREST = { before: 'AND max > 0 ORDER BY time DESC LIMIT 1', after: 'AND max > 0 ORDER BY time LIMIT 1' };
+/** Which of the `hours` in a range are needed. */
+const CHOICES = {
+  before: 'WHERE max > 0 ORDER BY time DESC LIMIT 1',
+  after: 'WHERE max > 0 ORDER BY time LIMIT 1',
+  /** The range begins with a margin. A dropout that reaches past it starts at its highest hour, usually the last. */
+  period: `WHERE time >= coalesce((SELECT time FROM hours WHERE time < $4::timestamptz + interval '${MAX_DROPOUT_US} microseconds'
+                                   ORDER BY max DESC, time DESC LIMIT 1), '-infinity')`,
+};
 const SPAN_US = { readings: 1, quarters: HOUR_US / 4 };
 /** More would block the embedded database for too long. */
 const MAX_READINGS_PER_STATEMENT = 30_000;
@@ -26,13 +33,19 @@ const MAX_STATEMENT_US = 7 * DAY_US;
 /** Bounds the work for a value that keeps falling, and so is no counter. Its other hours are estimated. */
 const MAX_SINGLE_READINGS = 300_000;
 
-async function queryHours(database: Queryable, meters: readonly MeterSeries[], range: TimeRange, choice = '') {
+async function queryHours(
+  database: Queryable,
+  meters: readonly MeterSeries[],
+  range: TimeRange,
+  choice: keyof typeof CHOICES,
+) {
   const series = meters.flat();
   if (series.length === 0) return meters.map((): MeterHour[] => []);
   const rollups = (series.some(({ voids }) => voids !== undefined) ? keptRollupsSql : rollupsSql)('hour', 0, SELECTION);
   const { rows } = await database.query<{ hours: [hour: number, min: number, max: number, count: number][] }>(
-    `SELECT (SELECT coalesce(json_agg(ARRAY[date_part('epoch', time) / 3600, min, max, numbers]), '[]')
-             FROM (SELECT * FROM ${rollups} r WHERE numbers > 0 AND time < s.to_at ${choice}) h) AS hours
+    `SELECT (WITH hours AS (SELECT time, min, max, numbers FROM ${rollups} r WHERE numbers > 0 AND time < s.to_at)
+             SELECT coalesce(json_agg(ARRAY[date_part('epoch', time) / 3600, min, max, numbers]), '[]')
+             FROM (SELECT * FROM hours ${CHOICES[choice]}) chosen) AS hours
      FROM unnest($1::text[], $2::smallint[], $3::timestamptz[]) WITH ORDINALITY AS s (device_id, metric_id, to_at, place)
      ORDER BY place`,
     [
@@ -72,10 +85,10 @@ export async function readMeterHours(
 ): Promise<MeterHour[][]> {
   const fromUs = period.fromUs - MAX_DROPOUT_US;
   const toUs = period.toUs + MAX_DROPOUT_US;
-  const found = await queryHours(database, meters, { fromUs, toUs });
-  const extend = async (side: keyof typeof NEAREST, range: TimeRange, isNeeded: (hours: MeterHour[]) => boolean) => {
+  const found = await queryHours(database, meters, { fromUs, toUs }, 'period');
+  const extend = async (side: 'before' | 'after', range: TimeRange, isNeeded: (hours: MeterHour[]) => boolean) => {
     const needy = found.map((hours, index) => (isNeeded(hours) ? (meters[index] ?? []) : []));
-    const nearest = await queryHours(database, needy, range, NEAREST[side]);
+    const nearest = await queryHours(database, needy, range, side);
     for (const [index, hours] of found.entries()) hours.push(...(nearest[index] ?? []));
   };
   const countsFrom = (hours: MeterHour[], atUs: number) => hours.some((hour) => hour.max > 0 && hour.toUs > atUs);

@@ -247,6 +247,15 @@ test('a merged metric continues the meter, and expired readings make a reset an 
   assert.partialDeepStrictEqual(await consumption('renamed', day), { consumption: 13, estimated: true });
 });
 
+test('a dropout to a lower value is ignored also by a day that begins within it', async () => {
+  const values = [1000, 1001, 900, 900, 900, 900, 1006, 1008];
+  const startMs = Date.parse('2025-04-01T19:10:00Z');
+  await addMeter('glitch', Object.fromEntries(values.map((value, hour) => [iso(startMs + hour * HOUR_MS), value])));
+  const both = await consumption('glitch', { from: '2025-04-01', to: '2025-04-02' });
+  const second = await consumption('glitch', { from: '2025-04-02', to: '2025-04-02' });
+  assert.deepEqual([both.consumption, both.items[1]?.consumption, second.consumption], [8, 4, 4]);
+});
+
 test('bad requests are refused with their cause', async () => {
   await addMeter('asked', { '2025-03-01T09:50:00Z': 100 });
   for (const [query, cause] of [
