@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
 import { after, before, test } from 'node:test';
 import * as fc from 'fast-check';
 import { addedRestartSchema, consumptionSchema } from '../../../contracts/api/consumption.ts';
@@ -233,6 +234,11 @@ test('a new meter is found from a time nearby, and the replacement of a device i
     'flat',
     [700, 703].map((value, index) => ({ atMs: Date.now() + 1 + index, value })),
   );
+  assert.equal((await consumption('flat', { to: iso(Date.now() + MINUTE_MS) })).consumption, 5);
+
+  // Release 0.7.0 left only the audit entry of a replacement.
+  const [up = '', down = ''] = (await readFile('sql/migrations/0102_meters.sql', 'utf8')).split('-- Down Migration');
+  await api.stores.database.query(`${down}; ${up}`);
   assert.equal((await consumption('flat', { to: iso(Date.now() + MINUTE_MS) })).consumption, 5);
 });
 
