@@ -1,10 +1,12 @@
 import type { Evidence } from '../../core/alerts/alert.ts';
 import { appendMeasureUnit, appendReadingUnit } from '../../core/alerts/evidence-text.ts';
 import { formulaResultOf, type FormulaEvidenceFields } from '../../core/alerts/formula-result.ts';
+import { amountOf } from '../../core/detection/rules/limit-fields.ts';
 import type { ShakingEstimate } from '../../core/seismology/shaking.ts';
 import { describeFormulaResult, PLAIN_FORMULA_STYLE } from '../../core/text/formula-words.ts';
+import { roundReading } from '../../core/text/shown-numbers.ts';
 
-type PrintedEvidence = Pick<Evidence, 'unit' | 'offline_since_us'> &
+type PrintedEvidence = Pick<Evidence, 'unit' | 'per' | 'offline_since_us'> &
   FormulaEvidenceFields & {
     readonly silent_metrics?: Readonly<Evidence['silent_metrics']>;
     readonly shaking?: Pick<ShakingEstimate, 'magnitude' | 'magnitude_range'> | undefined;
@@ -39,6 +41,12 @@ export function describeEvidence(evidence: PrintedEvidence, ruleKind: string): r
     return result === undefined ? [] : [describeFormulaResult(result, { tense: 'was' }, PLAIN_FORMULA_STYLE)];
   }
   const last = readings.at(-1);
+  const { per } = evidence;
+  if (per !== undefined && measure !== undefined && limit !== undefined) {
+    const describe = (perS: number): string =>
+      `${appendReadingUnit(String(roundReading(amountOf(perS, per), null)), evidence)} per ${per}`;
+    return [`${last?.metric ?? ''} used ${describe(measure)}`, `limit ${describe(limit)}`];
+  }
   return [
     ...(last === undefined ? [] : [`${last.metric} ${appendReadingUnit(String(last.value), evidence)}`]),
     ...(measure === undefined ? [] : [`measure ${appendMeasureUnit(round(measure), ruleKind, evidence)}`]),

@@ -40,7 +40,8 @@ const en = {
     `Alerts that ended before ${time} are past their retention period and may be missing from this report.`,
   summaryHint:
     'An outage, or a value that keeps crossing its limit, is one incident. Exercises and tests do not count. Time out of range is the sum ' +
-    'over all metrics with limits. Uptime is the share of time online while Telltale was running. Meters are not added up.',
+    'over all metrics with limits. Uptime is the share of time online while Telltale was running. Meters are not added up. ' +
+    '“At least” means that part of the period has no data.',
   details: 'Details',
   date: 'Date',
   min: 'Min',
@@ -191,7 +192,8 @@ const es: typeof en = {
     `Las alertas que terminaron antes de ${time} superaron el plazo de conservación y pueden faltar en este informe.`,
   summaryHint:
     'Un corte, o un valor que cruza su límite una y otra vez, es un solo incidente. Los simulacros y las pruebas no cuentan. El tiempo fuera de rango suma ' +
-    'todas las métricas con límites. La disponibilidad es la parte del tiempo en línea mientras Telltale funcionaba. Los contadores no se suman.',
+    'todas las métricas con límites. La disponibilidad es la parte del tiempo en línea mientras Telltale funcionaba. Los contadores no se suman. ' +
+    '«Al menos» indica que faltan datos de una parte del periodo.',
   details: 'Detalles',
   date: 'Fecha',
   min: 'Mín.',

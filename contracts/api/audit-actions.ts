@@ -31,6 +31,7 @@ export const AUDIT_ACTIONS = [
   'metric.change',
   'metric.correct-unit',
   'metric.restart',
+  'metric.undo-restart',
   'reading.export',
   'reading.void',
   'reading.restore',

@@ -38,9 +38,13 @@ export const consumptionSchema = z.object({
 export type Consumption = z.infer<typeof consumptionSchema>;
 
 export const newRestartSchema = z.strictObject({
-  at: timestampSchema.optional().describe('When the meter was changed, to within an hour. Defaults to now.'),
+  at: timestampSchema
+    .optional()
+    .describe('When the meter was changed, to within an hour. Leave it out if the new meter has not reported yet.'),
 });
 export type NewRestart = z.output<typeof newRestartSchema>;
+
+export const restartQuerySchema = z.strictObject({ at: timestampSchema.describe('As in the reply that recorded it.') });
 
 const meterReadingSchema = z.object({ at: timestampSchema, value: z.number() });
 

@@ -4,7 +4,7 @@ import { ruleSchema, type Rule } from '../../core/detection/rules/rule.ts';
 import { voidedRangeSchema } from '../../core/records/voids.ts';
 import { ignoringUnknownFields } from '../../core/unknown-fields.ts';
 import { calibrationSchema } from '../api/calibrations.ts';
-import { restartSchema } from '../../core/records/meter-total.ts';
+import { recentReadingsSchema, restartSchema } from '../../core/records/meter-total.ts';
 
 /**
  * JSON records of the registry projection in Redis: see redis-keys.ts for their hashes. Times are Unix milliseconds.
@@ -75,6 +75,8 @@ const deviceSchema = z.object({
   voided: z.array(voidedRangeSchema).optional(),
   /** Its changes of meter. Omitted if there are none, and by release 0.7.0. */
   restarts: z.array(restartSchema).optional(),
+  /** Of its meters that a limit on consumption may watch, as of this record's projection. Omitted like `restarts`. */
+  recent: z.array(recentReadingsSchema).optional(),
   /** All calibrations of the device's probes, with RFC 3339 times. Omitted if there are none. */
   calibrations: z
     .array(calibrationSchema.pick({ metric: true, offset: true, due_on: true, in_force_from: true, ended_at: true }))

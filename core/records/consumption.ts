@@ -105,7 +105,7 @@ export function computeConsumption(
     vague.flatMap((hour) => (touches(restart, hour) ? { ...restart, from_us: hour.fromUs, to_us: hour.toUs } : [])),
   );
   const readings = hours.flatMap((hour, index) => readingsOf(hour, hours[index - 1], hours[index + 1]));
-  const samples = withRestarts(toMeterSamples(readings), [...restarts, ...widened]);
+  const samples = withRestarts(toMeterSamples(readings).samples, [...restarts, ...widened]);
   const steps = samples.map((sample, index) => {
     const before = samples[index - 1] ?? sample;
     const isVague = vagueStarts.has(startOfHourUs(sample[0]));

@@ -10,6 +10,13 @@ import type { ProbeOffset } from './calibration.ts';
 export const restartSchema = z.object({ metric: z.string(), from_us: z.number(), to_us: z.number() });
 export type Restart = z.infer<typeof restartSchema>;
 
+/** Some of a meter's stored readings of the last day, oldest first: Unix microseconds, and the value in its primary unit. */
+export const recentReadingsSchema = z.object({
+  metric: z.string(),
+  readings: z.array(z.tuple([z.number(), z.number()])),
+});
+export type RecentReadings = z.infer<typeof recentReadingsSchema>;
+
 /** What makes a device's counters jump without any consumption. */
 export interface MeterChanges {
   readonly restarts?: readonly Restart[] | undefined;
@@ -30,13 +37,13 @@ export const MAX_DROPOUT_US = 2 * DAY_US;
 
 export const totalOf = ([, value, , fallen = 0]: RateSample): number => value + fallen;
 
-/** Like `advanceCounter`, but independent of a rule's window. A young meter can gain over 10 % during a dropout to zero. */
+/** Like `advanceCounter`, but independent of a rule's window. A young meter can gain over 10 % during a dropout. */
 export function advanceMeter(
   newest: Readonly<Record<string, RateSample>>,
   samples: readonly RateSample[],
   reading: { readonly metric: string; readonly timeUs: number; readonly value: number },
 ) {
-  return advanceCounter(newest, samples, reading, reading.value === 0 ? Infinity : MAX_DROPOUT_US / 2, false);
+  return advanceCounter(newest, samples, reading, reading.value === 0 ? Infinity : MAX_DROPOUT_US / 2, true);
 }
 
 /** Whether the step between two consecutive samples, or a part of it, was left out of the total. */
@@ -94,18 +101,41 @@ export interface MeterReading {
   readonly value: number;
 }
 
-/** The samples of readings in time order, without those of dropouts. */
-export function toMeterSamples(readings: readonly MeterReading[]): readonly RateSample[] {
+/** The samples of readings in time order, without those of dropouts, and the state for `advanceMeter` after them. */
+export function toMeterSamples(readings: readonly MeterReading[], metric = 'meter') {
   const samples: RateSample[] = [];
-  let newest = {};
+  let newest: Readonly<Record<string, RateSample>> = {};
   for (const { timeUs, value } of readings) {
-    const step = advanceMeter(newest, [], { metric: 'meter', timeUs, value });
+    const step = advanceMeter(newest, [], { metric, timeUs, value });
     const [beforeDropout] = step.samples;
     if (beforeDropout !== undefined) samples.length = samples.findLastIndex(([atUs]) => atUs <= beforeDropout[0]) + 1;
     samples.push(step.sample);
     ({ newest } = step);
   }
-  return samples;
+  return { samples, newest };
+}
+
+/** Samples are written with every checkpoint. A window has room for 66 that cannot be thinned. */
+const MAX_SAMPLES = 72;
+/** Thinning leaves no longer step than this share of the window, which bounds the error of the window's start. */
+const MAX_THINNED_SHARE = 1 / 32;
+
+/** Drops the samples that matter least. The ends of a jump or a reset stay, so that a later correction changes only that step. */
+export function thinSamples(all: readonly RateSample[], windowUs: number): readonly RateSample[] {
+  const lossOf = (before: RateSample | undefined, after: RateSample | undefined): number => {
+    if (before === undefined || after === undefined || after[0] - before[0] > windowUs * MAX_THINNED_SHARE)
+      return Infinity;
+    if (isSkipped(before, after)) return Number.MAX_VALUE;
+    return Math.abs(totalOf(after) - totalOf(before));
+  };
+  const kept = all.slice(0, MAX_SAMPLES);
+  for (const next of all.slice(MAX_SAMPLES)) {
+    kept.push(next);
+    const losses = kept.map((_, index) => lossOf(kept[index - 1], kept[index + 1]));
+    const least = Math.min(...losses);
+    if (least < Infinity) kept.splice(losses.indexOf(least), 1);
+  }
+  return kept;
 }
 
 /** A change of meter is a step of this many times the largest ordinary one. */

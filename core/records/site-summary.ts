@@ -1,4 +1,5 @@
 /** The first page of a report, in the console and in the email. "The summary" in docs/reports.md defines each figure. */
+import { metricTitleOf } from '../text/metric-title.ts';
 
 /** A site lists this many of the largest meters of each unit. */
 const MAX_METERS_PER_UNIT = 3;
@@ -22,7 +23,8 @@ interface Device {
   readonly metrics: readonly {
     readonly out_of_range_s: number | null;
     readonly gaps: readonly unknown[];
-    readonly voids: readonly unknown[];
+    readonly voids: readonly { readonly from: string | null }[];
+    readonly continued_as?: object | undefined;
     readonly calibrations: readonly { readonly overdue: boolean }[];
   }[];
   readonly excursions: readonly { alert: string; status: string; group?: string | undefined }[];
@@ -66,6 +68,10 @@ export function summariseSites(reports: readonly Report[]) {
 const incidentsOf = ({ excursions }: Device): string[] =>
   excursions.filter(({ status }) => status === 'Actual').map(({ alert, group }) => group ?? alert);
 
+/** A merged, renamed or deleted metric has stopped on purpose. */
+const isDiscontinued = ({ continued_as: successor, voids }: Device['metrics'][number]): boolean =>
+  successor !== undefined || voids.some(({ from }) => from === null);
+
 function summariseDevices(devices: readonly Device[]) {
   const outOfRange = devices.flatMap(({ metrics }) => metrics.flatMap((metric) => metric.out_of_range_s ?? []));
   const samples = sum(devices.map(({ uptime }) => uptime?.samples ?? 0));
@@ -83,7 +89,7 @@ function summariseDevices(devices: readonly Device[]) {
     remarks: {
       incidents: namesOf((device) => incidentsOf(device).length > 0),
       outOfRange: withMetric((metric) => (metric.out_of_range_s ?? 0) > 0),
-      gaps: withMetric(({ gaps }) => gaps.length > 0),
+      gaps: withMetric((metric) => metric.gaps.length > 0 && !isDiscontinued(metric)),
       voids: withMetric(({ voids }) => voids.length > 0),
       overdue: withMetric(({ calibrations }) => calibrations.some(({ overdue }) => overdue)),
       noUptime: samples === 0 ? [] : namesOf(({ uptime }) => uptime === undefined),
@@ -94,7 +100,7 @@ function summariseDevices(devices: readonly Device[]) {
 /** Meters are never added up, because one may be a sub-meter of another. */
 function selectMeters(devices: readonly Device[]) {
   const all = devices.flatMap(({ meters = [], ...device }) =>
-    meters.map(({ metric, label = metric, unit, display_unit, consumption, estimated, days }) => {
+    meters.map(({ metric, label = metricTitleOf(metric, 'en'), unit, display_unit, consumption, estimated, days }) => {
       const name = meters.length === 1 ? nameOf(device) : `${nameOf(device)}: ${label}`;
       const isPartial = days.some((day) => day.consumption === null);
       return { name, unit, display_unit, consumption, estimated, isPartial };

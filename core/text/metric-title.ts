@@ -39,3 +39,8 @@ export const metricPhraseOf = (metric: string, language: string): string =>
 /** A metric may be named like a property of every object, such as `constructor`. */
 export const findLabel = (labels: Readonly<Record<string, string>> | undefined, metric: string): string | undefined =>
   labels !== undefined && Object.hasOwn(labels, metric) ? labels[metric] : undefined;
+
+const METER_UNIT_SUFFIX = /_(?:[km]?wh|m3|l|lit(?:re|er)s|gal)$/i;
+
+/** A meter's name for a sentence that has an amount with its unit: `water` for `water_l`. */
+export const withoutMeterUnit = (metric: string): string => metric.replace(METER_UNIT_SUFFIX, '');

@@ -27,10 +27,12 @@ export function addMetricCommands(program: Command): void {
   })
     .option(
       '--at <time>',
-      'when it was changed, to within an hour: a time with its offset, or how long ago (default: now)',
+      'when it was changed, to within an hour: a time with its offset, or how long ago. Leave it out if the new meter has not reported yet',
     )
-    .action(async (device: string, metric: string, options: { at?: string }) =>
-      (await import('./record-new-meter.ts')).recordNewMeter(device, metric, options),
-    );
+    .option('--undo', 'withdraw the new meter that was recorded at exactly --at')
+    .action(async (device: string, metric: string, options: { at?: string; undo?: true }) => {
+      const { recordNewMeter, undoNewMeter } = await import('./record-new-meter.ts');
+      await (options.undo ? undoNewMeter : recordNewMeter)(device, metric, options);
+    });
   addDeleteMetricCommand(metrics);
 }

@@ -26,7 +26,7 @@ export async function printConsumption(device: string, metric: string, options: 
   printResult(options, found, toTable(found));
   if (found.counter !== true)
     printWarnings([
-      `${metric} is not marked as a counter, and every rise counts here. Fix: if it is one, run "telltale metrics set" with --counter`,
+      `${metric} is not marked as a counter, and every rise counts here. Fix: if it is one, run "telltale metrics set ${device} ${metric} --counter"`,
     ]);
 }
 

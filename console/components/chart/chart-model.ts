@@ -253,7 +253,7 @@ export function toRateLine(line: ChartLine, windowS: number, perS: number): Char
 
 /** A counter's increase in a sliding window, without its resets and dropouts. */
 export function toConsumptionLine(line: ChartLine, windowS: number): ChartLine {
-  const samples = toMeterSamples(line.points.map(({ atMs, max }) => ({ timeUs: atMs * 1000, value: max })));
+  const { samples } = toMeterSamples(line.points.map(({ atMs, max }) => ({ timeUs: atMs * 1000, value: max })));
   const points = samples.map((sample) => ({ atMs: sample[0] / 1000, min: 0, max: 0, mean: totalOf(sample) }));
   return toRateLine({ ...line, points }, windowS, windowS);
 }

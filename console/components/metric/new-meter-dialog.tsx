@@ -1,15 +1,15 @@
+import { useState } from 'preact/hooks';
 import type { AddedRestart } from '../../../contracts/api/consumption.ts';
 import { metersApi } from '../../../contracts/api/endpoints/meters.ts';
 import { devicePathParam } from '../../../core/identity/derive-device-id.ts';
 import { callApi } from '../../api/api.ts';
-import { showToast } from '../../app/toast.tsx';
 import { getFormText } from '../../format/form-data.ts';
 import { formatValue } from '../../format/values.ts';
 import { meterTexts } from '../../i18n/meters.ts';
 import { texts } from '../../i18n/texts.ts';
 import { Dialog } from '../dialog.tsx';
-import { TextField } from '../form.tsx';
-import { formatTime, type MetricDialogProps } from './metric-actions.ts';
+import { SelectField, TextField } from '../form.tsx';
+import { findMetric, formatTime, showWithUndo, type MetricDialogProps } from './metric-actions.ts';
 
 function describeStep({ old_meter: before, new_meter: after, ...source }: AddedRestart): string {
   const t = meterTexts.value;
@@ -21,12 +21,17 @@ function describeStep({ old_meter: before, new_meter: after, ...source }: AddedR
 
 export function NewMeterDialog({ device, metric, onChanged, onClose }: MetricDialogProps) {
   const t = meterTexts.value;
+  const latest = findMetric(device, metric);
+  const [hasReported, setHasReported] = useState(false);
   const save = async (form: FormData): Promise<void> => {
-    const at = getFormText(form, 'at');
-    const body = at === '' ? {} : { at: new Date(at).toISOString() };
+    const body = hasReported ? { at: new Date(getFormText(form, 'at')).toISOString() } : {};
     const params = { id: devicePathParam(device.id), metric };
-    showToast(describeStep(await callApi(metersApi.addRestart, { params, body })));
+    const added = await callApi(metersApi.addRestart, { params, body });
     onChanged();
+    showWithUndo(describeStep(added), async () => {
+      await callApi(metersApi.undoRestart, { params, query: { at: added.at } });
+      onChanged();
+    });
   };
   return (
     <Dialog
@@ -36,7 +41,14 @@ export function NewMeterDialog({ device, metric, onChanged, onClose }: MetricDia
       onSubmit={save}
       onClose={onClose}
     >
-      <TextField label={t.changedAt} hint={t.changedAtHint} name="at" type="datetime-local" />
+      <SelectField
+        label={t.readingIsFrom}
+        hint={t.reading(formatValue(latest?.value ?? '', latest ?? {}))}
+        value={hasReported ? 'new' : 'old'}
+        options={Object.entries(t.meters)}
+        onValueChange={(meter) => setHasReported(meter === 'new')}
+      />
+      {hasReported && <TextField label={t.changedAt} hint={t.changedAtHint} name="at" type="datetime-local" required />}
     </Dialog>
   );
 }

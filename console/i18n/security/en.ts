@@ -101,6 +101,7 @@ export const security = {
     'device.calibrate': 'calibration recorded',
     'metric.change': 'metric changed',
     'metric.restart': 'new meter recorded',
+    'metric.undo-restart': 'new meter withdrawn',
     'reading.void': 'readings deleted',
     'reading.restore': 'deleted readings restored',
     'metric.correct-unit': 'unit corrected',

@@ -98,6 +98,7 @@ export const security: typeof english = {
     'device.calibrate': 'se registró una calibración',
     'metric.change': 'se modificó una métrica',
     'metric.restart': 'se registró un contador nuevo',
+    'metric.undo-restart': 'se retiró un contador nuevo',
     'reading.void': 'se eliminaron lecturas',
     'reading.restore': 'se restauraron lecturas eliminadas',
     'metric.correct-unit': 'se corrigió la unidad',

@@ -1,4 +1,10 @@
-import { addedRestartSchema, consumptionQuerySchema, consumptionSchema, newRestartSchema } from '../consumption.ts';
+import {
+  addedRestartSchema,
+  consumptionQuerySchema,
+  consumptionSchema,
+  newRestartSchema,
+  restartQuerySchema,
+} from '../consumption.ts';
 import { declareEndpoints } from '../endpoint.ts';
 import { metricParams as params } from './devices.ts';
 
@@ -14,5 +20,10 @@ export const metersApi = {
     'POST /v1/devices/:id/metrics/:metric/restarts',
     'Record a new meter, so that the step from the old one is no consumption',
     { params, body: newRestartSchema, reply: addedRestartSchema, status: 201 },
+  ),
+  undoRestart: operator(
+    'DELETE /v1/devices/:id/metrics/:metric/restarts',
+    'Withdraw a new meter, so that its step counts again',
+    { params, query: restartQuerySchema },
   ),
 };

@@ -4,12 +4,8 @@ import { coversZonesSql } from '../../zone-scope.ts';
 import { findRuleWarnings, toRuleWarnings } from '../../system/health/save-warnings.ts';
 import { isExemption } from '../../../core/detection/rules/exceptions.ts';
 import { mutesAt } from '../../../core/detection/rules/active-hours.ts';
-import { isConsumptionRule } from '../../../core/detection/rules/rule-kinds.ts';
-import { findMetersOverLimit } from './check-counter.ts';
 import { lintRules } from '../rules/lint-rules.ts';
 import type { LimitPlan, LimitStores, UnwatchedSide } from './plan-limit.ts';
-
-const MAX_NAMED_METERS = 5;
 
 const TEXTS = {
   en: {
@@ -27,8 +23,6 @@ const TEXTS = {
       `You still get an alert when a device goes offline, but no longer when an exempt device stops sending only ${metric}`,
     limitsTotal:
       'This value is a counter, and the limit is on its total reading, not on consumption. Fix: set the limit per hour or per day',
-    alreadyOver: (names: string) =>
-      `Already over this limit: ${names}. That raises no alert, because a new limit counts only what is used from now on`,
     isNoCounter:
       'This value is not marked as a counter, so every rise counts as consumption. Fix: mark it as a counter, or limit the reading itself',
     muted: (title: string) => `The rule “${title}” is muted, but this limit is not`,
@@ -50,8 +44,6 @@ const TEXTS = {
       `Se sigue alertando si un dispositivo se desconecta, pero ya no si un dispositivo exento deja de enviar solo ${metric}`,
     limitsTotal:
       'Este valor es un contador, y el límite se aplica a su lectura total, no al consumo. Solución: fije el límite por hora o por día',
-    alreadyOver: (names: string) =>
-      `Ya por encima de este límite: ${names}. Eso no genera una alerta, porque un límite nuevo solo cuenta lo que se consuma a partir de ahora`,
     isNoCounter:
       'Este valor no está marcado como contador, así que toda subida cuenta como consumo. Solución: márquelo como contador, o limite la propia lectura',
     muted: (title: string) => `La regla «${title}» está silenciada, pero este límite no`,
@@ -76,9 +68,6 @@ export async function findLimitWarnings(
   const own = [...unwatchedSides.map(t.unwatched), ...toRuleWarnings(rule, findings, language)];
   if (readsValues && shownIn !== undefined) own.push(t.otherUnit(rule.unit ?? '', shownIn));
   if (plan.counterMisfit !== undefined) own.push(t[plan.counterMisfit]);
-  const over = plan.startsCounting && isConsumptionRule(rule) ? await findMetersOverLimit(stores.database, rule) : [];
-  if (over.length > 0)
-    own.push(t.alreadyOver(over.slice(0, MAX_NAMED_METERS).join(', ') + (over.length > MAX_NAMED_METERS ? ', …' : '')));
   if (isUnitUnknown === true) own.push(t.noUnit);
   const { rows: routes } = await stores.database.query<{ name: string | null; rule: string }>(
     `SELECT CASE WHEN ${coversZonesSql('$1', 'reach')} THEN coalesce(definition->>'name', id) END AS name, named.rule

@@ -48,8 +48,6 @@ export interface LimitPlan extends Omit<LimitUnit, 'unit'> {
   /** How it does not fit the history of its value. */
   readonly findings: readonly Finding[];
   readonly counterMisfit: CounterMisfit | undefined;
-  /** No limit has counted the consumption of this one's whole window. */
-  readonly startsCounting: boolean;
   readonly change: 'created' | 'changed' | 'none';
   readonly detectsSilence: boolean;
   /** The limit further up, and the overridden rules. */
@@ -134,7 +132,6 @@ export async function loadLimitPlan(
     rule,
     findings,
     counterMisfit: await findCounterMisfit(database, actor, request),
-    startsCounting: inherited?.enabled !== true || ![request.per, 'day'].includes(periodOf(inherited) ?? 'none'),
     change: changeOf(own, rule),
     shownIn: unit.value.shownIn,
     isUnitUnknown: unit.value.isUnitUnknown,

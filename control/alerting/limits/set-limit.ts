@@ -1,14 +1,21 @@
+import type { PoolClient } from 'pg';
 import type { LimitInput, SavedLimit } from '../../../contracts/api/limits.ts';
 import type { CheckedLimit } from '../../../contracts/api/metric-alerting.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import type { LimitRule } from '../../../core/detection/rules/exceptions.ts';
+import { asThreshold } from '../../../core/detection/rules/plan-limits.ts';
+import type { ThresholdRule } from '../../../core/detection/rules/rule.ts';
+import { isNumericLimit } from '../../../core/health/limit-fit.ts';
 import type { HealthLanguage } from '../../../core/health/describe-finding.ts';
 import { successResult } from '../../../core/result.ts';
 import { DAY_MS } from '../../../core/time/units.ts';
 import type { Actor } from '../../actor.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
+import { touchDevices } from '../../fleet/devices/write-devices.ts';
 import type { Outcome } from '../../outcome.ts';
 import { checkRulesKnownEverywhere } from '../rules/check-new-fields.ts';
 import { insertRuleVersions } from '../rules/write-rules.ts';
+import { loadWatchedDevices } from './fit-to-history.ts';
 import { findLimitWarnings } from './limit-warnings.ts';
 import { toLimit } from './load-limits.ts';
 import { loadLimitPlan, type LimitPlan, type LimitStores, type PlanOptions } from './plan-limit.ts';
@@ -63,8 +70,21 @@ export async function saveLimit(
     const error = await checkRulesKnownEverywhere(stores.redis, [plan.value.rule]);
     if (error !== undefined) return { ok: false, error };
     const audit = await insertRuleVersions(client, actor, [plan.value.rule], version);
+    if (plan.value.change !== 'none') await touchWatchedMeters(client, plan.value.rule, version);
     return audit.ok ? successResult({ result: plan.value, audit: audit.value }) : audit;
   });
+}
+
+/** Projecting their records again gives a limit on consumption the readings of the last day. */
+async function touchWatchedMeters(client: PoolClient, rule: LimitRule, version: string): Promise<void> {
+  const threshold = rule.kind === 'rate' ? asThreshold<ThresholdRule>(rule) : undefined;
+  if (threshold === undefined || !isNumericLimit(threshold)) return;
+  const devices = await loadWatchedDevices(client, threshold);
+  await touchDevices(
+    client,
+    devices.map(({ id }) => id),
+    version,
+  );
 }
 
 /**

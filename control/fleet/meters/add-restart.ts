@@ -8,7 +8,7 @@ import { readSeries } from '../../../platform/postgres/readings/read-series.ts';
 import { formatTimestamptz, type Queryable } from '../../../platform/postgres/readings/series-query.ts';
 import type { Actor } from '../../actor.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
-import { fieldErrorOutcome, type Outcome } from '../../outcome.ts';
+import { errorOutcome, fieldErrorOutcome, type Outcome } from '../../outcome.ts';
 import { deviceAuditSubject } from '../../security/audit/audit-entry.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { touchDevices } from '../devices/write-devices.ts';
@@ -22,7 +22,7 @@ const NEARBY_READINGS = 3600;
 /** Every restart is in the device's registry record. */
 const MAX_RESTARTS = 200;
 
-/** Records a new meter. Few people know between which two readings they changed it, so a jump near their time counts. */
+/** Records a new meter. Few people know between which two readings they changed it, so a jump near the time they give counts. */
 export async function addRestart(
   stores: DatabaseStore,
   actor: Actor,
@@ -40,7 +40,8 @@ export async function addRestart(
     const { device, metricId, name: metric, unit } = meter;
     const samples = await readNearby(client, meter, givenUs);
     const known = restartsOf(metric, { restarts: (await loadRestarts(client, [device])).get(device) });
-    const atUs = findJumpUs(samples, known, givenUs) ?? givenUs;
+    // Before the new meter has reported, the largest step is a real burst.
+    const atUs = at === undefined ? nowUs : (findJumpUs(samples, known, givenUs) ?? givenUs);
     const { rowCount } = await client.query(
       `INSERT INTO counter_restarts SELECT $1, $2, $3, false
        WHERE (SELECT count(*) FROM counter_restarts WHERE device_id = $1 AND metric_id = $2) < ${MAX_RESTARTS}
@@ -66,6 +67,37 @@ export async function addRestart(
   });
 }
 
+/** Removes what `addRestart` has recorded, so that its step counts again. */
+export async function undoRestart(
+  stores: DatabaseStore,
+  actor: Actor,
+  address: MeterAddress,
+  at: string,
+): Promise<Outcome<RegistryWriteResult<null>>> {
+  return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, version) => {
+    const found = await findMeter(client, actor, address);
+    if (!found.ok) return found;
+    const { device, metricId, name: metric } = found.value.meter;
+    const { rowCount } = await client.query(
+      'DELETE FROM counter_restarts WHERE device_id = $1 AND metric_id = $2 AND at = $3 AND NOT is_replacement',
+      [device, metricId, at],
+    );
+    if (rowCount === 0)
+      return errorOutcome(
+        'not-found',
+        `${metric} has no new meter at ${at}: give the exact time of its reply or audit entry`,
+      );
+    await touchDevices(client, [device], version);
+    const event = {
+      action: 'metric.undo-restart',
+      subject: deviceAuditSubject(device),
+      before: { metric, at },
+      after: null,
+    } as const;
+    return successResult({ result: null, audit: [event] });
+  });
+}
+
 function toApiReading(sample: RateSample | undefined) {
   return sample === undefined ? null : { at: formatTimestamptz(sample[0]), value: sample[1] };
 }
@@ -76,5 +108,5 @@ async function readNearby(database: Queryable, meter: ConfiguredSeries, atUs: nu
   const filter = { numbersOnly: true, limit: NEARBY_READINGS };
   const [before = []] = await readSeries(database, series, { ...filter, toUs: atUs, newest: true });
   const [after = []] = await readSeries(database, series, { ...filter, fromUs: atUs });
-  return toMeterSamples([...before, ...after].map(({ timeUs, value }) => ({ timeUs, value: Number(value) })));
+  return toMeterSamples([...before, ...after].map(({ timeUs, value }) => ({ timeUs, value: Number(value) }))).samples;
 }

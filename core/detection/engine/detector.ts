@@ -200,6 +200,8 @@ export class Detector {
     this.sensors.reset(device);
     this.motion.reset(device, rules);
     this.states.forgetBaselines(device, rules);
+    // The next message then gives limits on consumption the old meter's readings back.
+    this.#reconciled.delete(device);
     return true;
   }
 

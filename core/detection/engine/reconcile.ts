@@ -19,7 +19,7 @@ import { hasTimers, type RuleWithTimers } from '../evaluation/timers.ts';
 import { isIdle } from '../kinds/formula.ts';
 import { ownProperty } from '../state/hysteresis.ts';
 import { compareHeldValues, type ComparisonContext } from '../evaluation/compare-held-values.ts';
-import { continueMeters } from './continue-meters.ts';
+import { continueMeters, handOverMeter } from './continue-meters.ts';
 import { forgetDeletedReadings } from './deleted-readings.ts';
 import { endWatches } from './end-watches.ts';
 import { forgetReplacedHardware } from './replaced-hardware.ts';
@@ -41,11 +41,12 @@ export function reconcile(
   const { device } = target;
   // The database's clock dates a replacement, so the log's is only consulted about a backlog.
   forgetReplacedHardware(tracker, series, target, rules, isBehind ? nowUs : Infinity);
-  continueMeters(tracker, series.valuesOf(device), target, rules);
+  const committing = { tracker, target, rules, nowUs };
+  continueMeters(committing, series.valuesOf(device));
   forgetDeletedReadings(tracker, series, target, rules);
   series.forgetWaveforms(device, rules.formulaInputs);
   const staleAfterUs = () => deviceStaleAfterUs(sensor, rules.reportIntervalUsOf(device));
-  const offline = reconcileOfflineSwitches({ tracker, target, rules, nowUs }, staleAfterUs);
+  const offline = reconcileOfflineSwitches(committing, staleAfterUs);
   const records = tracker.store.recordsOf(device);
   const values = [...series.valuesOf(device), ...retainedValuesOf(records, target, rules)];
   const valueOf = (metric: string): HeldValue | undefined => values.find((held) => held.metric === metric);
@@ -78,7 +79,10 @@ export function reconcile(
     if (rule?.kind === 'formula' && state?.kind === rule.kind && !isIdle(state)) watching.add(rule);
   }
   const successors = [...watching].filter(hasTimers).flatMap((rule) => compare(tracker, rule, device, context));
-  const handedOver = ended.length === 0 ? [] : takeOverAlerts({ tracker, target, rules, nowUs }, ended, successors);
+  const handedOver =
+    ended.length === 0
+      ? []
+      : takeOverAlerts(committing, ended, successors).flatMap((each) => handOverMeter(committing, each, values));
   const suspended = suspendForMaintenance(tracker, device, rules, nowUs);
   for (const record of records) tracker.resetTimer(record, rules.find(record.rule));
   return [...offline, ...handedOver, ...outdated, ...suspended];

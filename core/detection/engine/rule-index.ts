@@ -9,7 +9,7 @@ import { NO_MAINTENANCE, type MaintenanceByDevice, type MaintenanceWindow } from
 import type { AbsenceRule, DeviceRule, QuorumRule, Rule } from '../rules/rule.ts';
 import { readsGeophones } from '../signal/geophone.ts';
 import type { ProbeOffset } from '../../records/calibration.ts';
-import type { Restart } from '../../records/meter-total.ts';
+import type { RecentReadings, Restart } from '../../records/meter-total.ts';
 import type { VoidedRange } from '../../records/voids.ts';
 
 export type ScopedRule = Resolved<DeviceRule>;
@@ -27,6 +27,7 @@ export interface RuleTargetDevice extends ScopedDevice {
   readonly metrics?: ReadonlyMap<string, string | null> | undefined;
   readonly calibrations?: readonly ProbeOffset[] | undefined;
   readonly restarts?: readonly Restart[] | undefined;
+  readonly recent?: readonly RecentReadings[] | undefined;
   readonly voided?: readonly VoidedRange[] | undefined;
 }
 

@@ -29,18 +29,18 @@ const dropKey = (metric: string, side: 'before' | 'in', index: number): string =
 
 /**
  * A counter's next sample, the reference candidates that remain valid, and the state's `newest`.
- * @param trustsZero false if a jump from zero to any higher value than before also ends a dropout
+ * @param isLenient whether a jump also ends a dropout if it leads to up to twice the earlier value, or from zero to any more
  */
 export function advanceCounter(
   before: NamedSamples,
   samples: readonly RateSample[],
   { metric, timeUs, value }: { readonly metric: string; readonly timeUs: number; readonly value: number },
   overUs: number,
-  trustsZero = true,
+  isLenient = false,
 ) {
   const last = ownProperty(before, metric) ?? samples.at(-1);
   const drops = dropsOf(before, metric);
-  const ended = last === undefined ? undefined : drops.find(({ high }) => isReturn(high, last, value, trustsZero));
+  const ended = last === undefined ? undefined : drops.find(({ high }) => isReturn(high, last, value, isLenient));
   if (ended !== undefined) {
     const { high } = ended;
     // A return to no more than the earlier value may also be consumption after a real reset, so its rate is unknown.
@@ -92,12 +92,12 @@ function isReturn(
   [, high, , earlier = 0]: RateSample,
   [, low, , fallen = 0]: RateSample,
   value: number,
-  trustsZero: boolean,
+  isLenient: boolean,
 ): boolean {
   const counted = low + fallen - (high + earlier);
   const isJump = low < high && value > (high + low) / 2 && value - low >= MIN_JUMP_RATIO * counted;
   const isNear = Math.abs(value - high) <= Math.abs(high) * DROPOUT_TOLERANCE;
-  return isJump && (isNear || (!trustsZero && low === 0 && value > high));
+  return isJump && (isNear || (isLenient && value > high && (low === 0 || value < 2 * high)));
 }
 
 /** Accumulates counter resets: any decrease is treated as a reset. */

@@ -15,7 +15,7 @@ import { earlierSamples, neededSamples, withNewest, withSample, withStep, type R
 
 export interface RateState extends HysteresisState {
   readonly kind: 'rate';
-  /** Reference candidates by metric, oldest first: at most ten, or 66 with `sends_changes` or `per`, unless `over_s` has grown. */
+  /** Reference candidates by metric, oldest first: at most ten, 66 with `sends_changes` or 72 with `per`, unless `over_s` has grown. */
   readonly samples: Readonly<Record<string, readonly RateSample[]>>;
   /** The newest reading of each metric, whether or not it is in `samples`. Also a counter's possible dropouts. */
   readonly newest?: Readonly<Record<string, RateSample>> | undefined;

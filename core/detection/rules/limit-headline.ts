@@ -1,12 +1,12 @@
-import { metricTitleOf } from '../../text/metric-title.ts';
+import { metricTitleOf, withoutMeterUnit } from '../../text/metric-title.ts';
 import { STATE_WORDS, wordState } from '../../text/state-words.ts';
 import { ANY_METRIC } from './rule-parts.ts';
 import { hasHash } from '../../identity/name-hash.ts';
 
 const HEADLINES = {
-  en: (label: string, thing: string) => ({
+  en: (label: string, thing: string, meter = label) => ({
     // Before `high`, which has the same ending.
-    consumption: `${label} use too high`,
+    consumption: `${meter} use too high`,
     high: `${label} too high`,
     low: `${label} too low`,
     range: `${label} out of range`,
@@ -15,11 +15,11 @@ const HEADLINES = {
     offline: 'Sensor silent',
     offlineExempt: 'No alert when offline',
   }),
-  es: (label: string, thing: string) => ({
+  es: (label: string, thing: string, meter = label) => ({
     high: `${label} por encima del límite`,
     low: `${label} por debajo del límite`,
     range: `${label} fuera de rango`,
-    consumption: `${label}: consumo alto`,
+    consumption: `${meter}: consumo alto`,
     state: `${thing}: alarma`,
     exempt: `${label}: sin límite`,
     offline: 'Sensor sin datos',
@@ -36,7 +36,12 @@ const LANGUAGES = Object.keys(HEADLINES) as HeadlineLanguage[];
 function headlinesOf(metric: string, language: HeadlineLanguage, label?: string) {
   if (label !== undefined) return HEADLINES[language](label, label);
   const thing = wordState(true, metric, STATE_WORDS.en)?.thing ?? '';
-  return HEADLINES[language](metricTitleOf(metric, language), metricTitleOf(thing === '' ? metric : thing, language));
+  const titleOf = (name: string): string => metricTitleOf(name, language);
+  return HEADLINES[language](
+    titleOf(metric),
+    titleOf(thing === '' ? metric : thing),
+    titleOf(withoutMeterUnit(metric)),
+  );
 }
 
 interface Condition {

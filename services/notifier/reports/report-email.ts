@@ -122,7 +122,7 @@ function describeErased(device: ErasedDevice, { language, time_zone: timeZone }:
   };
 }
 
-/** One block for each probe. The first also has what concerns the whole device. */
+/** One block for the meters, and one for each probe. The first also has what concerns the whole device. */
 function describeDevice(device: Device, schedule: ReportSchedule) {
   const { name, isBeforeService, probes, meters = [], otherAlerts, pauses } = device;
   const t = REPORT_TEXTS[schedule.language];
@@ -136,7 +136,7 @@ function describeDevice(device: Device, schedule: ReportSchedule) {
     [t.otherAlerts, otherAlerts > 0 || hasOnlyAlerts ? String(otherAlerts) : undefined, otherAlerts > 0],
     [t.pauses, pauses > 0 ? String(pauses) : undefined],
   ];
-  return (probes.length === 0 ? [undefined] : probes).map((probe, index) => {
+  return (probes.length === 0 || meters.length > 0 ? [undefined, ...probes] : probes).map((probe, index) => {
     const all: Fact[] = [...(probe ? describeProbe(probe, schedule) : noProbe), ...(index === 0 ? general : [])];
     const needsReview = all.some((fact) => fact[2]);
     return {

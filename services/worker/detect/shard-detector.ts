@@ -356,7 +356,7 @@ function clockOf({ key, nonce, created_us: createdUs }: AdmittedPack): SenderClo
 }
 
 export function targetOf(record: DeviceRecord): RuleTargetDevice {
-  const { id, zones, tags, status, metrics, calibrations, voided, restarts } = record;
+  const { id, zones, tags, status, metrics, calibrations, voided, restarts, recent } = record;
   const { hardware_since_ms: sinceMs, replaced_ms: replacedMs, relayed: isRelayed } = record;
   const hardwareSinceUs = sinceMs === undefined ? undefined : sinceMs * 1000;
   const replacedUs = replacedMs === undefined ? undefined : replacedMs * 1000;
@@ -369,6 +369,7 @@ export function targetOf(record: DeviceRecord): RuleTargetDevice {
     calibrations,
     voided,
     restarts,
+    recent,
     hardwareSinceUs,
     replacedUs,
     isRelayed,

@@ -20,6 +20,7 @@ import { loadSensorLabels } from '../../../control/fleet/metrics/metric-labels.t
 import { loadValueUnits } from '../../../control/fleet/metrics/value-units.ts';
 import { ignoreMissingMigration } from '../../../platform/postgres/missing-migration.ts';
 import { loadRestarts } from '../../../control/fleet/meters/restarts.ts';
+import { loadRecentReadings } from '../../../control/fleet/meters/recent-readings.ts';
 
 /** Registry data loaded from the database, in the record formats of contracts/redis/registry.ts. */
 export interface RegistryRows {
@@ -147,6 +148,10 @@ async function addMetricDetails(database: Pool, records: ReadonlyMap<string, Dev
   for (const [device, restarts] of (await loadRestarts(database, ids).catch(ignoreMissingMigration)) ?? []) {
     const record = records.get(device);
     if (record !== undefined) record.restarts = restarts;
+  }
+  for (const { device, ...recent } of (await loadRecentReadings(database, ids).catch(ignoreMissingMigration)) ?? []) {
+    const record = records.get(device);
+    if (record !== undefined) record.recent = [...(record.recent ?? []), recent];
   }
   const units = await loadValueUnits(database, ids).catch(ignoreMissingMigration);
   for (const { device, name, statedUnit, displayUnit } of units ?? []) {

@@ -218,8 +218,18 @@ test('a new meter is found from a time nearby, and the replacement of a device i
   const added = addedRestartSchema.parse(body);
   assert.deepEqual([added.old_meter?.value, added.new_meter?.value], [101, 9000]);
   assert.equal((await consumption('swapped', day)).consumption, 6);
-  const printed = await telltale('metrics', 'new-meter', 'swapped', 'water');
-  assert.match(printed.stderr, /from 9005 m3 at 2025-03-01T10:50.* to the next reading is no consumption/);
+  const undone = await ask('DELETE', `/v1/devices/swapped/metrics/water/restarts?at=${added.at}`);
+  assert.equal(undone.status, 204, JSON.stringify(undone.body));
+  assert.equal((await consumption('swapped', day)).consumption, 8905);
+  // Without a time, even a recent jump is a burst.
+  await store('swapped', [
+    { atMs: Date.now() - MINUTE_MS, value: 9005 },
+    { atMs: Date.now() - 1000, value: 900_000 },
+  ]);
+  const printed = await runTelltale(['metrics', 'new-meter', 'swapped', 'water'], {
+    DATABASE_URL: api.stores.databaseUrl,
+  });
+  assert.match(printed.stderr, /from 900000 m3 .* to the next reading is not counted/);
 
   const gateway = await GatewayClient.enrol(api, 'shaft');
   await gateway.announce(heardSensor('old'), heardSensor('new'));

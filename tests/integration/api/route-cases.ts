@@ -213,12 +213,21 @@ export const ROUTE_CASES: Readonly<Record<string, RouteCases>> = {
   ),
   'POST /v1/devices/{id}/metrics/{metric}/restarts': {
     needs: 'operator',
-    right: { path: '/v1/devices/north-1/metrics/x/restarts', body: {}, status: 201 },
+    right: { path: '/v1/devices/north-1/metrics/x/restarts', body: { at: '2025-01-10T10:00:00Z' }, status: 201 },
     elsewhere: {
       theirs: { path: '/v1/devices/south-1/metrics/x/restarts', body: {} },
       missing: { path: '/v1/devices/no-such/metrics/x/restarts', body: {} },
     },
     bad: { path: '/v1/devices/north-1/metrics/x/restarts', body: { at: 'yesterday' }, pointer: '/at' },
+  },
+  'DELETE /v1/devices/{id}/metrics/{metric}/restarts': {
+    needs: 'operator',
+    right: { path: '/v1/devices/north-1/metrics/x/restarts?at=2025-01-10T10:00:00Z', status: 204 },
+    elsewhere: {
+      theirs: { path: '/v1/devices/south-1/metrics/x/restarts?at=2025-01-10T10:00:00Z' },
+      missing: { path: '/v1/devices/no-such/metrics/x/restarts?at=2025-01-10T10:00:00Z' },
+    },
+    bad: { path: '/v1/devices/north-1/metrics/x/restarts?at=yesterday', pointer: '/at' },
   },
   'GET /v1/devices/{id}/clock': ofDevice('/clock', ({ samples }: { samples: readonly unknown[] }) =>
     assert.equal(samples.length, 1),

@@ -183,6 +183,8 @@ async function sweepAll(
   const writes = withMethod('POST', 'PUT', 'PATCH');
   // Whatever ends a resource comes last, and children before their parents.
   const endings = [
+    // A unit correction would archive the metric between its new meter and the withdrawal.
+    ...writes.filter(({ path }) => path.endsWith('/restarts')),
     ...withMethod('DELETE').sort((a, b) => b.path.length - a.path.length),
     // A new password ends the account's other sessions.
     ...writes.filter(({ path }) => /\/(cancellation|password)$/.test(path)),

@@ -141,13 +141,21 @@ test('a burst alarms the chip, and its alert gives amounts', async () => {
   await shows(page, /^Consumption in 24 hours l/, '.chart-lane');
 });
 
-test('New meter says which step is left out', async () => {
+test('New meter says which step is left out, and can be undone', async () => {
   await region.send({ device: 'north-1', readings: [numberReading('water', NOW_US + 2e6, 3, 'm3')] });
   await browser.go(page, '/');
   await clickOn(page, WATER);
   await press(page, 'New meter');
+  await choose(page, 'The latest reading is from', 'the new meter');
+  await page.evaluate(
+    `document.querySelector('.dialog [name=at]').value = new Date().toLocaleString('sv').slice(0, 16).replace(' ', 'T')`,
+  );
   await clickOn(page, '.dialog .main');
   await shows(page, /The step from 900,800 l to 3,000 l \(.*\) is not counted/);
+  const recorded = async () => (await api.stores.database.query('SELECT FROM counter_restarts')).rowCount;
+  assert.equal(await recorded(), 1);
+  await press(page, 'Undo');
+  await eventually(async () => assert.equal(await recorded(), 0));
   await closePanel();
 });
 

@@ -89,7 +89,7 @@ import { changeDevices } from '../../../control/fleet/devices/change-devices.ts'
 import { reissueEnrolmentToken, replaceHardware } from '../../../control/fleet/enrolment/replace-hardware.ts';
 import { recordCalibration } from '../../../control/fleet/calibrations/record-calibration.ts';
 import { eraseDevice } from '../../../control/fleet/erasure/erase-device.ts';
-import { addRestart } from '../../../control/fleet/meters/add-restart.ts';
+import { addRestart, undoRestart } from '../../../control/fleet/meters/add-restart.ts';
 import { addVoid, undoVoid } from '../../../control/fleet/voids/change-voids.ts';
 import { correctMetricUnit } from '../../../control/fleet/devices/correct-unit.ts';
 import { changeMetric } from '../../../control/fleet/metrics/change-metric.ts';
@@ -257,7 +257,10 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
     resultOf(await correctMetricUnit(stores, ADMIN, 'dev-1', 'temperature', 'Cel'));
   },
   changeMetric: async () => valueOf(await changeMetric(stores, ADMIN, 'dev-1', 'temperature', { label: 'Shelf' })),
-  addRestart: async () => resultOf(await addRestart(stores, ADMIN, { id: 'dev-1', metric: 'temperature' }, {})),
+  addRestart: async () =>
+    resultOf(await addRestart(stores, ADMIN, { id: 'dev-1', metric: 'temperature' }, { at: '2025-01-10T10:00:00Z' })),
+  undoRestart: async () =>
+    resultOf(await undoRestart(stores, ADMIN, { id: 'dev-1', metric: 'temperature' }, '2025-01-10T10:00:00Z')),
   addVoid: async () => valueOf(await addVoid(stores, ADMIN, 'dev-1', { metric: 'temperature', reason: 'Test' })),
   undoVoid: async () => valueOf(await undoVoid(stores, ADMIN, 'dev-1', 1)),
   recordCalibration: async () => {

@@ -484,11 +484,19 @@ test('a limit on consumption is inherited, keeps its period, and is refused besi
   });
   assert.deepEqual(raised, [['south-1', 'day', 612]]);
 
-  const hourly = await set({ metric: 'water', device: 'south-1', above: 100, per: 'hour' });
-  assert.doesNotMatch(hourly.warnings.join(), /Already over/);
-  const daily = await set({ metric: 'water', device: 'south-1', above: 600, per: 'day' });
-  assert.match(daily.warnings.join(), /Already over this limit: .*counts only what is used from now on/);
-  resultOf(await deleteRule(stores, ADMIN, daily.rule));
+  resultOf(await updateDevice(stores, ADMIN, 'south-1', { site: 'barn' }));
+  await set({ metric: 'water', device: 'south-1', above: 600 });
+  await region.project();
+  await region.send(...meters(3, 4832.713));
+  assert.deepEqual(
+    (await readTransitions(stores.redis))
+      .slice(1)
+      .map(({ transition }) => [transition.rule, transition.kind, transition.end_reason]),
+    [
+      ['limit-water-south-1', 'raised', undefined],
+      ['limit-water', 'cancelled', 'replaced'],
+    ],
+  );
 
   const onTotal = await set({ metric: 'water', device: 'north-1', above: 5000, unit: 'm3', per: null });
   assert.deepEqual([onTotal.limit.per, onTotal.limit.margin], [undefined, undefined]);
@@ -501,9 +509,33 @@ test('a limit on consumption is inherited, keeps its period, and is refused besi
   const { blockers } = await planRollbackTo('0.7.0', stores.database);
   assert.deepEqual(
     blockers.map(({ object }) => object),
-    ['the limit on consumption limit-water', 'the limit on consumption limit-water-barn'],
+    [
+      'the limit on consumption limit-water',
+      'the limit on consumption limit-water-barn',
+      'the limit on consumption limit-water-south-1',
+    ],
   );
   const older = JSON.stringify({ service: 'worker', machine: 'a', version: '0.7.0' });
   await stores.redis.zadd(redisKeys.processes, Date.now() + 60_000, older);
   assert.match(JSON.stringify(refusalOf(await attempt({ metric: 'water', above: 600 }))), /upgrade-unfinished/);
+});
+
+test('a new limit on consumption counts what the meter used before it, also if it is saved during a dropout', async () => {
+  await using stores = await openWorkerStores();
+  const { region, set } = await openSites(stores);
+  const nowUs = Date.now() * 1000;
+  const meter = (minutesAgo: number, m3: number) => ({
+    device: 'north-1',
+    readings: [numberReading('water', nowUs - minutesAgo * 60e6, m3, 'm3')],
+  });
+  await region.send(meter(1500, 4000), meter(600, 4832), meter(300, 4832.35), meter(0.1, 0));
+  await set({ metric: 'water', above: 500, unit: 'l', per: 'day' });
+  await region.project();
+  await region.send(meter(0.05, 4832.45));
+  await region.send(meter(0, 4832.55));
+  const raised = (await readTransitions(stores.redis)).map(({ transition }) => transition.evidence.measure ?? 0);
+  assert.deepEqual(
+    raised.map((perS) => Math.round(perS * 86_400)),
+    [550],
+  );
 });

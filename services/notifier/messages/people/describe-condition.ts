@@ -72,12 +72,14 @@ function describeConsumption(scene: Scene): Description | undefined {
   const { per, limit, peak, show, format } = showNumbers('rate', scene);
   if (per === undefined || measure === undefined || limit === undefined) return undefined;
   const inWindow = (amount: number): string => ALERT_TEXTS[context.language].inWindow[per](format(amount));
+  const name = withMetricName('', scene).trim();
+  const named = (statement: string): string => (name === '' ? statement : `${statement} (${name})`);
   const period = describePeriod(texts.overLimit(inWindow(limit)), scene);
   if (facts.end !== undefined) {
-    const statement = withMetricName(texts.consumptionBack, scene);
+    const statement = named(texts.consumptionBack);
     return { statement, sentences: [period, texts.reached(inWindow(peak ?? show(measure)))] };
   }
-  const statement = withMetricName(texts.used(inWindow(show(measure))), scene);
+  const statement = named(texts.used(inWindow(show(measure))));
   return { statement: dateIfOld(statement, measuredMsOf(measurement), scene), sentences: [period] };
 }
 

@@ -2,7 +2,7 @@
 import type { Alert } from '../../../../contracts/api/alerts.ts';
 import { displayIn, displayUnitOf } from '../../../../core/telemetry/value-unit.ts';
 import { capitaliseClause } from '../../../../core/text/capitalise-clause.ts';
-import { metricPhraseOf } from '../../../../core/text/metric-title.ts';
+import { metricPhraseOf, withoutMeterUnit } from '../../../../core/text/metric-title.ts';
 import { roundReading, showExcursion } from '../../../../core/text/shown-numbers.ts';
 import { valueSymbol } from '../../../../core/text/unit-symbol.ts';
 import { MINUTE_MS } from '../../../../core/time/units.ts';
@@ -51,7 +51,8 @@ export function describePeriod(statement: string, { facts, texts, began, duratio
 
 /** A metric's label, or its name as it is written inside a sentence: `soil moisture`, `CO2`. */
 export const nameMetric = (metric: string, { measurement, context }: Scene): string =>
-  measurement.metrics.labels?.get(metric) ?? metricPhraseOf(metric, context.language);
+  measurement.metrics.labels?.get(metric) ??
+  metricPhraseOf(measurement.evidence.per ? withoutMeterUnit(metric) : metric, context.language);
 
 export const metricOf = ({ alert, measurement }: Scene): string | undefined =>
   alert.excursion?.metric ?? measurement.evidence.readings.at(-1)?.metric;

@@ -32,11 +32,14 @@ test('a reset, a rollover and a dropout of any length raise nothing, and countin
   assert.deepEqual(await tell([DAILY], every(600, 99_700, 99_990, 10, 200, 230)), ['raised@2400']);
   assert.deepEqual(await tell([HOURLY], every(600, 48_000, 48_050, 0, 0, 48_090, 48_101)), ['raised@3000']);
   assert.deepEqual(await tell([DAILY], every(600, 300, 400, 0, 600)), []);
+  assert.deepEqual(await tell([DAILY], every(600, 1000, 1010, 3, 1200)), []);
   assert.deepEqual(await tell([HOURLY], every(24 * HOUR, 48_000, 0, 0, 0, 0, 48_900)), []);
 });
 
-test('a dropout does not end an alert', async () => {
-  assert.deepEqual(await tell([HOURLY], every(1800, 48_000, 48_200, 0, 0, 0, 49_000)), ['raised@1800']);
+test('a dropout does not end an alert, but a meter that stays at zero does', async () => {
+  assert.deepEqual(await tell([HOURLY], every(1500, 48_000, 48_200, 0, 0, 49_000)), ['raised@1500']);
+  const shutOff = every(1500, 48_000, 48_200, 0, 0, 0, 300);
+  assert.deepEqual(await tell([HOURLY], shutOff), ['raised@1500', 'cleared@6000', 'raised@7500']);
 });
 
 test("a gap's consumption is spread over it, and a backlog is evaluated", async () => {
@@ -64,6 +67,23 @@ test("a new meter's jump raises nothing, and ends its alert if it is recorded af
   assert.deepEqual(await tell([DAILY], afterwards), ['raised@120', 'cleared@240']);
 });
 
+test('a second new meter, or one after a burst, changes only its own step, however dense the readings are', async () => {
+  const dense = Array.from({ length: 100 }, (_, second) => reads(second, 1000 + second));
+  const both = { restarts: [...restartAt(100).restarts, ...restartAt(102).restarts] };
+  const twice = [
+    ...dense,
+    { at: 99.5, devices: [restartAt(100)] },
+    reads(100, 5000),
+    reads(101, 5001),
+    reads(102, 9000),
+  ];
+  const corrected = [reads(103, 9001), { at: 104, devices: [both] }, reads(105, 9002)];
+  assert.deepEqual(await tellHistory([DAILY], [...twice, ...corrected]), ['raised@102', 'cleared@105']);
+  const afterBurst = [...dense, reads(100, 1700), reads(101, 1701), reads(102, 9000), reads(103, 9001)];
+  const recorded = [{ at: 104, devices: [restartAt(102)] }, reads(105, 9002)];
+  assert.deepEqual(await tellHistory([DAILY], [...afterBurst, ...recorded]), ['raised@100']);
+});
+
 test('replaced hardware and a calibration raise nothing', async () => {
   const replaced = { replaced_ms: usOf(90) / 1000, hardware_since_ms: usOf(100) / 1000 };
   const start = every(60, 1000, 1010);
@@ -79,6 +99,33 @@ test('a deleted spike no longer counts, but what was used around it does', async
   const steps = [...every(60, 1000, 1300, 99_999, 1310, 1320), { at: 250, devices: [{ voided }] }];
   const told = await tell([DAILY], [...steps, reads(300, 1330), reads(360, 1501)]);
   assert.deepEqual(told, ['raised@120', 'cleared@300', 'raised@360']);
+});
+
+test('deleting a wrong first reading ends its alert', async () => {
+  const voided = [{ metric: 'water', from_ms: usOf(0) / 1000, to_ms: usOf(90) / 1000 }];
+  const steps = [...every(60, 0, 48_010, 48_020), { at: 130, devices: [{ voided }] }, reads(180, 48_025)];
+  assert.deepEqual(await tell([DAILY], [...steps, reads(240, 48_700)]), ['raised@60', 'cleared@180', 'raised@240']);
+});
+
+test('a device that was disabled or replaced goes on from its stored readings', async () => {
+  const recent = [
+    {
+      metric: 'water',
+      readings: [
+        [usOf(0), 1000],
+        [usOf(60), 1400],
+      ],
+    },
+  ];
+  const start = every(60, 1000, 1400);
+  const paused = [
+    { at: 70, devices: [{ disabled: true }] },
+    { at: 80, devices: [{ recent }] },
+  ];
+  assert.deepEqual(await tell([DAILY], [...start, ...paused, reads(120, 1510)]), ['raised@120']);
+  const replaced = { recent, ...restartAt(90), replaced_ms: usOf(90) / 1000, hardware_since_ms: usOf(100) / 1000 };
+  const steps = [...start, { at: 100, devices: [replaced] }, reads(120, 7000), reads(180, 7090), reads(240, 7110)];
+  assert.deepEqual(await tellHistory([DAILY], steps), ['raised@240']);
 });
 
 test('a new limit starts from the last reading, and a nearer one keeps what the inherited one has counted', async () => {

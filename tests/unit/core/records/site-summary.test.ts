@@ -97,7 +97,7 @@ test('the three largest meters of each unit are listed by name, and never added 
   assert.deepEqual(site?.split('; ').slice(5), [
     'Main: 31.5 kWh (estimated)',
     'Board: Oven: 20 kWh',
-    'Board: lights: 5 kWh',
+    'Board: Lights: 5 kWh',
     'Water: 0.25 m³',
     'Well: Not measured',
     'Other meters, in the details: 1',
@@ -113,7 +113,9 @@ test('remarks name up to five devices', () => {
   const withGaps = ['a', 'b', 'c', 'd', 'e', 'f', 'g'].map((id) =>
     device(id, { metrics: [{ ...metric(0), gaps: [{}] }] }),
   );
-  const probe = device('probe', { metrics: [{ ...metric(60), voids: [{}], calibrations: [{ overdue: true }] }] });
+  const probe = device('probe', {
+    metrics: [{ ...metric(60), voids: [{ from: '2025-10-26T10:00:00Z' }], calibrations: [{ overdue: true }] }],
+  });
   assert.deepEqual(
     summarise([...withGaps, probe])[0]
       ?.split('; ')
