@@ -61,9 +61,10 @@ export async function joinExcursions(
   return joined;
 }
 
-/** Rates, scores, silences and positions are measured by their rule, so only its own alerts are comparable. */
+/** Rates other than consumption, scores, silences and positions are measured by their rule, so only its own alerts are comparable. */
 function seriesKeyOf({ rule, excursion }: AlertExcursion): string {
-  const { status, measure, metric, condition } = excursion;
+  const { status, measure, metric, condition, per } = excursion;
+  if (per !== undefined) return JSON.stringify([status, metric, per]);
   const side = signOf(excursion);
   if (side !== undefined) return JSON.stringify([status, metric, side]);
   // A silence that began before a restore has no reading to name its metric.
@@ -129,7 +130,7 @@ function merge(stretch: Stretch): ReportExcursion {
 
 /** The other limits under which it went on. An alert that ended within an earlier one has not prolonged it. */
 function laterThresholdsOf([{ excursion: first }, ...rest]: Stretch): number[] {
-  if (first.measure !== 'value' || first.threshold === null) return [];
+  if ((first.measure !== 'value' && first.per === undefined) || first.threshold === null) return [];
   const thresholds = [first.threshold];
   let untilMs = knownUntilMs(first);
   // Alerts that inherit a start are in the order in which they were raised.
