@@ -25,6 +25,10 @@ const SAME: Readonly<Record<string, readonly string[]>> = {
   'devices calibrate': ['POST /v1/devices/{id}/calibrations'],
   'devices correct-unit': ['PUT /v1/devices/{id}/metrics/{metric}/unit'],
   'metrics set': ['PATCH /v1/devices/{id}/metrics/{metric}'],
+  'metrics new-meter': [
+    'POST /v1/devices/{id}/metrics/{metric}/restarts',
+    'DELETE /v1/devices/{id}/metrics/{metric}/restarts',
+  ],
   'voids add': ['POST /v1/devices/{id}/voids'],
   'voids undo': ['DELETE /v1/devices/{id}/voids/{void}'],
   'metrics delete': ['POST /v1/devices/{id}/voids'],

@@ -19,7 +19,7 @@ const BOUNDED =
   routes rules schema_migrations sessions sign_in_links spatial_ref_sys stopped_mails
   former_positions former_statuses premises public_page sample_rates station_codes street_map data_centres subscribers zones
   catalogue_events doubted_alerts track_record_settings erased_devices installation reading_voids voided_hours
-  metric_descriptions sent_labels`.split(/\s+/);
+  metric_descriptions sent_labels counter_restarts`.split(/\s+/);
 
 test('every table has a retention policy or is bounded', async () => {
   await using stores = await openWorkerStores();
