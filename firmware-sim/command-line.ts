@@ -56,13 +56,14 @@ function createProgram(onDone: (exitCode: number) => void): Command {
     .option('--quake-every <s>', 'with --scenario quake or demo: time between quakes; 0: only one (default: 0)')
     .addOption(
       new Option('--replay <file>', 'a recording, .jsonl.gz, with devices.json in the same folder').conflicts([
-        ...['devices', 'rate', 'scenario', 'samples', 'quakeAfter', 'quakeEvery'],
+        ...['devices', 'rate', 'scenario', 'samples', 'quakeAfter', 'quakeEvery', 'pauseFile'],
       ]),
     )
     .option('--speed <x>', 'playback speed factor; for load tests, as it defeats detection (default: 1)')
     .option('--skip <s>', 'seconds to skip at the start of the recording (default: 0)')
     .addOption(new Option('--pack <n>', 'readings per message, instead of --samples').conflicts(['samples', 'replay']))
     .option('--history-since <ms>', 'with --appliances: first upload their readings since this Unix time, up to a day')
+    .option('--pause-file <file>', 'the accelerometers send nothing while this file exists')
     .option('--transport <name>', 'http, mqtt or both (default: http)')
     .option('--mqtt-url <url>', 'MQTT broker URL (default: MQTT_URL, else mqtt://127.0.0.1:1883)')
     .option(

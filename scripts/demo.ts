@@ -28,7 +28,7 @@ await runMain(async () => {
     simulator.kill();
     return await exited;
   };
-  await using _controls = new DemoControls(redisUrl, { signal: (signal) => simulator.kill(signal), stop });
+  await using _controls = new DemoControls(redisUrl, fleet, { signal: (signal) => simulator.kill(signal), stop });
   // Compose restarts a service that exits, so stay idle after the demo's removal has stopped the simulator.
   const idle = setInterval(() => undefined, HOUR_MS);
   await Promise.race([shutdown, exited.then(() => (isStopped ? shutdown : undefined))]);

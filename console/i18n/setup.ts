@@ -6,7 +6,8 @@ const en = {
   answers: { sensors: 'Sensors', 'cold-store': 'A cold store', earthquakes: 'Earthquakes' },
   offline: 'Alert when any device goes offline',
   proceed: 'Continue',
-  effect: 'The answer picks the checklist on Home, and whether earthquake pages are offered. It applies to everybody.',
+  effect:
+    'The answer picks the checklist on Home, whether earthquake pages are offered, and whether the demo has earthquakes. It applies to everybody.',
   save: 'Save',
   change: 'Change what you monitor',
   title: 'Setup',
@@ -59,7 +60,7 @@ const es: typeof en = {
   offline: 'Alertar si algún dispositivo se desconecta',
   proceed: 'Continuar',
   effect:
-    'La respuesta determina la lista de pasos de Inicio, y si se ofrecen las páginas de sismos. Se aplica a todos.',
+    'La respuesta determina la lista de pasos de Inicio, si se ofrecen las páginas de sismos y si la demo tiene sismos. Se aplica a todos.',
   save: 'Guardar',
   change: 'Cambiar qué supervisa',
   title: 'Primeros pasos',

@@ -8,8 +8,8 @@ export const demoStatusSchema = z.object({
   /** Unix milliseconds. */
   first_quake_ms: z.number(),
   quake_every_ms: z.number().positive(),
-  /** Present while earthquakes are not repeated: see `redisKeys.demoOnRequest`. */
-  on_request: z.literal(true).optional(),
+  /** Follows `redisKeys.demoStationsPaused`. */
+  stations_paused: z.boolean().optional(),
 });
 export type DemoStatus = z.infer<typeof demoStatusSchema>;
 
@@ -17,6 +17,8 @@ export type DemoStatus = z.infer<typeof demoStatusSchema>;
 export const DEMO_STATUS_TTL_S = 15;
 
 export const STOP_DEMO_COMMAND = 'stop';
+/** Makes the simulator read `redisKeys.demoStationsPaused` before its next heartbeat. */
+export const SYNC_DEMO_COMMAND = 'sync';
 export const START_DEMO_QUAKE_COMMAND = 'shake-now';
 export const OPEN_DEMO_DOOR_COMMAND = 'open-door';
 /** How long the simulated fridge's door stays open. */

@@ -58,8 +58,8 @@ export const redisKeys = {
 
   /** Status of the running demo simulator: see demo.ts. */
   demo: 'tt:{demo}',
-  /** Exists while the installation monitors something other than earthquakes, so that the demo does not repeat its own. */
-  demoOnRequest: 'tt:{demo}:on-request',
+  /** Exists while the installation monitors something other than earthquakes, so that the demo's stations send nothing. */
+  demoStationsPaused: 'tt:{demo}:on-request',
 
   /** Number of shards that the installation was created with. */
   shardCount: 'tt:{registry}:shards',

@@ -6,7 +6,6 @@ import {
   type PageSettingsChange,
   type PageSettingsInForce,
 } from '../../contracts/residents/settings.ts';
-import { DEMO_EARTHQUAKE_RULE } from '../../core/residents/audience.ts';
 import { failureResult, successResult } from '../../core/result.ts';
 import { bumpRegistryVersion } from '../../platform/postgres/registry-version.ts';
 import { readPageSettings, writePageSettings } from '../../platform/redis/resident-settings.ts';
@@ -14,7 +13,7 @@ import { checkAllZonesAccess, type Actor } from '../actor.ts';
 import { changeWithAudit } from '../change-with-audit.ts';
 import type { Outcome } from '../outcome.ts';
 import type { DatabaseStore, Stores } from '../stores.ts';
-import { listDemoRules } from '../system/demo/demo-manifest.ts';
+import { areSeismicRulesUnedited, wantsDemoEarthquakes } from '../system/demo/demo-stations.ts';
 
 type Queryable = Pick<Pool, 'query'>;
 
@@ -23,15 +22,10 @@ async function loadPageSettings(database: Queryable): Promise<PageSettings> {
   return pageSettingsSchema.parse(rows[0]?.settings ?? {});
 }
 
-const DEMO_SEISMIC_RULES = new Set([DEMO_EARTHQUAKE_RULE, 'demo-shaking']);
-
 /** An edited seismic rule of the demo may watch real devices, so its earthquakes are private. */
-async function hasUneditedDemo(database: Queryable): Promise<boolean> {
+async function hasDemoEarthquakes(database: Queryable): Promise<boolean> {
   const { rowCount } = await database.query(`SELECT FROM demo WHERE state = 'installed'`);
-  return (
-    rowCount === 1 &&
-    (await listDemoRules(database)).every(({ rule, kept }) => kept === null || !DEMO_SEISMIC_RULES.has(rule))
-  );
+  return rowCount === 1 && (await wantsDemoEarthquakes(database)) && (await areSeismicRulesUnedited(database));
 }
 
 /** Changes the given fields in PostgreSQL. They take effect with the next `publishPageSettings`. */
@@ -76,7 +70,7 @@ export async function publishPageSettings(
   const published = await readPageSettings(redis);
   const stored = await loadPageSettings(database);
   const forced = isForced ?? published?.forced ?? false;
-  const mode = stored.enabled || forced ? 'on' : (await hasUneditedDemo(database)) ? 'demo' : 'off';
+  const mode = stored.enabled || forced ? 'on' : (await hasDemoEarthquakes(database)) ? 'demo' : 'off';
   const settings = { ...stored, forced, mode } as const;
   if (!isDeepStrictEqual(settings, published)) await writePageSettings(redis, settings);
   return settings;

@@ -83,6 +83,7 @@ export const runOptionsSchema = z
     quakeEvery: number(0, MAX_DURATION_S, ' s').default(0),
     speed: number(0.01, 1000, '').optional(),
     skip: number(0, MAX_DURATION_S, ' s').optional(),
+    pauseFile: z.string().min(1, 'must name a file').optional(),
     ledger: z.string().min(1, 'must name a file').optional(),
     replyTimeout: number(0.1, 3600, ' s').default(REPLY_TIMEOUT_MS / 1000),
     drain: number(0, 3600, ' s').default(30),

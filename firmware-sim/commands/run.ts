@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { OPEN_DOOR_SIGNAL } from '../../contracts/redis/demo.ts';
 import { APPLIANCE_PLACEMENTS, Appliances } from '../appliances/appliances.ts';
 import { AttackCounters } from '../attack/attack-tally.ts';
@@ -27,10 +28,11 @@ const DEFAULT_DURATION_S = 30;
 const FIELD_DURATION_S = 60;
 
 function createScenarioSource(options: RunOptions, devices: readonly FleetDevice[], startUs: number): SampleSource {
-  const { scenario: name, rate, seed, duration: durationS = DEFAULT_DURATION_S } = options;
+  const { scenario: name, rate, seed, pauseFile, duration: durationS = DEFAULT_DURATION_S } = options;
   const sampleUs = Math.round(1e6 / rate / samplesPerPack(options));
   const sites = devices.map(({ lat, lon }, index) => ({ index, position: { lat, lon }, sampleUs }));
-  const plan = { sites, startUs, rate, samplesPerPack: samplesPerPack(options), durationS };
+  const isPaused = (): boolean => pauseFile !== undefined && existsSync(pauseFile);
+  const plan = { sites, startUs, rate, samplesPerPack: samplesPerPack(options), durationS, isPaused };
   if (name === 'calm') return new ScenarioSource({ ...plan, scenario: createCalmScenario(seed) });
   if (name === 'quake' || name === 'demo') {
     return new ScenarioSource({ ...plan, scenario: { ...createSchedule(options, devices, startUs), name } });

@@ -23,6 +23,8 @@ export interface ScenarioSourceOptions {
   readonly samplesPerPack: number;
   /** Run duration; 0 runs until stopped. */
   readonly durationS: number;
+  /** Packs that fall due while this returns true are skipped. */
+  readonly isPaused?: () => boolean;
 }
 
 /** Sensor resolution, in quantisation steps per m/s2. */
@@ -52,7 +54,7 @@ export class ScenarioSource implements SampleSource {
   }
 
   async run(report: SampleCallback, signal: AbortSignal): Promise<void> {
-    const { sites, conditions } = this.#options;
+    const { sites, conditions, isPaused } = this.#options;
     const delayed: Promise<void>[] = [];
     const packCount = this.expectedPacks ?? Infinity;
     for (let packIndex = 0; packIndex < packCount; packIndex += 1) {
@@ -61,7 +63,7 @@ export class ScenarioSource implements SampleSource {
       if (signal.aborted) break;
       const index = packIndex % sites.length;
       const site = sites[index];
-      if (site === undefined) continue;
+      if (site === undefined || isPaused?.() === true) continue;
       const samples = this.#samples(site, dueUs);
       const arrivalUs = conditions === undefined ? dueUs : conditions.arrivalUs(index, dueUs);
       if (arrivalUs === undefined) continue;

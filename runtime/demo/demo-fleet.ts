@@ -71,6 +71,6 @@ export async function startDemoFleet(stack: LocalStack, options: DemoFleetOption
   );
   const fleet = new DemoFleet(running, audit);
   const simulator = { signal: (signal: NodeJS.Signals) => running.signal(signal), stop: () => fleet.stop() };
-  stack.onClose(new DemoControls(options.stores.redisUrl, simulator));
+  stack.onClose(new DemoControls(options.stores.redisUrl, options.fleetFolder, simulator));
   return fleet;
 }

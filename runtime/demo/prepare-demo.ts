@@ -7,6 +7,7 @@ import { waitForProjection, withRedis } from '../../cli/stores/with-stores.ts';
 import { unwrapOutcome } from '../../cli/unwrap-outcome.ts';
 import { createLocalOperator, type Actor } from '../../control/actor.ts';
 import { loadDemoInstallation } from '../../control/system/demo/demo-manifest.ts';
+import { wantsDemoEarthquakes } from '../../control/system/demo/demo-stations.ts';
 import { adoptDemo, installDemo, type DemoManifest } from '../../control/system/demo/install-demo.ts';
 import type { DatabaseStore, Stores } from '../../control/stores.ts';
 import { readTextFile } from '../../platform/files/read-text-file.ts';
@@ -21,7 +22,9 @@ import { listRules } from '../../control/alerting/rules/visible-rules.ts';
 /** `auto` runs the demo where it is installed, and installs it only in an empty installation. */
 export type DemoMode = 'auto' | 'on' | 'off';
 
-export type DemoPlan = { readonly fleetFolder: string } | { readonly skippedBecause: string };
+export type DemoPlan =
+  | { readonly fleetFolder: string; readonly hasEarthquakes: boolean }
+  | { readonly skippedBecause: string };
 
 const ACTOR = createLocalOperator('start', 'localhost');
 
@@ -48,7 +51,7 @@ export async function prepareDemo(stack: LocalStack, stores: StackConnections, c
     // A problem with the demo must not keep real devices from being served.
     if (!installed.ok) return { skippedBecause: `it cannot be installed: ${installed.error.detail}` };
     await untilProjected(installed.value.registryVersion);
-    return { fleetFolder };
+    return { fleetFolder, hasEarthquakes: await wantsDemoEarthquakes(database) };
   });
 }
 

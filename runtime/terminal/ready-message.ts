@@ -9,6 +9,12 @@ const ACCESS_NOTES = {
   nothing: '  (token required)',
 } as const;
 
+function describeDemo(demo: StartedRun['demo']): string {
+  if ('skippedBecause' in demo) return `off (${demo.skippedBecause})`;
+  const earthquake = demo.hasEarthquakes ? ', and an earthquake in 15 s' : '';
+  return `12 simulated sensors${earthquake}; "telltale demo remove" deletes the demo`;
+}
+
 export function formatReadyMessage(
   settings: StackSettings,
   run: StartedRun,
@@ -37,9 +43,7 @@ export function formatReadyMessage(
     `  residents  ${residents}`,
     `  metrics    ${admin.join('  ')}`,
     `  logs       ${shownFolder}/logs`,
-    'skippedBecause' in run.demo
-      ? `  demo       off (${run.demo.skippedBecause})`
-      : '  demo       12 simulated sensors, and an earthquake in 15 s; "telltale demo remove" deletes the demo',
+    `  demo       ${describeDemo(run.demo)}`,
     ...(anonymous === 'everything' || tokens !== undefined
       ? []
       : [

@@ -7,7 +7,7 @@ import { connectAsync } from 'mqtt';
 import { says } from '../../testbed/browser/console-browser.ts';
 import { openCertificates } from '../support/certificates.ts';
 import { runTelltale } from '../support/command-line.ts';
-import { assertForEverybody, clickOn, openConsoleBrowser, press, shows } from '../support/console-browser.ts';
+import { assertForEverybody, clickOn, openConsoleBrowser, press, shows, textOf } from '../support/console-browser.ts';
 import { eventually } from '../support/eventually.ts';
 import { npmStart } from '../support/npm-start.ts';
 import { findPlatformPorts } from '../support/platform-ports.ts';
@@ -59,7 +59,7 @@ async function mutualTlsSettings(): Promise<ServiceSettings> {
   };
 }
 
-test('with a private alert stream and mutual TLS, npm start runs, one button opens the fridge and one removes the demo', async () => {
+test('with a private alert stream and mutual TLS, npm start runs, one button opens the fridge, one ends the earthquakes and one removes the demo', async () => {
   const privateStream = { TELLTALE_BROADCASTER_JWKS_PATH: join(folder, 'tokens/jwks.json') };
   await using start = await npmStart(['--json'], { ...settings, ...privateStream, ...(await mutualTlsSettings()) });
   const anonymous = await fetch(`http://127.0.0.1:${settings['TELLTALE_BROADCASTER_PORT']!}/v1/alerts/active`);
@@ -83,11 +83,18 @@ test('with a private alert stream and mutual TLS, npm start runs, one button ope
       async () => assert.equal(await count(`alerts WHERE past AND status = 'Exercise'`), 4),
       DEADLINE_MS,
     );
+    await clickOn(page, 'input[name=offline]');
+    await press(page, 'Continue');
+    await eventually(async () => {
+      assert.equal(await count('devices WHERE retired_at IS NULL'), 12);
+      assert.equal(await count(`alerts WHERE rule_id = 'demo-earthquake'`), 0);
+      assert.doesNotMatch(await textOf(page, 'body'), /earthquake|\bMap\b/i);
+    }, DEADLINE_MS);
     await press(page, 'Remove demo');
     await says(page, '62 simulated devices and their readings');
     await shows(page, /Rules: .*Door left open/, '.demo-preview');
     await assertForEverybody(page);
-    assert.equal(await count('devices WHERE NOT disabled'), 62);
+    assert.equal(await count('devices WHERE NOT disabled'), 12);
     await clickOn(page, 'dialog .btn.main');
     await page.waitForSelector('dialog', { hidden: true });
     assert.deepEqual(browser.faults, []);

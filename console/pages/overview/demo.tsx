@@ -22,14 +22,14 @@ export function DemoNotice({ platform }: { readonly platform: SystemStatus | und
     <section class="demo-notice" aria-label={t.name}>
       <p aria-live="polite">{isRemoving ? t.removing : describeDemo(isRunning)}</p>
       {isRunning && mayOperate && (
-        <>
-          <button class="link" onClick={() => void openFridgeDoor()}>
-            {t.openDoor}
-          </button>
-          <button class="link" onClick={() => void startDemoQuake()}>
-            {texts.value.now.simulateQuake}
-          </button>
-        </>
+        <button class="link" onClick={() => void openFridgeDoor()}>
+          {t.openDoor}
+        </button>
+      )}
+      {isRunning && mayOperate && demo.next_quake_at !== null && (
+        <button class="link" onClick={() => void startDemoQuake()}>
+          {texts.value.now.simulateQuake}
+        </button>
       )}
       {!isRemoving && mayOperate && <a href="/devices#add">{t.addSensor}</a>}
       {!isRemoving && state === 'installed' && hasGlobalRole('admin') && <RemoveDemoButton onConfirm={remove} />}
@@ -46,14 +46,14 @@ function describeDemo(isRunning: boolean): string {
 /** Map overlay that marks the data as simulated and can start a demo earthquake. */
 export function DemoBanner({ demo }: { readonly demo: NonNullable<SystemStatus['demo']> }) {
   const t = texts.value;
-  const left =
-    demo.next_quake_at === null ? undefined : Math.round((Date.parse(demo.next_quake_at) - now.value) / 1000);
+  if (demo.next_quake_at === null) return null;
+  const left = Math.round((Date.parse(demo.next_quake_at) - now.value) / 1000);
   return (
     <div class="over demo">
       <span class="status status-exercise">{t.status.Exercise}</span>
       <span class="mid">
         {t.now.simulated(demo.devices)}
-        {left !== undefined && left >= 0 && <span class="long">{t.now.nextQuake(countdown(left))}</span>}
+        {left >= 0 && <span class="long">{t.now.nextQuake(countdown(left))}</span>}
       </span>
       {hasGlobalRole('operator') && (
         <button class="btn" onClick={() => void startDemoQuake()}>

@@ -1,7 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import {
   DOOR_OPEN_S,
-  nextSimulatedQuakeMs,
   OPEN_DEMO_DOOR_COMMAND,
   parseDemoStatus,
   START_DEMO_QUAKE_COMMAND,
@@ -31,16 +30,16 @@ export async function stopDemoFleet({ redis }: Pick<Stores, 'redis'>): Promise<v
   while ((await redis.exists(redisKeys.demo)) === 1 && performance.now() < deadlineMs) await delay(POLL_MS);
 }
 
-/** Start time of the next scheduled demo earthquake, in Unix milliseconds. */
-export const nextDemoQuakeMs = nextSimulatedQuakeMs;
-
 /**
  * Starts a simulated earthquake now, without changing stored data.
  * @returns its start time in Unix milliseconds
  */
 export async function startDemoQuake(stores: Pick<Stores, 'redis'>, actor: Actor): Promise<Outcome<number>> {
   const sent = await commandSimulator(stores, actor, START_DEMO_QUAKE_COMMAND);
-  return sent.ok ? successResult(Date.now() + MAX_QUAKE_START_DELAY_MS) : sent;
+  if (!sent.ok) return sent;
+  if ((await readDemoSimulatorStatus(stores))?.stations_paused === true)
+    return errorOutcome('not-found', 'the demo has no stations: choose Earthquakes under Settings, Setup');
+  return successResult(Date.now() + MAX_QUAKE_START_DELAY_MS);
 }
 
 /**

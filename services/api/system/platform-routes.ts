@@ -1,8 +1,9 @@
 import { platformApi } from '../../../contracts/api/endpoints/platform.ts';
+import { nextSimulatedQuakeMs } from '../../../contracts/redis/demo.ts';
 import type { SnapshotStores } from '../../../control/fleet/devices/fleet-snapshots.ts';
 import { countDevicesByState } from '../../../control/system/count-devices.ts';
 import { loadDemoInstallation } from '../../../control/system/demo/demo-manifest.ts';
-import { nextDemoQuakeMs, readDemoSimulatorStatus } from '../../../control/system/demo/demo.ts';
+import { readDemoSimulatorStatus } from '../../../control/system/demo/demo.ts';
 import { getHealthMonitor } from '../../../control/system/health/monitor.ts';
 import { toHealthResponse, toPlatformProblems, toProbeStatus } from '../../../control/system/health/present.ts';
 import { successResult } from '../../../core/result.ts';
@@ -26,7 +27,8 @@ export function addPlatformRoutes(
       const now = new Date();
       const simulated = demo && {
         devices: demo.devices,
-        next_quake_at: demo.on_request === true ? null : new Date(nextDemoQuakeMs(demo, now.getTime())).toISOString(),
+        next_quake_at:
+          demo.stations_paused === true ? null : new Date(nextSimulatedQuakeMs(demo, now.getTime())).toISOString(),
       };
       return successResult({
         now: now.toISOString(),

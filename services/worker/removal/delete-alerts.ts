@@ -3,6 +3,7 @@ import { filterActiveRecords, loadAlertRecords } from '../../../control/alerting
 import { IS_SIMULATED_ALERT_SQL } from '../../../control/system/demo/demo-manifest.ts';
 import { deleteAlertBatchSql } from '../../../control/system/retention/delete-alerts.ts';
 import type { Stores } from '../../../control/stores.ts';
+import { DEMO_EARTHQUAKE_RULE } from '../../../core/residents/audience.ts';
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import { Pacer } from '../evidence/pacer.ts';
 
@@ -10,6 +11,8 @@ import { Pacer } from '../evidence/pacer.ts';
 const END_WAS_SENT = `
   a.updated_at < $1::timestamptz - interval '3 seconds' AND (a.updated_at < $1::timestamptz - interval '1 minute' OR NOT EXISTS (
     SELECT FROM deliveries d WHERE d.alert_id = a.id AND d.state = 'waiting' AND d.kind IN ('cleared', 'cancelled')))`;
+
+const IS_UNANNOTATED = 'a.cause IS NULL AND NOT EXISTS (SELECT FROM alert_comments c WHERE c.alert_id = a.id)';
 
 /**
  * Deletes simulated alerts raised after `from` and ended before `to`, unless a user has annotated them.
@@ -22,10 +25,18 @@ export async function trimDemoAlerts(
   to: Date,
   signal: AbortSignal,
 ): Promise<void> {
-  const isExpired = `a.raised_at >= $1 AND a.updated_at < $2 AND a.cause IS NULL
-    AND NOT EXISTS (SELECT FROM alert_comments c WHERE c.alert_id = a.id)
+  const isExpired = `a.raised_at >= $1 AND a.updated_at < $2 AND ${IS_UNANNOTATED}
     AND NOT EXISTS (SELECT FROM deliveries d WHERE d.alert_id = a.id AND d.state = 'waiting' AND d.kind IN ('cleared', 'cancelled'))`;
   await deleteEnded(stores, `${condition} AND ${isExpired} AND ${IS_SIMULATED_ALERT_SQL}`, [from, to], signal);
+}
+
+/** Cancels the demo's earthquakes, and deletes those that no user has annotated. Returns whether there were any. */
+export async function removeDemoEarthquakes(stores: Stores, now: Date, signal: AbortSignal): Promise<boolean> {
+  const condition = `a.rule_id = '${DEMO_EARTHQUAKE_RULE}' AND (a.state = 'active' OR ${IS_UNANNOTATED}) AND ${IS_SIMULATED_ALERT_SQL}`;
+  const { rowCount } = await stores.database.query(`SELECT FROM alerts a WHERE ${condition} LIMIT 1`);
+  if (rowCount === 0) return false;
+  await removeAlerts(stores, { condition, note: 'The demo no longer simulates earthquakes.' }, now, signal);
+  return true;
 }
 
 export interface AlertSelection {

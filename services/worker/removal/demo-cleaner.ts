@@ -1,5 +1,4 @@
 import type { PoolClient } from 'pg';
-import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { SYSTEM_ACTOR } from '../../../control/actor.ts';
 import {
   IS_SIMULATED_ALERT_SQL,
@@ -8,7 +7,6 @@ import {
   type DemoInstallation,
 } from '../../../control/system/demo/demo-manifest.ts';
 import { deleteRule } from '../../../control/alerting/rules/delete-rule.ts';
-import { loadMonitors } from '../../../control/fleet/overview/monitors.ts';
 import { deleteZone } from '../../../control/fleet/zones/delete-zone.ts';
 import type { Stores } from '../../../control/stores.ts';
 import { listRulesOfRemoval, listSitesOfRemoval } from '../../../control/system/demo/removal-lists.ts';
@@ -17,6 +15,7 @@ import { HOUR_MS } from '../../../core/time/units.ts';
 import { trimDemoAlerts } from './delete-alerts.ts';
 import { trimSeries } from './delete-series.ts';
 import type { DeviceRemover, Removal } from './device-remover.ts';
+import { followMonitors } from './follow-monitors.ts';
 
 const TRIM_INTERVAL_MS = 30_000;
 /** Each trim goes back this far, for readings that were stored late. The first one after a start covers everything. */
@@ -24,8 +23,6 @@ const TRIM_OVERLAP_MS = 6 * HOUR_MS;
 /** The sensors keep what Home shows of them, in whole hours. They send little. */
 const MIN_SENSOR_CAP_MS = DEMO_HISTORY_MS + HOUR_MS;
 const SENSOR_IDS_SQL = DEMO_SENSOR_IDS.map((id) => `'${id}'`).join(', ');
-/** Outlasts a restart of the workers. */
-const ON_REQUEST_TTL_S = 600;
 
 /** Totals name no device, so only the quarter hours in which the demo's devices were the only ones can be deleted. */
 const IN_DEMO_ONLY_QUARTER = `
@@ -66,24 +63,16 @@ export class DemoDataCleaner {
     this.#capMs = capMinutes * 60_000;
   }
 
-  /** Returns true if the demo was being uninstalled. */
+  /** Returns true if the demo was being uninstalled or changed. */
   async pass(nowMs: number, signal: AbortSignal): Promise<boolean> {
     const demo = await loadDemoInstallation(this.#stores.database);
     if (demo?.state === 'installed' && demo.devices.length > 0) {
-      await this.#publishQuakeMode();
+      const isChanging = await followMonitors(this.#stores, new Date(nowMs), signal);
       await this.#trim(demo, nowMs, signal);
+      return isChanging;
     }
     if (demo?.state === 'removing') await this.#remove(nowMs, signal);
     return demo?.state === 'removing';
-  }
-
-  /** The simulator reaches only Redis. */
-  async #publishQuakeMode(): Promise<void> {
-    const { database, redis } = this.#stores;
-    const monitors = await loadMonitors(database);
-    if (monitors === undefined) return;
-    if (monitors === 'earthquakes') await redis.del(redisKeys.demoOnRequest);
-    else await redis.set(redisKeys.demoOnRequest, monitors, 'EX', ON_REQUEST_TTL_S);
   }
 
   async #trim({ stateChangedAt }: DemoInstallation, nowMs: number, signal: AbortSignal): Promise<void> {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
 import { readRulesToApply } from '../../../cli/rules-file.ts';
+import type { Monitors } from '../../../contracts/api/overview.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { hasOnlyDemo, loadDemoInstallation } from '../../../control/system/demo/demo-manifest.ts';
 import { adoptDemo, installDemo } from '../../../control/system/demo/install-demo.ts';
@@ -22,6 +23,7 @@ import { findReasonToSkipDemo } from '../../../runtime/demo/prepare-demo.ts';
 import { AlertStore } from '../../../control/alerting/alerts/alert-store.ts';
 import { DemoDataCleaner } from '../../../services/worker/removal/demo-cleaner.ts';
 import { DeviceRemover } from '../../../services/worker/removal/device-remover.ts';
+import { followMonitors } from '../../../services/worker/removal/follow-monitors.ts';
 import { numberReading } from '../../../testbed/readings/packs.ts';
 import { chunkPack, evenTimes, noise } from '../../../testbed/readings/waveforms.ts';
 import { RELEASE_COMMITS } from '../../../testbed/releases/releases.ts';
@@ -287,23 +289,62 @@ test("the demo's sites and limits, and the offline switch, block a rollback only
   );
 });
 
-test('the sensors keep a day of readings, and earthquakes repeat only for those who may want them', async () => {
+test('the sensors keep a day of readings', async () => {
   await using stores = await openStores();
   valueOf(await installDemo(stores, ADMIN, WITH_SITES));
   const nowMs = Date.now() + 2 * HOUR_MS;
   await storeReadings(stores, 'demo-54-office', [nowMs - 25.5 * HOUR_MS, nowMs - DAY_MS, nowMs - HOUR_MS]);
-  for (const [monitors, isOnRequest] of [
-    ['cold-store', 1],
-    ['earthquakes', 0],
-  ] as const) {
-    valueOf(await setMonitors(stores, ADMIN, monitors));
-    await new DemoDataCleaner(stores, new DeviceRemover(stores, [0]), 30).pass(nowMs, RUNNING);
-    assert.equal(await stores.redis.exists(redisKeys.demoOnRequest), isOnRequest, monitors);
-  }
+  await new DemoDataCleaner(stores, new DeviceRemover(stores, [0]), 30).pass(nowMs, RUNNING);
   assert.deepEqual(await column(stores, 'SELECT time FROM readings'), [
     new Date(nowMs - DAY_MS),
     new Date(nowMs - HOUR_MS),
   ]);
+});
+
+async function choose(stores: WorkerStores, monitors: Monitors): Promise<void> {
+  valueOf(await setMonitors(stores, ADMIN, monitors));
+  const step = () => followMonitors(stores, new Date(Date.now() + MINUTE_MS), RUNNING);
+  await storeAlerts(stores);
+  await step();
+  await step();
+  // Stores the cancellations.
+  await storeAlerts(stores);
+  await eventually(async () => assert.equal(await step(), false));
+}
+
+const RETIRED_DEVICES = 'SELECT id FROM devices WHERE retired_at IS NOT NULL';
+const DISABLED_RULES = 'SELECT id FROM current_rules WHERE NOT enabled';
+
+test("choosing sensors takes the demo's stations and earthquakes away, and choosing earthquakes restores the stations", async () => {
+  await using stores = await openStores();
+  valueOf(await installDemo(stores, ADMIN, WITH_SITES));
+  valueOf(await registerDevices(stores, ADMIN, [LOOKALIKE]));
+  using alerts = new TestAlertLog(stores.server.url);
+  await alerts.append('raised', { ...quake('simulated', DEMO_IDS), rule: 'demo-earthquake' });
+  await alerts.append('raised', { ...quake('mixed', [...DEMO_IDS, LOOKALIKE.id]), rule: 'demo-earthquake' });
+  await alerts.append('raised', quake('real', [LOOKALIKE.id]));
+
+  await choose(stores, 'cold-store');
+  valueOf(await installDemo(stores, ADMIN, WITH_SITES));
+  assert.deepEqual(await column(stores, RETIRED_DEVICES), DEMO_IDS);
+  assert.deepEqual(await column(stores, DISABLED_RULES), ['demo-earthquake', 'demo-shaking']);
+  assert.deepEqual(await column(stores, `SELECT subject || ' ' || state FROM alerts`), ['mixed active', 'real active']);
+  assert.equal(await stores.redis.exists(redisKeys.demoStationsPaused), 1);
+  assert.equal((await publishPageSettings(stores)).mode, 'off');
+
+  await choose(stores, 'earthquakes');
+  assert.deepEqual([await column(stores, RETIRED_DEVICES), await column(stores, DISABLED_RULES)], [[], []]);
+  assert.equal(await stores.redis.exists(redisKeys.demoStationsPaused), 0);
+  assert.equal((await publishPageSettings(stores)).mode, 'demo');
+});
+
+test("choosing sensors leaves the demo's earthquake rules on if they watch a real station", async () => {
+  await using stores = await openStores();
+  valueOf(await installDemo(stores, ADMIN, DEMO));
+  valueOf(await registerDevices(stores, ADMIN, [LOOKALIKE]));
+  valueOf(await applyRules(stores, ADMIN, DEMO.rules.slice(0, 1)));
+  await choose(stores, 'sensors');
+  assert.deepEqual([await column(stores, RETIRED_DEVICES), await column(stores, DISABLED_RULES)], [DEMO_IDS, []]);
 });
 
 test('the demo neither joins an installation that has devices nor takes over a device with one of its ids', async () => {

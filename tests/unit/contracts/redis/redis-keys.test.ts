@@ -85,7 +85,7 @@ test('what is stored is found under the same names by every release', () => {
   assert.deepEqual(Object.fromEntries(texts), {
     workers: 'tt:{registry}:workers',
     demo: 'tt:{demo}',
-    demoOnRequest: 'tt:{demo}:on-request',
+    demoStationsPaused: 'tt:{demo}:on-request',
     shardCount: 'tt:{registry}:shards',
     registryVersion: 'tt:{registry}:version',
     registryChange: 'tt:{registry}:last-change',
