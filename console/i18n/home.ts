@@ -30,7 +30,7 @@ const en = {
   noValues: 'No values to show',
   cancelled: 'Last alert cancelled: the value must recover before a new one is raised',
   forTime: (time: string) => `for ${time}`,
-  notCurrent: 'not current',
+  notCurrent: 'stale',
   lastDay: (summary: string) => `Last 24 hours: ${summary}`,
   inHours: (status: string, hours: number) => `${status} in ${hours} ${plural(hours, 'hour', 'hours')}`,
   hours: { ok: 'No alert', offline: 'Offline', maintenance: 'Maintenance', exercise: 'Exercise', none: 'No data' },

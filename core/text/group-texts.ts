@@ -9,12 +9,12 @@ const en = {
   causes: {
     gateway: (name: string) => `Gateway ${name} is offline or cannot deliver readings. Check its power and network.`,
     broker: (name: string) => `Gateway ${name} cannot connect to its broker. Check that the broker is running.`,
-    site: () => 'Several devices at this site fell silent together. Check its power and network.',
-    network: () => 'Most devices fell silent together. Check their network, and the server’s connection.',
+    site: () => 'Several devices at this site went offline together. Check its power and network.',
+    network: () => 'Most devices went offline together. Check their network, and the server’s connection.',
   },
   silent: (count: number, total: number, time: string) => {
     const share = count === total ? total : `${count} of ${total}`;
-    return `${share} ${total === 1 ? 'device' : 'devices'} silent since ${time}`;
+    return `${share} ${total === 1 ? 'device' : 'devices'} offline since ${time}`;
   },
   reconnected: (time: string) => `The connection has been back since ${time}.`,
   back: (count: number, total: number) => (total === 1 && count === 1 ? 'device back' : `${count} of ${total} back`),
@@ -56,7 +56,7 @@ const es: typeof en = {
   },
   silent: (count, total, time) => {
     const share = count === total ? total : `${count} de ${total}`;
-    return `${share} ${total === 1 ? 'dispositivo' : 'dispositivos'} sin señal desde las ${time}`;
+    return `${share} ${total === 1 ? 'dispositivo' : 'dispositivos'} sin conexión desde las ${time}`;
   },
   reconnected: (time) => `La conexión volvió a las ${time}.`,
   back: (count, total) => (total === 1 && count === 1 ? 'dispositivo de vuelta' : `${count} de ${total} de vuelta`),

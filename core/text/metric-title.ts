@@ -22,12 +22,26 @@ const SPANISH_TITLES = new Map([
   ['Water', 'Agua'],
   ['Water total', 'Agua total'],
   ['Water leak', 'Fuga de agua'],
+  ['Leak', 'Fuga'],
+  ['Smoke', 'Humo'],
+  ['Contact', 'Contacto'],
+  ['Occupancy', 'Ocupación'],
+  ['Current', 'Corriente'],
+  ['Illuminance', 'Iluminancia'],
+  ['Moisture', 'Humedad'],
+  ['Fill level', 'Nivel de llenado'],
+  ['Rain', 'Lluvia'],
+  ['Wind speed', 'Velocidad del viento'],
 ]);
 
 /** A metric's name as people write it: `Soil moisture`, `CO2`. Only common names are translated. */
 export function metricTitleOf(metric: string, language: string): string {
   const english = metric.replaceAll('_', ' ').replace(ABBREVIATION_OR_INITIAL, (start) => start.toUpperCase());
-  return language === 'es' ? (SPANISH_TITLES.get(english) ?? english) : english;
+  if (language !== 'es') return english;
+  const meter = withoutMeterUnit(metric);
+  // The unit stays, as in English: it may be all that tells two meters apart.
+  if (meter !== metric) return `${metricTitleOf(meter, language)} ${metric.slice(meter.length + 1)}`;
+  return SPANISH_TITLES.get(english) ?? english;
 }
 
 const CAPITALISED_WORD = /^\p{Lu}(?=\p{Ll})/u;

@@ -20,7 +20,7 @@ export type StateWords = Readonly<Record<State, readonly [whenTrue: string, when
 
 const es: StateWords = {
   running: ['en marcha', 'parado'],
-  online: ['en línea', 'fuera de línea'],
+  online: ['en línea', 'sin conexión'],
   connected: ['conectado', 'desconectado'],
   occupied: ['ocupado', 'libre'],
   enabled: ['habilitado', 'deshabilitado'],

@@ -250,7 +250,7 @@ test('a cold store is set up and run from the browser', async (t) => {
   assertContains(
     await emails(/^Resolved: Fridge 2.*: back to 5 °C/),
     `It was high for ${duration}, with a maximum of 12.5 °C.`,
-    `It rose above 8 °C at ${clockOf(startMs).slice(0, 5)}`,
+    `It was first above 8 °C at ${clockOf(startMs).slice(0, 5)}`,
   );
   await click(page, 'Alerts');
   await click(page, 'List');

@@ -100,7 +100,7 @@ test('a backlog reaches people as one message and no machine, and a late leak re
     assert.ok(summary, subjects().join('\n'));
     // Only an excursion that was measured in time is sure of the minimum: detection misses the hold time.
     assert.equal(
-      partOf(summary, 'text/plain').match(/a minimum of 0\.2.°C(?: or less)?\. It fell below 2/g)?.length,
+      partOf(summary, 'text/plain').match(/a minimum of 0\.2.°C(?: or less)?\. It was first below 2/g)?.length,
       DIPS,
     );
 

@@ -32,7 +32,8 @@ export function DeviceRow({ device, context }: { readonly device: SensorTile; re
   const { isOutdated, hourLabels, onOpen } = context;
   const metrics = device.metrics.filter(isShown);
   const alerts = context.alerts.filter((each) => each.device?.id === id && each.settles_at === undefined);
-  const isOnChip = alerts.some((each) => each.id === alert?.id && metrics.some((metric) => isAbout(each, metric.name)));
+  const listed = alerts.find((each) => each.id === alert?.id);
+  const isOnChip = listed !== undefined && metrics.some((metric) => isAbout(listed, metric.name));
   const newest = device.metrics.flatMap(({ at }) => at ?? []).toSorted((a, b) => Date.parse(b) - Date.parse(a))[0];
   const isWaiting = device.metric_count === 0 && device.state === 'silent' && device.maintenance === null;
   return (
@@ -57,7 +58,7 @@ export function DeviceRow({ device, context }: { readonly device: SensorTile; re
           />
         ))}
         {metrics.length === 0 && <span class="soft">{isWaiting ? t.noReadings : t.noValues}</span>}
-        {alert !== null && !isOnChip && <AlertFlag alert={alert} />}
+        {alert !== null && !isOnChip && <AlertFlag alert={alert} metric={listed?.excursion?.metric ?? ''} />}
         {device.cancelled_alert !== null && (
           <a class="flag warning" href={`/alerts/${device.cancelled_alert}`}>
             <Icon name="moderate" /> {t.cancelled}
@@ -77,14 +78,14 @@ function iconOf({ alert, maintenance, state }: SensorTile, isOutdated: boolean):
   return maintenance === null ? state : 'clock';
 }
 
-/** An alert that no value shows, such as one of silence or of a formula. */
-function AlertFlag({ alert }: { readonly alert: NonNullable<SensorTile['alert']> }) {
+/** An alert that no value shows, such as one of an offline device or of a formula. */
+function AlertFlag({ alert, metric }: { readonly alert: NonNullable<SensorTile['alert']>; readonly metric: string }) {
   const t = texts.value;
   const { id, headline, severity, status } = alert;
   return (
     <a class="flag" href={`/alerts/${id}`} data-level={levelOf(alert)}>
       <Icon name={severityIcon(severity, status)} />
-      {status === 'Actual' ? t.severity[severity] : t.status[status]}: {t.alert.headline(headline, '')}
+      {status === 'Actual' ? t.severity[severity] : t.status[status]}: {t.alert.headline(headline, metric)}
     </a>
   );
 }

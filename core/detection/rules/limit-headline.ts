@@ -3,6 +3,7 @@ import { STATE_WORDS, wordState } from '../../text/state-words.ts';
 import { ANY_METRIC } from './rule-parts.ts';
 import { hasHash } from '../../identity/name-hash.ts';
 
+/** The titles as stored, which programs may match. */
 const HEADLINES = {
   en: (label: string, thing: string, meter = label) => ({
     // Before `high`, which has the same ending.
@@ -90,11 +91,26 @@ export const isGeneratedHeadline = (
     [undefined, label].some((each) => headlinesOf(metric, language, each)[kind] === headline),
   );
 
+const OFFLINE_TITLES = {
+  en: { device: 'Device offline', value: 'Stale value' },
+  es: { device: 'Dispositivo sin conexión', value: 'Valor desactualizado' },
+};
+
+/**
+ * What people read instead of the offline switch's stored title; undefined for any other title.
+ * @param metric the stale value; empty if the whole device is offline, and for the rule itself
+ * @param language by default, that of the stored title
+ */
+export function offlineHeadlineOf(headline: string, metric: string, language?: HeadlineLanguage): string | undefined {
+  const storedIn = LANGUAGES.find((each) => HEADLINES[each]('', '').offline === headline);
+  return storedIn && OFFLINE_TITLES[language ?? storedIn][metric === '' ? 'device' : 'value'];
+}
+
 /** The Spanish for a title that was made here in English; undefined for any other title. */
 export function spanishLimitHeadlineOf(headline: string, metric: string): string | undefined {
   const ending = Object.values(HEADLINES.en('', '')).find((each) => headline.endsWith(each));
   const label = ending !== undefined && hasHash(metric) ? headline.slice(0, -ending.length) : undefined;
   const english = headlinesOf(metric, 'en', label);
   const kind = (Object.keys(english) as (keyof typeof english)[]).find((each) => english[each] === headline);
-  return kind && headlinesOf(metric, 'es', label)[kind];
+  return offlineHeadlineOf(headline, metric, 'es') ?? (kind && headlinesOf(metric, 'es', label)[kind]);
 }

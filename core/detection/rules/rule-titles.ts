@@ -1,3 +1,5 @@
+import { offlineHeadlineOf } from './limit-headline.ts';
+
 interface TitledRule {
   readonly id: string;
   readonly headline: string;
@@ -14,6 +16,9 @@ export function distinctRuleTitles(
   const uses = new Map<string, number>();
   for (const { headline } of rules) uses.set(headline, (uses.get(headline) ?? 0) + 1);
   return new Map(
-    rules.map(({ id, headline }) => [id, uses.get(headline) === 1 ? format(headline) : `${format(headline)} (${id})`]),
+    rules.map(({ id, headline }) => {
+      const title = format(offlineHeadlineOf(headline, '') ?? headline);
+      return [id, uses.get(headline) === 1 ? title : `${title} (${id})`];
+    }),
   );
 }

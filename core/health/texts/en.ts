@@ -553,7 +553,7 @@ export const englishFindingTexts: FindingTranslations = {
   ],
   'already-silent': (facts, { subject }) => [
     `rule ${subject} raises no alert for ${names(facts)}`,
-    `${facts.total === 1 ? 'the device is' : 'the devices are'} offline, and the rule counts silence only from the first reading that it receives`,
+    `${facts.total === 1 ? 'the device is' : 'the devices are'} offline, and the rule watches a device only after it has received a reading from it`,
     CHECK_DEVICES,
   ],
   'test-devices': (facts, context) => [

@@ -557,7 +557,7 @@ export const spanishFindingTexts: FindingTranslations = {
   ],
   'already-silent': (facts, { subject }) => [
     `la regla ${subject} no emite alertas para ${names(facts)}`,
-    `${facts.total === 1 ? 'el dispositivo está' : 'los dispositivos están'} sin conexión, y la regla solo cuenta el silencio desde la primera lectura que recibe`,
+    `${facts.total === 1 ? 'el dispositivo está' : 'los dispositivos están'} sin conexión, y la regla solo vigila un dispositivo tras recibir una lectura suya`,
     CHECK_DEVICES,
   ],
   'test-devices': (facts, context) => [

@@ -575,7 +575,7 @@ test('Home has one card for an outage and one for a value that keeps crossing, w
   await silenceSite(['south-1', 'nowhere-1']);
   await browser.load(page, '/');
   await shows(page, /keeps crossing 70.%.+Crossed 4 times since .+ Now: 67.5.%/s, '.alert-card:first-child');
-  await shows(page, /Depot: 2 devices silent since .+Not watched: .+south-1/s, '.alert-card');
+  await shows(page, /Depot: 2 devices offline since .+Not watched: .+south-1/s, '.alert-card');
   assert.equal(await textOf(page, 'h1'), '2 active alerts');
   await press(page, 'Devices');
   await shows(page, 'south-1 · Offline', 'dialog');
@@ -584,7 +584,7 @@ test('Home has one card for an outage and one for a value that keeps crossing, w
   await press(page, 'Acknowledge');
   await shows(page, /Acknowledged by you.+keeps crossing/s, '.alert-card');
   await press(page, 'Acknowledge');
-  await shows(page, /Acknowledged by you.+devices silent/s, '.alert-card');
+  await shows(page, /Acknowledged by you.+devices offline/s, '.alert-card');
   await eventually(async () =>
     assert.deepEqual(await query(`SELECT acknowledgements->0->>'by' FROM outages`), ['ana']),
   );

@@ -222,8 +222,8 @@ test('the wall shows no value of a sensor that has missed three reports, or has 
   await database.query(
     `UPDATE devices SET tags = CASE WHEN id IN ('south-1', 'new') THEN '{wall}'::text[] ELSE '{}' END`,
   );
-  assert.deepEqual(await tiles(3600), ['new: Silent', 'south-1 temperature: 5 °C', 'south-1 door: false']);
-  const silent = ['new: Silent', 'south-1 temperature: Silent', 'south-1 door: Silent'];
+  assert.deepEqual(await tiles(3600), ['new: Stale', 'south-1 temperature: 5 °C', 'south-1 door: false']);
+  const silent = ['new: Stale', 'south-1 temperature: Stale', 'south-1 door: Stale'];
   assert.deepEqual(await tiles(600), silent);
 });
 
@@ -266,7 +266,7 @@ test('the API, Prometheus and the wall agree on which values are stale', async (
     ids.includes(String(name).split(' ')[0] ?? ''),
   );
   assert.deepEqual(
-    wall.flatMap(([name, value]) => (value === 'Silent' ? name : [])),
+    wall.flatMap(([name, value]) => (value === 'Stale' ? name : [])),
     stale,
   );
   const { metrics } = devicesApi.get.reply.parse(await get('/v1/devices/busy'));

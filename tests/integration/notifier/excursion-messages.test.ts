@@ -197,7 +197,7 @@ test('an escalation, and a first message that was held back, give the latest val
     assert.ok(evidenceText.includes(clockOf(2)), evidenceText);
     for (const reason of ['escalation', 'raised'] as const) {
       const { title, text } = (await composeForPeople(tracked, { ...live(), reason })).content;
-      assert.match(`${title}\n${text}`, /^steady-1: temperature 12\b.*\nIt rose above 12 at .+ Peak so far: 16/);
+      assert.match(`${title}\n${text}`, /^steady-1: temperature 12\b.*\nIt was first above 12 at .+ Peak so far: 16/);
     }
   });
 });

@@ -360,8 +360,8 @@ test('an outage and a recurrence are worded as their messages are', () => {
   const describe = (more: Partial<AlertDetails>) =>
     [formatCauseTitle, describeGroup].map((word) => plain(word({ ...ALERT, ...more }, ENGLISH)));
   assert.deepEqual(describe({ outage: OUTAGE }), [
-    'North: 30 devices silent since 02:10',
-    'Several devices at this site fell silent together. Check its power and network. Not watched: Freezer 1, Freezer 2, Gate and 27 more.',
+    'North: 30 devices offline since 02:10',
+    'Several devices at this site went offline together. Check its power and network. Not watched: Freezer 1, Freezer 2, Gate and 27 more.',
   ]);
   assert.deepEqual(describe({ recurrence: 'first', crossings: 17, first_crossing_at: at('02:25') }), [
     'Server room keeps crossing 28 °C',

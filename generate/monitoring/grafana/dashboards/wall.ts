@@ -9,7 +9,7 @@ import { CALIBRATED_SERIES } from '../sql.ts';
 
 const IS_ON_WALL = `'wall' = ANY(d.tags) AND d.retired_at IS NULL`;
 const DEVICE_NAME = 'coalesce(d.name, d.id)';
-const SILENT = 'Silent';
+const STALE = 'Stale';
 
 /** Leaves out positions, diagnostics, and the metrics that a unit correction has archived. */
 const IS_MEASUREMENT = `coalesce(m.unit, '') NOT IN ('lat', 'lon') AND m.name !~* '${DIAGNOSTIC.source}' AND m.name !~ '[.]before-[0-9]+$'`;
@@ -24,7 +24,7 @@ const NEWEST = `SELECT d.id AS device_id, m.metric_id, r.*, max(r.time) OVER (PA
 const CURRENT = `WITH newest AS MATERIALIZED (
   ${NEWEST})
 SELECT concat_ws(' ', ${DEVICE_NAME}, coalesce(m.label, m.name)) AS sensor,
-       CASE WHEN latest.time IS NULL OR ${isStaleSql('latest.time', 'latest.device_time')} THEN '${SILENT}'
+       CASE WHEN latest.time IS NULL OR ${isStaleSql('latest.time', 'latest.device_time')} THEN '${STALE}'
             ELSE concat_ws(' ', to_char(coalesce(latest.value, latest.value_sum), '9.999999EEEE')::float8,
                            latest.value_string, latest.value_bool::text, replace(m.unit, 'Cel', '°C')) END AS value
   FROM devices d
@@ -62,9 +62,9 @@ export const wallDashboard = createDashboard({
         [
           sqlTilesPanel({
             title: 'Current values',
-            description: `Calibrated. "${SILENT}" replaces a value after ${MISSED_REPORTS} reporting intervals without a reading, and at least ${MIN_STALE_AFTER_S} seconds.`,
+            description: `Calibrated. "${STALE}" replaces a value after ${MISSED_REPORTS} reporting intervals without a reading, and at least ${MIN_STALE_AFTER_S} seconds.`,
             sql: CURRENT,
-            warning: SILENT,
+            warning: STALE,
           }),
         ],
         [sqlMeasurementPanel({ title: 'History', description: 'Calibrated mean of each metric.', sql: HISTORY })],

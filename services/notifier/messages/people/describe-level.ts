@@ -26,7 +26,7 @@ export interface Level {
   readonly formatLimit: (limit: number) => string;
 }
 
-/** `Above 8 °C since 07:24.`, or `It was low for 1 h 10 min, with a minimum of 14 %. It fell below 20 % at 05:05.` */
+/** `Above 8 °C since 07:24.`, or `It was low for 1 h 10 min, with a minimum of 14 %. It was first below 20 % at 05:05.` */
 export function describeLevel(level: Level, scene: Scene): readonly (string | undefined)[] {
   const { side, limit, severityLimit, value, peak, format, formatLimit } = level;
   const { facts, texts, began, duration } = scene;

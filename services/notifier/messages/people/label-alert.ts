@@ -17,7 +17,7 @@ interface Labelled extends Pick<AlertDraft, 'title'> {
   readonly saysResolved: boolean;
 }
 
-/** `Leak alarm` and `Sensor silent` say no more than `leak since 06:21` and `offline since 06:21`. */
+/** `Leak alarm` and `Device offline` say no more than `leak since 06:21` and `offline since 06:21`. */
 export function hasRedundantHeadline(
   { headline, excursion, rule }: Alert,
   labels?: ReadonlyMap<string, string>,

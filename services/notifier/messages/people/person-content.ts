@@ -1,7 +1,7 @@
 /** The message about one device's alert, for people: where, the value, its limit and since when, and then the rest. */
 import { alertStartedAt } from '../../../../contracts/alerts/alert-period.ts';
 import type { Alert } from '../../../../contracts/api/alerts.ts';
-import { spanishLimitHeadlineOf } from '../../../../core/detection/rules/limit-headline.ts';
+import { offlineHeadlineOf, spanishLimitHeadlineOf } from '../../../../core/detection/rules/limit-headline.ts';
 import { kindHas } from '../../../../core/detection/rules/rule-kinds.ts';
 import { MINUTE_MS } from '../../../../core/time/units.ts';
 import {
@@ -124,7 +124,10 @@ export function headlineOf(
   // No earlier message showed the generated title, so the end is named after what they did say.
   if (end !== undefined && measurement && rule.kind === 'absence' && hasRedundantHeadline(alert))
     return PERSON_TEXTS[language].silenceAlert(measurement.evidence.offline_since_us !== undefined);
-  return (language === 'es' ? spanishLimitHeadlineOf(headline, excursion?.metric ?? '') : undefined) ?? headline;
+  const metric = excursion?.metric ?? '';
+  const worded =
+    language === 'es' ? spanishLimitHeadlineOf(headline, metric) : offlineHeadlineOf(headline, metric, language);
+  return worded ?? headline;
 }
 
 function formatStart(alert: Alert, facts: NotificationDetails, context: AlertContentContext): string {

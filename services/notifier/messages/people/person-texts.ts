@@ -18,8 +18,9 @@ const en = {
     below: (limit: string) => `below ${limit}`,
     beyond: (limit: string) => `outside ±${limit}`,
   },
+  /** Claims no rise or fall, because the start may be the sensor's first reading. */
   crossed: (side: Side, limit: string, time: string) =>
-    `It ${{ above: 'rose above ', below: 'fell below ', beyond: 'went outside ±' }[side]}${limit} at ${time}.`,
+    `It was first ${{ above: 'above ', below: 'below ', beyond: 'outside ±' }[side]}${limit} at ${time}.`,
   was: (side: Side, duration: string) =>
     `It was ${{ above: 'high', below: 'low', beyond: 'out of range' }[side]} for ${duration}`,
   withExtreme: (side: Side, value: string) => `with a ${side === 'below' ? 'minimum' : 'maximum'} of ${value}`,
@@ -45,7 +46,7 @@ const en = {
   reportingAgain: 'reporting again',
   stillReports: 'The device still sends its other values.',
   allowedSilence: (duration: string) => `The rule allows ${duration} without a reading.`,
-  silenceAlert: (isOffline: boolean): string => (isOffline ? 'Offline alert' : 'Alert for missing readings'),
+  silenceAlert: (isOffline: boolean): string => (isOffline ? 'Offline alert' : 'Alert for a stale value'),
   position: (isInside: boolean, zone: string | undefined) =>
     `${isInside ? 'inside' : 'outside'} ${zone ?? 'the monitored zone'}`,
   resultUnknown: 'After that, the result became unknown.',
@@ -73,7 +74,7 @@ const es: typeof en = {
     beyond: (limit) => `fuera de ±${limit}`,
   },
   crossed: (side, limit, time) =>
-    `${{ above: 'Superó ', below: 'Bajó de ', beyond: 'Salió de ±' }[side]}${limit} a las ${time}.`,
+    `El primer valor ${{ above: 'por encima de ', below: 'por debajo de ', beyond: 'fuera de ±' }[side]}${limit} fue a las ${time}.`,
   was: (side, duration) =>
     `El valor estuvo ${{ above: 'alto', below: 'bajo', beyond: 'fuera de rango' }[side]} durante ${duration}`,
   withExtreme: (side, value) => `con un ${side === 'below' ? 'mínimo' : 'máximo'} de ${value}`,
@@ -99,7 +100,7 @@ const es: typeof en = {
   reportingAgain: 'vuelve a enviar lecturas',
   stillReports: 'El dispositivo sigue enviando sus otros valores.',
   allowedSilence: (duration) => `La regla permite ${duration} sin lecturas.`,
-  silenceAlert: (isOffline) => (isOffline ? 'Alerta de desconexión' : 'Alerta por falta de lecturas'),
+  silenceAlert: (isOffline) => (isOffline ? 'Alerta de desconexión' : 'Alerta por un valor desactualizado'),
   position: (isInside, zone) => `${isInside ? 'dentro' : 'fuera'} de ${zone ?? 'la zona supervisada'}`,
   resultUnknown: 'Después, el resultado pasó a ser desconocido.',
   formula: (text) => `Fórmula: ${text}`,

@@ -108,8 +108,8 @@ test('an outage reads the same whatever state its alert is in, and shows nothing
   const carriers = [track(SILENT), track(SILENT, { acknowledged_by: 'ana' }), track(SILENT, { kind: 'cancelled' })];
   for (const carrier of carriers) {
     assert.deepEqual(await phone(carrier, { rule: SILENCE, group: OUTAGE }), [
-      'North: 30 devices silent since 11:07 UTC',
-      'Several devices at this site fell silent together. Check its power and network. Not watched: Freezer 1, Freezer 2, Vaccine fridge and 27 more.',
+      'North: 30 devices offline since 11:07 UTC',
+      'Several devices at this site went offline together. Check its power and network. Not watched: Freezer 1, Freezer 2, Vaccine fridge and 27 more.',
       'Severity: Severe.',
     ]);
     assert.deepEqual(await phone(carrier, { rule: SILENCE, group: OVER, reason: 'resolved' }), [
@@ -130,18 +130,18 @@ test('an outage names its cause and what to check, until the cause is gone', asy
   assert.match(await text({ cause: 'broker', subject: barn }), /^Broker of gateway barn: .+\n.+the broker is running/);
   assert.match(await text({ cause: 'network', subject: null }), /^Sensor network: .+\n.+the server’s connection/);
   assert.deepEqual((await outage({ recoveredMs: minutesAgo(2), back: 29, silent: named('Tank') })).slice(0, 2), [
-    'North: 1 of 30 devices silent since 11:07 UTC',
+    'North: 1 of 30 devices offline since 11:07 UTC',
     'The connection has been back since 11:58 UTC. 29 of 30 back. Not watched: Tank.',
   ]);
 });
 
 test('an outage is worded for one device, in Spanish and in the time zone of the route', async () => {
   const one = { total: 1, silent: named('Tank') };
-  assert.equal((await outage(one))[0], 'North: 1 device silent since 11:07 UTC');
+  assert.equal((await outage(one))[0], 'North: 1 device offline since 11:07 UTC');
   const back = { ...one, back: 1, silent: named(), endedMs: FIXED_NOW_MS };
   assert.equal((await outage(back, { reason: 'resolved' }))[0], '✅ North: device back after 53 min');
   const route = { ...ROUTE, language: 'es', time_zone: 'Europe/Madrid' } as const;
-  assert.equal((await outage(one, { route }))[0], 'North: 1 dispositivo sin señal desde las 12:07 CET');
+  assert.equal((await outage(one, { route }))[0], 'North: 1 dispositivo sin conexión desde las 12:07 CET');
   assert.equal((await outage(OVER, { route, reason: 'resolved' }))[0], '✅ North: 26 de 30 de vuelta tras 48 min');
 });
 
@@ -165,7 +165,7 @@ test("priority, icon, button, banner, prefix, purpose and tag follow the group's
   assert.match(open.click, /\/alerts\/a1#acknowledge=outage_o1~/);
   const { message, mail } = await composeFor(ended, reminder);
   assert.equal(message.purpose, 'reminder');
-  assert.equal(mail.subject, 'Reminder: North: 30 devices silent since 11:07 UTC, severe');
+  assert.equal(mail.subject, 'Reminder: North: 30 devices offline since 11:07 UTC, severe');
   assert.match(mail.html, /Severe[^]+began at 11:07 UTC/);
   assert.equal(buildWebPushPayload(message).tag, 'o1');
 
@@ -286,7 +286,7 @@ test('a summary lists the gravest first, and has one link that acknowledges it',
   const [title, first, second] = await phone(track(SILENT), setting);
   assert.match(title ?? '', /^Mains meter: leak since .+, and 1 more alert$/);
   assert.match(first ?? '', /^Mains meter: leak/);
-  assert.match(second ?? '', /^North: 30 devices silent.+Not watched/);
+  assert.match(second ?? '', /^North: 30 devices offline.+Not watched/);
   const { click, actions } = await ntfy(track(SILENT), setting);
   assert.match(click, /\/alerts\/a2#acknowledge=summary_m1~/);
   assert.deepEqual(

@@ -58,7 +58,7 @@ test('a message gives the place, the value, the limit and the start, and its all
   ]);
   assert.deepEqual(await phone(resolved(), { rule: instructed, reason: 'resolved' }), [
     'Mains meter: back to 230 V',
-    'It was low for 1 h 10 min, with a minimum of 150 V. It fell below 207 V at T.',
+    'It was low for 1 h 10 min, with a minimum of 150 V. It was first below 207 V at T.',
     'Resolved: Low voltage (minor).',
   ]);
   assert.deepEqual(await phone(track(reading(205.2)), { language: 'es' }), [
@@ -68,7 +68,7 @@ test('a message gives the place, the value, the limit and the start, and its all
   ]);
   assert.deepEqual((await phone(resolved(), { reason: 'resolved', language: 'es' })).slice(0, 2), [
     'Mains meter: de nuevo en 230 V',
-    'El valor estuvo bajo durante 1 h 10 min, con un mínimo de 150 V. Bajó de 207 V a las T.',
+    'El valor estuvo bajo durante 1 h 10 min, con un mínimo de 150 V. El primer valor por debajo de 207 V fue a las T.',
   ]);
 });
 
@@ -77,7 +77,7 @@ test('an old value has its time, and neither rounding nor hysteresis makes a com
   const acknowledged = track(LOW, { agoS: 0 });
   assert.equal((await phone(acknowledged, { reason: 'reminder' }))[0], 'Reminder: Mains meter: 205.2 V at T');
   assert.match((await phone(track(reading(206.99999))))[0] ?? '', /206\.99999\d* V$/);
-  assert.equal((await phone(track(reading(205.2), reading(208))))[1], 'It fell below 207 V at T.');
+  assert.equal((await phone(track(reading(205.2), reading(208))))[1], 'It was first below 207 V at T.');
   const withoutPeak = track(reading(205.2, { agoS: 60 }), { ...reading(230), kind: 'cleared' });
   assert.match((await phone(withoutPeak, { reason: 'resolved' }))[1] ?? '', /a minimum of 205\.2 V or less\./);
 });
@@ -99,7 +99,7 @@ test('an all-clear explains a value that is still beyond the limit that raised t
   const over = track(LOW, { ...recovery, kind: 'cleared', end_reason: 'recovered' });
   const [title, course] = await phone(over, { rule: widened, reason: 'resolved' });
   assert.equal(title, 'Mains meter: back to 206 V');
-  assert.match(course ?? '', /It fell below 207 V at T\. That limit was changed during the alert\.$/);
+  assert.match(course ?? '', /It was first below 207 V at T\. That limit was changed during the alert\.$/);
 });
 
 test('every other kind of rule says what happened, and how it ended', async () => {
