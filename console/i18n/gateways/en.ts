@@ -74,7 +74,7 @@ export const en = {
   save: 'Save',
   editTitle: (name: string) => `Edit ${name}`,
   optionsFor: (name: string) => `Options for ${name}`,
-  saved: (device: string) => `Saved ${device}`,
+  saved: (name: string) => `Saved ${name}`,
   disabled: 'Disabled',
   deviceId: 'Device ID',
   deviceName: 'Name (optional)',
@@ -131,6 +131,8 @@ export const en = {
     missing:
       'Missing a sensor? A gateway hears only the MQTT topics of its formats and mappings. Its page shows what it has heard:',
     filter: 'Filter sensors',
+    onlyOf: (gateway: string) => `Only those of the gateway ${gateway}.`,
+    showAll: 'Show all gateways',
     selected: (count: number) => `${count} selected`,
     selectAll: 'Select all',
     select: (sensor: string) => `Select ${sensor}`,

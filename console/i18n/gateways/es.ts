@@ -135,6 +135,8 @@ export const es: typeof en = {
     missing:
       '¿Falta un sensor? Una pasarela solo recibe los temas MQTT de sus formatos y asignaciones. Su página muestra lo que ha recibido:',
     filter: 'Filtrar sensores',
+    onlyOf: (gateway) => `Solo los de la pasarela ${gateway}.`,
+    showAll: 'Mostrar todas las pasarelas',
     selected: (count) => `${count} ${plural(count, 'seleccionado', 'seleccionados')}`,
     selectAll: 'Seleccionar todos',
     select: (sensor) => `Seleccionar ${sensor}`,

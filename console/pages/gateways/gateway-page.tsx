@@ -10,15 +10,16 @@ import { withErrorToast } from '../../app/toast.tsx';
 import { EmptyState, LoadingPage } from '../../components/async-content.tsx';
 import { ConfirmButton } from '../../components/dialog.tsx';
 import { PageLayout, Panel } from '../../components/layout.tsx';
+import { SearchFilter } from '../../components/search.tsx';
 import { formatNumber } from '../../format/measures.ts';
 import { gatewayTexts } from '../../i18n/gateways/texts.ts';
 import { userLocale } from '../../i18n/texts.ts';
 import { ExampleRequest } from './example-request.tsx';
 import { formatQueue, GatewayStateBadge, hasOnlyFeeds, isMotion, TimeAgo } from './gateway-status.tsx';
-import { countWaiting, Inbox, useNewSensors } from './inbox/inbox.tsx';
-import { matcherOf, SensorFilter } from './sensor-filter.tsx';
+import { countWaiting, useNewSensors } from './inbox/inbox.tsx';
 import { SensorsPanel } from './sensors-panel.tsx';
 import { requestGatewayToken, SetupDialog } from './setup-dialog.tsx';
+import { filterText, needsFilter } from './text-filter.ts';
 import { TopicsPanel } from './topics-panel.tsx';
 import './gateways.css';
 
@@ -29,17 +30,20 @@ export function GatewayPage({ id }: { readonly id: string }) {
     intervalMs: GATEWAY_SYNC_INTERVAL_S * 1000,
   });
   const newSensors = useNewSensors(id);
-  const [filter, setFilter] = useState('');
   const [added, setAdded] = useState<AddedGateway>();
   const gateway = data.value;
   if (gateway?.id !== id) return <LoadingPage error={error.value} reload={reload} />;
   const { state } = gateway;
   const isEnrolled = state === 'online' || state === 'offline';
   const waiting = countWaiting(newSensors.current());
-  const matches = matcherOf(filter);
   const header = (
     <>
       <GatewayStateBadge state={state} />
+      {isEnrolled && (
+        <a class={waiting > 0 ? 'btn main' : 'link'} href={`/new-sensors?gateway=${id}`}>
+          {waiting > 0 ? t.inbox.waiting(waiting) : t.inbox.title}
+        </a>
+      )}
       {state !== 'revoked' && <Actions gateway={gateway} changed={reload} />}
     </>
   );
@@ -59,23 +63,13 @@ export function GatewayPage({ id }: { readonly id: string }) {
       )}
       {state === 'revoked' && <p class="soft">{t.revokedHint}</p>}
       {state === 'offline' && <p class="soft">{t.stale}</p>}
-      {isEnrolled && (
-        <>
-          <StatusPanel gateway={gateway} />
-          <SensorFilter label={t.filter} value={filter} onChange={setFilter} />
-          {waiting > 0 && <h2>{t.inbox.waiting(waiting)}</h2>}
-          <Inbox
-            from={newSensors}
-            matches={({ sensor, name, source, product }) => matches(sensor, name, source, product)}
-            onAdopted={reload}
-          />
-        </>
+      {isEnrolled && <StatusPanel gateway={gateway} />}
+      {needsFilter(Math.max(gateway.adopted.length, gateway.topics.length)) && (
+        <SearchFilter text={filterText()} label={t.filter} hint={t.filter} />
       )}
-      {state !== 'pending' && <SensorsPanel gateway={gateway} matches={matches} changed={reload} />}
+      {state !== 'pending' && <SensorsPanel gateway={gateway} changed={reload} />}
       {isEnrolled && <ExampleRequest gateways={[gateway]} isOpen={gateway.sensors.length === 0} />}
-      {isEnrolled && !hasOnlyFeeds(gateway) && (
-        <TopicsPanel topics={gateway.topics.filter(({ topic, readings }) => matches(topic, readings[0]?.sensor))} />
-      )}
+      {isEnrolled && !hasOnlyFeeds(gateway) && <TopicsPanel topics={gateway.topics} />}
       {added !== undefined && <SetupDialog added={added} onClose={() => setAdded(undefined)} />}
     </PageLayout>
   );

@@ -11,16 +11,17 @@ import { callApi } from '../../api/api.ts';
 import { showToast, withErrorToast } from '../../app/toast.tsx';
 import { EmptyState } from '../../components/async-content.tsx';
 import { Panel, Table } from '../../components/layout.tsx';
+import { titleOf } from '../../components/metric/metric-actions.ts';
 import { formatValue } from '../../format/values.ts';
 import { gatewayTexts } from '../../i18n/gateways/texts.ts';
 import { hasOnlyFeeds, TimeAgo, ValueList } from './gateway-status.tsx';
 import { adoptionOf, NO_SETTINGS, type SensorSettings } from './inbox/drafts.ts';
 import { isUnreadText } from './inbox/sent-values.ts';
 import { SensorDialog } from './sensor-dialog.tsx';
-import type { Matcher } from './sensor-filter.tsx';
 import { nameOfSource } from './source-name.ts';
 import { StationStatus } from './station-status.tsx';
 import { TextChoices } from './text-choices.tsx';
+import { matchesFilter } from './text-filter.ts';
 
 const MAX_ROWS = 100;
 
@@ -34,7 +35,6 @@ interface SensorRow {
 
 interface SensorsPanelProps {
   readonly gateway: GatewayDetails;
-  readonly matches: Matcher;
   readonly changed: () => void;
 }
 
@@ -54,18 +54,18 @@ const settingsOf = ({ name, model, fields }: AdoptedSensor): SensorSettings => (
 });
 
 /** The adopted sensors. */
-export function SensorsPanel({ gateway, matches, changed }: SensorsPanelProps) {
+export function SensorsPanel({ gateway, changed }: SensorsPanelProps) {
   const t = gatewayTexts.value;
   const [editing, setEditing] = useState<SensorRow>();
   const rows = toRows(gateway).filter(({ sensor, name, heard }) =>
-    matches(sensor, name, heard?.source, heard?.product),
+    matchesFilter(sensor, name, heard?.source, heard?.product),
   );
-  const save = async ({ sensor, adoption }: SensorRow, settings: SensorSettings): Promise<void> => {
+  const save = async ({ sensor, name: title, adoption }: SensorRow, settings: SensorSettings): Promise<void> => {
     const { name, fields } = settings;
     // An empty name or mapping removes the present one.
     const body = { ...adoptionOf(sensor, settings), name, ...(adoption.fields !== null && { fields }) };
-    const { device } = await callApi(gatewaysApi.adopt, { params: { id: gateway.id }, body });
-    showToast(t.saved(device));
+    await callApi(gatewaysApi.adopt, { params: { id: gateway.id }, body });
+    showToast(t.saved(name || title));
     changed();
   };
   const saveFields = (row: SensorRow, fields: FieldMapping): void =>
@@ -115,7 +115,8 @@ interface SensorCellsProps extends SensorRow {
 
 function SensorCells({ sensor, name, heard, adoption, ...actions }: SensorCellsProps) {
   const t = gatewayTexts.value;
-  const { values = [], last_seen: lastSeen = null } = heard ?? {};
+  const lastSeen = heard?.last_seen ?? null;
+  const values = (heard?.values ?? []).map((each) => ({ ...each, label: titleOf(each.metric, each.label) }));
   const mapping = adoption.fields ?? {};
   const needsMapping = (field: string): boolean =>
     heard && isPlainSender(heard) ? isUnreadText(heard, field, mapping) : !Object.hasOwn(mapping, field);

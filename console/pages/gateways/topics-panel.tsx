@@ -3,6 +3,7 @@ import { EmptyState } from '../../components/async-content.tsx';
 import { Table } from '../../components/layout.tsx';
 import { gatewayTexts } from '../../i18n/gateways/texts.ts';
 import { TimeAgo, ValueList } from './gateway-status.tsx';
+import { matchesFilter } from './text-filter.ts';
 
 const MAX_ROWS = 100;
 
@@ -24,7 +25,8 @@ function TopicReadings({ readings }: Pick<HeardTopic, 'readings'>) {
 
 export function TopicsPanel({ topics }: { readonly topics: readonly HeardTopic[] }) {
   const t = gatewayTexts.value;
-  const shown = topics.toSorted((a, b) => a.topic.localeCompare(b.topic)).slice(0, MAX_ROWS);
+  const matching = topics.filter(({ topic, readings }) => matchesFilter(topic, readings[0]?.sensor));
+  const shown = matching.toSorted((a, b) => a.topic.localeCompare(b.topic)).slice(0, MAX_ROWS);
   return (
     <details class="disclosure">
       <summary>{t.topics}</summary>
@@ -55,7 +57,7 @@ export function TopicsPanel({ topics }: { readonly topics: readonly HeardTopic[]
             ))}
           </Table>
         )}
-        {topics.length > MAX_ROWS && <p class="body soft">{t.more(topics.length - MAX_ROWS)}</p>}
+        {matching.length > MAX_ROWS && <p class="body soft">{t.more(matching.length - MAX_ROWS)}</p>}
       </div>
     </details>
   );

@@ -83,6 +83,7 @@ test('an operator adds a gateway, adopts what it hears, trusts it and revokes it
 
   await click(page, 'Example request');
   await says(page, 'mosquitto_pub -L mqtt://127.0.0.1:1883/sensors/my-sensor');
+  await click(page, '3 new sensors are waiting');
   await says(page, '1 selected');
   await clickOn(page, '[aria-label^="Options for eui"]');
   await page.locator('dialog[open] [name=metric-0]').fill('temperature');
@@ -95,13 +96,15 @@ test('an operator adds a gateway, adopts what it hears, trusts it and revokes it
   await press(page, 'Adopt 3 sensors');
   await says(page, 'Adopted 2 sensors. 1 failed');
   await shows(page, /Not adopted.*ds18b20-0316a279/s, '.inbox [role=alert]');
-  await page.waitForSelector('[aria-label="Edit Vaccine fridge"]');
   await clickOn(page, '[aria-label^="Options for eui"]');
   await type(page, 'Device ID', 'silo');
   await type(page, 'Latitude', '42,5');
   await type(page, 'Longitude', '13');
   await submit();
   await press(page, 'Adopt 1 sensor');
+  await says(page, 'No new sensors are waiting');
+  await click(page, 'town-hall');
+  await page.waitForSelector('[aria-label="Edit Vaccine fridge"]');
   await page.waitForSelector('[aria-label="Edit Silo"]');
   const placed = await api.stores.database.query('SELECT ST_Y(position::geometry) AS lat FROM devices WHERE id = $1', [
     'silo',
@@ -145,9 +148,12 @@ test('an operator adds a gateway, adopts what it hears, trusts it and revokes it
   );
   await page.goto(`${api.url}/gateways/feed`);
   await says(page, 'These stations are one vote');
+  await click(page, '2 new sensors are waiting');
   // The revoked gateway's sensors are offered too, but not selected.
   await says(page, 'Continues the device silo');
   await press(page, 'Adopt 2 sensors');
+  await says(page, 'Adopted 2 sensors');
+  await browser.go(page, '/gateways/feed');
   await says(page, 'Delay 6.2 s · Timing quality 90 % · Stalled: NC.A..HNE');
   await says(page, '2 × A record is flagged as a calibration signal.');
   await says(page, '2 adopted');

@@ -10,6 +10,7 @@ import { describeError, showToast, withErrorToast } from '../../../app/toast.tsx
 import { useAction } from '../../../components/use-action.ts';
 import { useUnsavedWarning } from '../../../components/use-unsaved-warning.ts';
 import { gatewayTexts } from '../../../i18n/gateways/texts.ts';
+import { matchesFilter } from '../text-filter.ts';
 import { adoptionOf, keyOf, type InboxRow } from './drafts.ts';
 import { InboxTable } from './inbox-table.tsx';
 import { useRows } from './use-rows.ts';
@@ -23,16 +24,17 @@ export const useNewSensors = (gateway?: string): AsyncResource<NewSensors> =>
 export const countWaiting = (found: NewSensors | undefined): number =>
   found?.items.filter((sensor) => sensor.state === 'waiting' && !isUnheard(sensor)).length ?? 0;
 
+const matches = ({ sensor, name, source, product, gateway }: NewSensor): boolean =>
+  matchesFilter(sensor, name, source, product, gateway);
+
 interface InboxProps {
   readonly from: AsyncResource<NewSensors>;
-  readonly matches: (sensor: NewSensor) => boolean;
   /** Takes the place of the table while no sensor waits. */
-  readonly empty?: ComponentChildren;
-  readonly onAdopted?: () => void;
+  readonly empty: ComponentChildren;
 }
 
 /** One table that names, places and adopts new sensors. */
-export function Inbox({ from, matches, empty, onAdopted }: InboxProps) {
+export function Inbox({ from, empty }: InboxProps) {
   const t = gatewayTexts.value;
   const { items = [], limits = [] } = from.current() ?? {};
   const { rows: all, change } = useRows(items);
@@ -70,7 +72,6 @@ export function Inbox({ from, matches, empty, onAdopted }: InboxProps) {
     let adopted = 0;
     for (const row of selected) if (await adoptRow(row)) adopted += 1;
     showToast(t.inbox.adopted(adopted, selected.length - adopted));
-    onAdopted?.();
   };
   const toggleIgnored = async (): Promise<void> => {
     for (const id of new Set(selected.map(({ sensor }) => sensor.gateway))) {
