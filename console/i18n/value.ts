@@ -30,7 +30,9 @@ const en = {
     below: 'or below',
     is: 'Alert me when it is',
     shows: 'Alert me when it shows',
+    offline: 'Alert me when a device is offline',
     lasting: 'for',
+    lastingAtLeast: 'for at least',
     moreThan: 'Alert me when more than',
     usedIn: 'is used in any',
   },
@@ -93,6 +95,7 @@ const en = {
     cannotAlert: 'Cannot alert',
     hint: 'The most specific limit applies. Saving one leaves the others unchanged.',
     exempt: { device: 'Exempt this device', site: 'Exempt this site' },
+    manage: 'Mute or disable',
   },
   removal: {
     button: { limit: 'Remove limit', exemption: 'Remove exemption' },
@@ -118,9 +121,10 @@ const en = {
   exempt: 'exempt',
   noLimit: 'This value is recorded without a limit.',
   textHasNoLimit: 'A text value cannot have a limit.',
-  subjects: { state: 'it shows', reading: 'it is', consumption: 'consumption is' },
+  subjects: { state: 'it shows', reading: 'it is', consumption: 'consumption is', device: 'a device is' },
   limitInForce: (subject: string, condition: string, source: string) =>
     `An alert is raised when ${subject} ${condition}. This limit is set ${source}.`,
+  disabledLimit: (source: string, condition: string) => `The setting ${source} is disabled: ${condition}.`,
   exemptionInForce: (source: string) => `No limit applies, because an exemption is set ${source}.`,
   unitMismatch: (condition: string, value: string) =>
     `The limit (${condition}) cannot alert, because the value (${value}) is in another unit.`,
@@ -183,7 +187,9 @@ const es: typeof en = {
     below: 'o por debajo de',
     is: 'Avisarme cuando esté',
     shows: 'Avisarme cuando indique',
+    offline: 'Avisarme cuando un dispositivo esté sin conexión',
     lasting: 'durante',
+    lastingAtLeast: 'durante al menos',
     moreThan: 'Avisarme si se consumen más de',
     usedIn: 'en cualquier periodo de',
   },
@@ -249,6 +255,7 @@ const es: typeof en = {
     cannotAlert: 'No puede avisar',
     hint: 'Se aplica el límite más específico. Guardar uno no cambia los demás.',
     exempt: { device: 'Eximir este dispositivo', site: 'Eximir este sitio' },
+    manage: 'Silenciar o desactivar',
   },
   removal: {
     button: { limit: 'Quitar el límite', exemption: 'Quitar la exención' },
@@ -274,9 +281,10 @@ const es: typeof en = {
   exempt: 'exento',
   noLimit: 'Este valor se registra sin límite.',
   textHasNoLimit: 'Un valor de texto no puede tener límite.',
-  subjects: { state: 'indica', reading: 'está', consumption: 'el consumo está' },
+  subjects: { state: 'indica', reading: 'está', consumption: 'el consumo está', device: 'un dispositivo está' },
   limitInForce: (subject, condition, source) =>
     `Se emite una alerta cuando ${subject} ${condition}. Este límite está fijado ${source}.`,
+  disabledLimit: (source, condition) => `Lo fijado ${source} está desactivado: ${condition}.`,
   exemptionInForce: (source) => `No se aplica ningún límite, porque hay una exención ${source}.`,
   unitMismatch: (condition, value) =>
     `El límite (${condition}) no puede avisar, porque el valor (${value}) está en otra unidad.`,

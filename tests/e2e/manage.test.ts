@@ -110,13 +110,13 @@ test('a rule made by dragging a limit shows what it would have told, is switched
 
 /** The highest limit that the hand finds below it. */
 async function dragLimitBelow(value: number): Promise<void> {
-  const knob = await ana.waitForSelector('.knob');
+  const knob = await ana.waitForSelector('.limit-handle');
   await knob?.scrollIntoView();
   const box = await knob?.boundingBox();
   assert.ok(box);
   const [x, y] = [box.x + box.width / 2, box.y + box.height / 2];
   const limit = async (): Promise<number> =>
-    Number(await ana.evaluate(`document.querySelector('.knob').getAttribute('aria-valuenow')`));
+    Number(await ana.evaluate(`document.querySelector('.limit-handle').getAttribute('aria-valuenow')`));
   await ana.mouse.move(x, y);
   await ana.mouse.down();
   for (let down = 5; (await limit()) >= value && down < 300; down += 5) await ana.mouse.move(x, y + down);

@@ -13,7 +13,7 @@ import { Select } from '../form.tsx';
 import { convertTo, parseBound, PRESETS, SIDES, withPreset, type LimitDraft } from './limit-draft.ts';
 import { isTemperature, type Probe } from './probe.ts';
 
-const USUAL_DELAYS = [0, 60, 300, 600, 1800, 3600].map(formatDurationText);
+const USUAL_DELAYS_S = [0, 60, 300, 600, 1800, 3600];
 const CUSTOM_DELAY = 'custom';
 const STATES = ['on', 'off'] as const;
 
@@ -35,13 +35,18 @@ export function ConditionFields(props: FieldProps) {
   return (
     <div class="value-condition">
       <p ref={element}>
-        {typeof props.probe.value === 'boolean' ? <StateField {...props} /> : <BoundFields {...props} />}
+        <SubjectFields {...props} />
         <DelayField {...props} />
       </p>
       {isTemperature(props.probe) && <Presets {...props} />}
       {(props.probe.counter ?? props.draft.per) && <SubjectButton {...props} />}
     </div>
   );
+}
+
+function SubjectFields(props: FieldProps) {
+  if (props.draft.isOffline) return <span>{valueTexts.value.alertWhen.offline}</span>;
+  return typeof props.probe.value === 'boolean' ? <StateField {...props} /> : <BoundFields {...props} />;
 }
 
 function BoundFields({ draft, onChange }: FieldProps) {
@@ -107,18 +112,19 @@ function StateField({ probe: { metric }, draft, onChange }: FieldProps) {
 
 function DelayField({ draft, onChange }: FieldProps) {
   const t = valueTexts.value;
-  const [wantsCustom, setWantsCustom] = useState(!USUAL_DELAYS.includes(draft.delay));
+  const usual = USUAL_DELAYS_S.filter((seconds) => seconds > 0 || !draft.isOffline).map(formatDurationText);
+  const [wantsCustom, setWantsCustom] = useState(!usual.includes(draft.delay));
   const choose = (delay: string): void => {
     setWantsCustom(delay === CUSTOM_DELAY);
     if (delay !== CUSTOM_DELAY) onChange({ delay });
   };
   return (
     <span>
-      {t.alertWhen.lasting}
+      {draft.isOffline ? t.alertWhen.lastingAtLeast : t.alertWhen.lasting}
       <Select
         aria-label={t.delay}
         value={wantsCustom ? CUSTOM_DELAY : draft.delay}
-        options={[...USUAL_DELAYS.map((delay) => [delay, delay] as const), [CUSTOM_DELAY, t.custom]]}
+        options={[...usual.map((delay) => [delay, delay] as const), [CUSTOM_DELAY, t.custom]]}
         onValueChange={choose}
       />
       {wantsCustom && (

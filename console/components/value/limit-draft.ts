@@ -9,7 +9,7 @@ import { converterBetween, isKnownUnit } from '../../../core/telemetry/unit-conv
 import { displayIn } from '../../../core/telemetry/value-unit.ts';
 import { roundReading } from '../../../core/text/shown-numbers.ts';
 import { formatDurationText, isAmbiguousNumber, parseDurationText } from '../../format/duration-text.ts';
-import { displayUnitOfProbe, isInOtherUnit, type Probe } from './probe.ts';
+import { displayUnitOfProbe, isInOtherUnit, isOfflineProbe, type Probe } from './probe.ts';
 
 export const SIDES = ['above', 'below'] as const;
 export type Side = (typeof SIDES)[number];
@@ -30,11 +30,14 @@ export interface LimitDraft {
   /** Undefined keeps that of the limit or rule that is replaced. */
   readonly severity: Severity | undefined;
   readonly isExempt: boolean;
+  /** The offline switch has no condition but its delay. */
+  readonly isOffline: boolean;
 }
 
 export const PRESETS = ['fridge', 'freezer'] as const;
 type Preset = (typeof PRESETS)[number];
 const PRESET_DELAY_S = 600;
+const OFFLINE_DELAY_S = 300;
 const SHOWN_DIGITS = 10;
 const NO_BOUNDS: Bounds = { above: null, below: null, unit: null };
 
@@ -98,7 +101,9 @@ function presentCondition(probe: Probe, { limit, other_rules: rules }: MetricAle
   return { above: rule.band.max, below: rule.band.min, unit: probe.unit, state, duration_s: rule.duration_s ?? 0 };
 }
 
-export function initialDraft(probe: Probe, alerting: MetricAlerting): LimitDraft {
+/** @param level at which the draft would be saved */
+export function initialDraft(probe: Probe, alerting: MetricAlerting, level: Limit['limit_for'] = 'device'): LimitDraft {
+  const isOffline = isOfflineProbe(probe);
   const present = presentCondition(probe, alerting);
   const empty: LimitDraft = {
     above: '',
@@ -107,9 +112,10 @@ export function initialDraft(probe: Probe, alerting: MetricAlerting): LimitDraft
     exact: NO_BOUNDS,
     per: present === undefined && probe.counter ? 'day' : (present?.per ?? null),
     state: null,
-    delay: formatDurationText(present?.duration_s ?? 0),
+    delay: formatDurationText(present?.duration_s ?? (isOffline ? OFFLINE_DELAY_S : 0)),
     severity: undefined,
-    isExempt: alerting.limit?.exempt === true && alerting.limit.limit_for === 'device',
+    isExempt: alerting.limit?.exempt === true && alerting.limit.limit_for === level,
+    isOffline,
   };
   if (typeof probe.value === 'boolean') return { ...empty, state: present?.state ?? null };
   const unit = draftUnitOf(probe);
@@ -133,7 +139,7 @@ export function problemOf(draft: LimitDraft): DraftProblem | undefined {
   if (draft.isExempt) return undefined;
   const above = parseBound(draft.above);
   const below = parseBound(draft.below);
-  if ((draft.state ?? above ?? below) === undefined) return 'empty';
+  if (!draft.isOffline && (draft.state ?? above ?? below) === undefined) return 'empty';
   if (Number.isNaN(above) || Number.isNaN(below)) return 'number';
   if (draft.per !== null && (above ?? 0) < 0) return 'amount';
   if ((below ?? -Infinity) >= (above ?? Infinity)) return 'order';
@@ -146,6 +152,7 @@ export function conditionOf(draft: LimitDraft): Partial<LimitInput> | undefined 
   if (problemOf(draft) !== undefined) return undefined;
   if (draft.isExempt) return { exempt: true };
   const options = { duration_s: parseDurationText(draft.delay), severity: draft.severity };
+  if (draft.isOffline) return options;
   if (draft.state !== null) return { state: draft.state, ...options };
   const { above, below, unit } = boundsOf(draft);
   const typed = parseBound(draft.margin ?? '');

@@ -2,9 +2,9 @@ import type { ComponentChildren } from 'preact';
 import { useId, useLayoutEffect, useState } from 'preact/hooks';
 import { limitsApi } from '../../../contracts/api/endpoints/rules.ts';
 import type { LimitInput } from '../../../contracts/api/limits.ts';
-import type { MetricAlerting } from '../../../contracts/api/metric-alerting.ts';
+import type { LimitPreview, MetricAlerting } from '../../../contracts/api/metric-alerting.ts';
 import { severitySchema } from '../../../core/alerts/alert.ts';
-import type { LimitLevel } from '../../../core/detection/rules/exceptions.ts';
+import { levelOf } from '../../../core/detection/rules/plan-limits.ts';
 import { callApi } from '../../api/api.ts';
 import { showToast } from '../../app/toast.tsx';
 import { isAmbiguousNumber } from '../../format/duration-text.ts';
@@ -14,23 +14,32 @@ import { Select } from '../form.tsx';
 import { useAction } from '../use-action.ts';
 import { BacktestNote, useWeekBacktest } from './backtest-note.tsx';
 import { ConditionFields } from './condition-fields.tsx';
-import { InstructionField } from './instruction-field.tsx';
 import { conditionOf, draftUnitOf, initialDraft, inUnit, type LimitDraft } from './limit-draft.ts';
 import { describeEffect, describeFailure, LimitNotes } from './limit-notes.tsx';
 import { LimitRepairs } from './limit-repairs.tsx';
 import { MarginField } from './margin-field.tsx';
+import { MessageFields, messageOf, type MessageDraft } from './message-fields.tsx';
 import { NotifiedList } from './notified-list.tsx';
 import { OtherRules } from './other-rules.tsx';
-import { ReachFields } from './reach-fields.tsx';
+import type { Probe } from './probe.ts';
 import type { ShownValue } from './shown-value.ts';
 import { UnitWarning } from './unit-warning.tsx';
 import { useLimitCheck } from './use-limit-check.ts';
 import { ValueHistory } from './value-history.tsx';
 
+export type LimitTarget = Pick<LimitInput, 'site' | 'device' | 'override_rules'>;
+
 interface LimitEditorProps {
-  readonly shown: ShownValue;
+  readonly probe: Probe;
+  /** Undefined without a device that has sent the value. The editor then has no chart and no preview. */
+  readonly shown: ShownValue | undefined;
   readonly alerting: MetricAlerting;
-  readonly corrections: ComponentChildren;
+  readonly target: LimitTarget;
+  /** Renders the fields for the target and for its exemption. */
+  readonly reach: (isExempt: boolean, setExempt: (isExempt: boolean) => void) => ComponentChildren;
+  /** Rendered below the form. */
+  readonly children: (preview: LimitPreview | undefined) => ComponentChildren;
+  readonly onChanged: () => void;
   readonly close: () => void;
 }
 
@@ -48,30 +57,23 @@ const withDecimalMarks = (draft: LimitDraft): LimitDraft => ({
 });
 
 /** The panel's content for somebody who may set the limit. It shows what a draft would do before it is saved. */
-export function LimitEditor({ shown, alerting, corrections, close }: LimitEditorProps) {
+export function LimitEditor({ probe, shown, alerting, target, reach, children, onChanged, close }: LimitEditorProps) {
   const t = valueTexts.value;
-  const { device, probe, onChanged } = shown;
   const formId = useId();
-  const [draft, setDraft] = useState(() => withDecimalMarks(initialDraft(probe, alerting)));
+  const level = levelOf(target);
+  const [draft, setDraft] = useState(() => withDecimalMarks(initialDraft(probe, alerting, level)));
   const unit = draftUnitOf(probe);
   useLayoutEffect(() => setDraft((before) => withDecimalMarks(inUnit(before, unit))), [unit]);
-  const [level, setLevel] = useState<LimitLevel>('device');
-  // Undefined keeps that of the limit that is replaced.
-  const [instruction, setInstruction] = useState<string>();
+  const [message, setMessage] = useState<MessageDraft>({});
   const [saved, setSaved] = useState<{ readonly body: string; readonly warnings: readonly string[] }>();
   const change = (fields: Partial<LimitDraft>): void => setDraft((before) => ({ ...before, ...fields }));
 
   const condition = conditionOf(draft);
-  const targets = {
-    device: { device: device.id, override_rules: true },
-    site: { site: device.site_id ?? '' },
-    all: {},
-  };
-  const limit: LimitInput | undefined = condition && { metric: probe.metric, ...targets[level], ...condition };
-  // The instruction does not affect the preview, so typing it starts no backtest.
-  const check = useLimitCheck(limit, device.id);
-  const isInstructed = instruction !== undefined && !draft.isExempt;
-  const body = limit && { ...limit, ...(isInstructed && { instruction: instruction.trim() || null }) };
+  const subject = draft.isOffline ? { offline: true as const } : { metric: probe.metric };
+  const limit: LimitInput | undefined = condition && { ...subject, ...target, ...condition };
+  // The message does not affect the preview, so typing it starts no backtest.
+  const check = useLimitCheck(limit, shown?.device.id);
+  const body = limit && { ...limit, ...(!draft.isExempt && messageOf(message)) };
   const preview = draft.isExempt ? undefined : body && check.latest?.preview;
   const backtest = useWeekBacktest(preview);
   const savedWarnings = saved !== undefined && saved.body === JSON.stringify(body) ? saved.warnings : undefined;
@@ -100,14 +102,16 @@ export function LimitEditor({ shown, alerting, corrections, close }: LimitEditor
   return (
     <>
       <div class="value-body">
-        <UnitWarning limit={alerting.limit} probe={probe} />
+        {shown && <UnitWarning limit={alerting.limit} probe={probe} />}
         <LimitRepairs limit={alerting.limit} onRepaired={finish} />
-        <ValueHistory
-          {...{ shown, draft }}
-          limit={alerting.limit}
-          alerts={backtest.result?.told}
-          onMove={(side, bound) => change({ [side]: withDecimalMark(String(bound)) })}
-        />
+        {shown && (
+          <ValueHistory
+            {...{ shown, draft }}
+            limit={alerting.limit}
+            alerts={backtest.result?.told}
+            onMove={(side, bound) => change({ [side]: withDecimalMark(String(bound)) })}
+          />
+        )}
         <form
           id={formId}
           onSubmit={(event) => {
@@ -119,27 +123,17 @@ export function LimitEditor({ shown, alerting, corrections, close }: LimitEditor
         >
           {!draft.isExempt && <ConditionFields {...{ probe, draft }} onChange={change} />}
           <MarginField {...{ probe, draft }} checked={body && check.latest?.limit} onChange={change} />
-          {!draft.isExempt && <BacktestNote {...{ draft, backtest }} hasFailed={check.error !== undefined} />}
-          <ReachFields
-            {...{ shown, alerting, level }}
-            isExempt={draft.isExempt}
-            onLevelChange={(chosen) => {
-              setLevel(chosen);
-              change({ isExempt: false });
-            }}
-            onExemptChange={(isExempt) => change({ isExempt })}
-            onRemoved={finish}
-          />
+          {!draft.isExempt && (shown !== undefined || condition === undefined) && (
+            <BacktestNote {...{ draft, backtest }} hasFailed={check.error !== undefined} />
+          )}
+          {reach(draft.isExempt, (isExempt) => change({ isExempt }))}
           <LimitNotes {...{ level, savedWarnings }} check={body && check.latest} error={check.error} />
           <OtherRules rules={alerting.other_rules} probe={probe} />
           {!draft.isExempt && (
-            <InstructionField
-              value={instruction ?? (check.latest?.limit ?? alerting.limit)?.instruction ?? ''}
-              onValueChange={setInstruction}
-            />
+            <MessageFields message={message} limit={check.latest?.limit ?? alerting.limit} onChange={setMessage} />
           )}
-          {preview && (
-            <NotifiedList notified={preview.notified} status={device.status}>
+          {!draft.isExempt && body && check.latest && (
+            <NotifiedList notified={preview?.notified ?? null} status={shown?.device.status}>
               <label class="soft">
                 {t.severity}
                 <Select
@@ -153,14 +147,15 @@ export function LimitEditor({ shown, alerting, corrections, close }: LimitEditor
             </NotifiedList>
           )}
         </form>
-        {corrections}
+        {children(preview)}
       </div>
       <div class="value-foot">
         {action.error !== undefined && <p role="alert">{action.error}</p>}
         <p role="status">
           {savedWarnings
             ? `${t.saved[kind]}. ${t.readWarnings}`
-            : check.current && describeEffect(check.current, { probe, draft, alerting })}
+            : check.current &&
+              describeEffect(check.current, { probe, draft, alerting, hasReading: shown !== undefined })}
         </p>
         <button type="button" class="btn bare" onClick={close}>
           {savedWarnings ? t.close : texts.value.frame.cancel}

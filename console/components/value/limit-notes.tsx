@@ -17,6 +17,7 @@ export const describeFailure = (error: unknown): string =>
 
 interface EffectContext {
   readonly probe: Probe;
+  readonly hasReading: boolean;
   readonly draft: LimitDraft;
   readonly alerting: MetricAlerting;
 }
@@ -24,7 +25,7 @@ interface EffectContext {
 /** What saving would do right away. */
 export function describeEffect(
   { limit, preview, change }: CheckedLimit,
-  { probe, draft, alerting }: EffectContext,
+  { probe, hasReading, draft, alerting }: EffectContext,
 ): string {
   const t = valueTexts.value;
   const inForce = alerting.limit;
@@ -45,7 +46,7 @@ export function describeEffect(
   }
   if (keepsNearer) return t.keepsNearer;
   if (change === 'none') return '';
-  if (isBeyondDraft(probe, draft)) return t.beyondNow;
+  if (hasReading && isBeyondDraft(probe, draft)) return t.beyondNow;
   const after = describeLimit(limit, probe);
   const before = inForce && describeLimit(inForce, probe);
   return before === null || before === after ? '' : t.replacesCondition(before);
@@ -70,7 +71,7 @@ export function LimitNotes({ level, check, error, savedWarnings }: LimitNotesPro
     if (savedWarnings !== undefined) element.current?.scrollIntoView({ block: 'nearest' });
   }, [savedWarnings]);
   const warnings = error === undefined ? (savedWarnings ?? check?.warnings ?? []) : [describeFailure(error)];
-  const isSilenceUnnoticed = check?.detects_silence === false && !check.limit.exempt;
+  const isOfflineUnnoticed = check?.detects_silence === false && !check.limit.exempt && !check.limit.offline;
   const replaced = check?.replaces.filter(({ rule }) => level === 'device' && check.limit.overrides.includes(rule));
   return (
     <div ref={element} class="value-notes" role="status">
@@ -84,7 +85,7 @@ export function LimitNotes({ level, check, error, savedWarnings }: LimitNotesPro
           {t.replacesRule(headline)}
         </p>
       ))}
-      {isSilenceUnnoticed && <p class="small quiet">{limitTexts.value.noSilenceRule}</p>}
+      {isOfflineUnnoticed && <p class="small quiet">{limitTexts.value.noSilenceRule}</p>}
     </div>
   );
 }

@@ -5,36 +5,39 @@ import { valueTexts } from '../../i18n/value.ts';
 import { describeLimitInForce } from './limit-text.ts';
 import { NotifiedList } from './notified-list.tsx';
 import { OtherRules } from './other-rules.tsx';
-import { canHaveLimits } from './probe.ts';
+import { canHaveLimits, type Probe } from './probe.ts';
 import type { ShownValue } from './shown-value.ts';
 import { ValueHistory } from './value-history.tsx';
 
 interface LimitSummaryProps {
-  readonly shown: ShownValue;
+  readonly probe: Probe;
+  /** Undefined without a device that has sent the value. */
+  readonly shown: ShownValue | undefined;
   readonly alerting: MetricAlerting;
-  readonly corrections: ComponentChildren;
+  /** The name of the limit's site. */
+  readonly site: string | null;
+  readonly children?: ComponentChildren;
 }
 
 /** The panel's content if the user may not set a limit, or the value cannot have one. */
-export function LimitSummary({ shown, alerting, corrections }: LimitSummaryProps) {
+export function LimitSummary({ probe, shown, alerting, site, children }: LimitSummaryProps) {
   const t = valueTexts.value;
-  const { device, probe } = shown;
   const { limit, notified } = alerting;
   const isComparable = canHaveLimits(probe);
   return (
     <div class="value-body">
-      <ValueHistory {...{ shown, limit }} />
-      <p>{isComparable ? describeLimitInForce(limit, probe, device) : t.textHasNoLimit}</p>
+      {shown && <ValueHistory {...{ shown, limit }} />}
+      <p>{isComparable ? describeLimitInForce(limit, probe, site) : t.textHasNoLimit}</p>
       {limit?.exempt === false && limit.instruction && <p>{`${t.instruction.label}: ${limit.instruction}`}</p>}
       <OtherRules rules={alerting.other_rules} probe={probe} />
-      {isComparable && limit && notified && (
-        <NotifiedList notified={notified} status={device.status}>
+      {isComparable && limit?.exempt === false && (
+        <NotifiedList notified={notified} status={shown?.device.status}>
           <span class="soft">
             {t.severity}: {texts.value.severity[limit.severity]}
           </span>
         </NotifiedList>
       )}
-      {corrections}
+      {children}
     </div>
   );
 }

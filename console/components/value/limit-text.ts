@@ -1,4 +1,3 @@
-import type { Device } from '../../../contracts/api/devices.ts';
 import type { Limit } from '../../../contracts/api/limits.ts';
 import { formatBoolean } from '../../format/booleans.ts';
 import { formatDurationText } from '../../format/duration-text.ts';
@@ -41,6 +40,7 @@ export function describeLimit(limit: Limit, probe: Probe): string {
   const t = valueTexts.value;
   const { conditions } = limitTexts.value;
   if (limit.exempt) return t.exempt;
+  if (limit.offline) return conditions.offline(formatDurationText(limit.duration_s));
   const format = (bound: number): string => formatBound(bound, limit, probe);
   const condition = [
     limit.state !== null && t.quoted(formatBoolean(limit.state === 'on', metric, texts.value)),
@@ -53,7 +53,7 @@ export function describeLimit(limit: Limit, probe: Probe): string {
 }
 
 /** `for this device`, `for South building` or `for all devices`. */
-export function describeSource({ limit_for: level }: Limit, { site }: Device): string {
+export function describeSource({ limit_for: level }: Limit, site: string | null): string {
   const t = valueTexts.value.sources;
   return level === 'site' ? t.site(site) : t[level];
 }
@@ -61,15 +61,20 @@ export function describeSource({ limit_for: level }: Limit, { site }: Device): s
 export const describeUnitMismatch = (limit: Limit, probe: Probe): string =>
   valueTexts.value.unitMismatch(describeLimit(limit, probe), formatProbeValue(probe));
 
+function subjectOf({ offline, state, per }: Limit) {
+  if (offline) return 'device';
+  if (state !== null) return 'state';
+  return per === undefined ? 'reading' : 'consumption';
+}
+
 /** The limit in force, as a sentence. */
-export function describeLimitInForce(limit: Limit | null, probe: Probe, device: Device): string {
+export function describeLimitInForce(limit: Limit | null, probe: Probe, site: string | null): string {
   const t = valueTexts.value;
   if (limit === null) return t.noLimit;
-  const source = describeSource(limit, device);
+  const source = describeSource(limit, site);
+  if (!limit.enabled) return t.disabledLimit(source, describeLimit(limit, probe));
   if (limit.exempt) return t.exemptionInForce(source);
   if (isInOtherUnit(limit, probe)) return describeUnitMismatch(limit, probe);
-  const numeric = limit.per === undefined ? 'reading' : 'consumption';
-  const subject = t.subjects[limit.state === null ? numeric : 'state'];
-  const raised = t.limitInForce(subject, describeLimit(limit, probe), source);
+  const raised = t.limitInForce(t.subjects[subjectOf(limit)], describeLimit(limit, probe), source);
   return `${raised} ${describeEnd(limit, probe)}`.trim();
 }

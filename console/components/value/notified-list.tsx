@@ -11,15 +11,17 @@ import { channelIcon } from '../channel-icon.ts';
 import { Icon } from '../icon.tsx';
 
 interface NotifiedListProps {
-  readonly notified: Notified;
+  /** Null without a device, on which the routes depend. */
+  readonly notified: Notified | null;
   /** The device's alert mode. */
-  readonly status: CapStatus;
+  readonly status: CapStatus | undefined;
   /** The severity, which decides between the routes. */
   readonly children: ComponentChildren;
 }
 
-export function NotifiedList({ notified, status, children }: NotifiedListProps) {
+export function NotifiedList({ notified, status = 'Actual', children }: NotifiedListProps) {
   const t = valueTexts.value.notified;
+  if (notified === null) return <div class="value-notified">{children}</div>;
   const { channels, uncovered_minutes: uncoveredMin } = notified;
   const isNeverCovered = uncoveredMin === WEEK_MIN;
   return (

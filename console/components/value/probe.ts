@@ -1,8 +1,9 @@
 import type { Limit } from '../../../contracts/api/limits.ts';
+import { ANY_METRIC } from '../../../core/detection/rules/rule-parts.ts';
 import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
 import { displayIn, type UnitDisplay } from '../../../core/telemetry/value-unit.ts';
 
-/** The latest reading of a metric. */
+/** The latest reading of a metric. Without a reading, `value` only gives its type. */
 export interface Probe {
   readonly metric: string;
   readonly unit: string | null;
@@ -27,5 +28,8 @@ export const isTemperature = ({ metric, unit, value }: Probe): boolean =>
   typeof value === 'number' &&
   metric !== 'device_temperature' &&
   (unit === null ? TEMPERATURE_NAME.test(metric) : converterBetween(unit, 'Cel') !== undefined);
+
+/** The offline switch is edited like a limit, but watches no particular value. */
+export const isOfflineProbe = ({ metric }: Probe): boolean => metric === ANY_METRIC;
 
 export const canHaveLimits = ({ value }: Probe): boolean => typeof value !== 'string';

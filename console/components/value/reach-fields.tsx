@@ -1,3 +1,4 @@
+import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { rulesApi } from '../../../contracts/api/endpoints/rules.ts';
 import type { Limit } from '../../../contracts/api/limits.ts';
@@ -11,9 +12,50 @@ import { capitalise } from '../../live/health.ts';
 import { Dialog } from '../dialog.tsx';
 import { Checkbox } from '../form.tsx';
 import { initialDraft, isBeyondDraft } from './limit-draft.ts';
+import { LimitEditor } from './limit-editor.tsx';
 import { describeLimit, describeLimitInForce, describeSource } from './limit-text.ts';
 import { isInOtherUnit } from './probe.ts';
 import type { ShownValue } from './shown-value.ts';
+
+interface DeviceLimitEditorProps {
+  readonly shown: ShownValue;
+  readonly alerting: MetricAlerting;
+  readonly corrections: ComponentChildren;
+  readonly close: () => void;
+}
+
+/** Edits the limit of a device's value, at a level that the user chooses. */
+export function DeviceLimitEditor({ shown, alerting, corrections, close }: DeviceLimitEditorProps) {
+  const { device, probe, onChanged } = shown;
+  const [level, setLevel] = useState<LimitLevel>('device');
+  const targets = {
+    device: { device: device.id, override_rules: true },
+    site: { site: device.site_id ?? '' },
+    all: {},
+  };
+  return (
+    <LimitEditor
+      {...{ probe, shown, alerting, onChanged, close }}
+      target={targets[level]}
+      reach={(isExempt, setExempt) => (
+        <ReachFields
+          {...{ shown, alerting, level, isExempt }}
+          onLevelChange={(chosen) => {
+            setLevel(chosen);
+            setExempt(false);
+          }}
+          onExemptChange={setExempt}
+          onRemoved={() => {
+            onChanged();
+            close();
+          }}
+        />
+      )}
+    >
+      {() => corrections}
+    </LimitEditor>
+  );
+}
 
 interface ReachFieldsProps {
   readonly shown: ShownValue;
@@ -26,7 +68,7 @@ interface ReachFieldsProps {
 }
 
 /** The levels at which the user may set the limit, with what is set at each. */
-export function ReachFields({ shown, alerting, level, isExempt, ...on }: ReachFieldsProps) {
+function ReachFields({ shown, alerting, level, isExempt, ...on }: ReachFieldsProps) {
   const t = valueTexts.value.reach;
   const { device, probe } = shown;
   const { levels, limit: inForce } = alerting;
@@ -61,12 +103,13 @@ export function ReachFields({ shown, alerting, level, isExempt, ...on }: ReachFi
         </label>
       ))}
       <p class="small quiet">
-        {!isSourceListed && describeLimitInForce(inForce, probe, device)} {t.hint}
+        {!isSourceListed && describeLimitInForce(inForce, probe, device.site)} {t.hint}
       </p>
       <div class="value-exits">
         {level !== 'all' && hasSomethingToReplace && (
           <Checkbox label={t.exempt[level]} checked={isExempt} onToggle={on.onExemptChange} />
         )}
+        {own && <a href={`/rules/${encodeURIComponent(own.rule)}`}>{t.manage}</a>}
         {own && !own.shared && (
           <RemoveButton {...{ shown, alerting }} limit={own} next={above[0]} onRemoved={on.onRemoved} />
         )}
@@ -86,7 +129,7 @@ function RemoveButton({ shown: { device, probe }, alerting, limit, next, onRemov
   const [isAsking, setAsking] = useState(false);
   const kind = limit.exempt ? 'exemption' : 'limit';
   const describeFallback = (fallback: Limit): string => {
-    const applies = t.fallsBack(describeSource(fallback, device), describeLimit(fallback, probe));
+    const applies = t.fallsBack(describeSource(fallback, device.site), describeLimit(fallback, probe));
     const takesOver = limit.rule === alerting.limit?.rule && !fallback.exempt;
     const isBeyond = takesOver && isBeyondDraft(probe, initialDraft(probe, { ...alerting, limit: fallback }));
     return isBeyond ? `${applies} ${t.beyondNow}` : applies;
@@ -103,7 +146,7 @@ function RemoveButton({ shown: { device, probe }, alerting, limit, next, onRemov
       </button>
       {isAsking && (
         <Dialog
-          title={t.title[kind](describeSource(limit, device))}
+          title={t.title[kind](describeSource(limit, device.site))}
           hint={next ? describeFallback(next) : t.effect[kind]}
           submitLabel={t.button[kind]}
           onSubmit={remove}

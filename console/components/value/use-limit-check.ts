@@ -18,7 +18,7 @@ interface LimitCheck {
 }
 
 /** Previews a limit for a device, again after every change. @param body undefined while the draft is invalid */
-export function useLimitCheck(body: LimitInput | undefined, device: string): LimitCheck {
+export function useLimitCheck(body: LimitInput | undefined, device: string | undefined): LimitCheck {
   const query = { language: language.value, preview: device };
   const key = body && JSON.stringify([body, query]);
   const [settledKey, setSettledKey] = useState(key);

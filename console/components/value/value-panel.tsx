@@ -1,25 +1,18 @@
-import { useEffect, useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { Device } from '../../../contracts/api/devices.ts';
-import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
 import { limitsApi } from '../../../contracts/api/endpoints/rules.ts';
-import { isEarthquakeAlert } from '../../../core/alerts/is-earthquake.ts';
+import type { MetricAlerting } from '../../../contracts/api/metric-alerting.ts';
 import { devicePathParam, devicePathSegment } from '../../../core/identity/derive-device-id.ts';
 import { useApi } from '../../api/use-api.ts';
-import { dismissPlainToast, Toasts } from '../../app/toast.tsx';
-import { valueTexts } from '../../i18n/value.ts';
-import { activeAlerts } from '../../live/active-alerts.ts';
 import { AsyncContent } from '../async-content.tsx';
-import { Icon } from '../icon.tsx';
 import { findMetric, mayChangeMetrics, titleOf } from '../metric/metric-actions.ts';
 import { MetricCorrections } from '../metric/metric-corrections.tsx';
 import { MuteNote } from '../mute.tsx';
-import { LimitEditor } from './limit-editor.tsx';
 import { LimitSummary } from './limit-summary.tsx';
 import { canHaveLimits } from './probe.ts';
-import type { ShownValue } from './shown-value.ts';
-import './value.css';
+import { DeviceLimitEditor } from './reach-fields.tsx';
+import { useShownValue, type ShownValue } from './shown-value.ts';
+import { ValueSheet } from './value-sheet.tsx';
 
-const VALUE_REFRESH_MS = 5000;
 const ALERTING_REFRESH_MS = 30_000;
 
 interface ValuePanelProps {
@@ -33,92 +26,62 @@ interface ValuePanelProps {
 
 /** A modal side sheet about one value of a device: its history, its limit and its corrections. */
 export function ValuePanel({ deviceId, metric, onClose, onChange }: ValuePanelProps) {
-  const t = valueTexts.value;
-  const titleId = useId();
-  const element = useRef<HTMLDialogElement>(null);
-  const [revision, setRevision] = useState(0);
-  const params = { id: devicePathParam(deviceId) };
-  const loaded = useApi(devicesApi.get, { params, intervalMs: VALUE_REFRESH_MS });
   const alerting = useApi(limitsApi.describeAlerting, {
-    params: { ...params, metric },
+    params: { id: devicePathParam(deviceId), metric },
     intervalMs: ALERTING_REFRESH_MS,
   });
-  const device = loaded.current();
   const limit = alerting.current()?.limit;
-  const latest = device && findMetric(device, metric);
-  const close = (): void => element.current?.close();
-  useEffect(() => element.current?.showModal(), []);
-  useLayoutEffect(dismissPlainToast, []);
-  // Merging or deleting the metric leaves nothing to show.
-  const isGone = device !== undefined && (latest?.value ?? null) === null;
-  useEffect(() => {
-    if (isGone) close();
-  }, [isGone]);
-  useNewEarthquake(close);
-  const onChanged = (): void => {
-    loaded.reload();
+  const { loaded, shown } = useShownValue(deviceId, metric, limit, () => {
     alerting.reload();
-    setRevision((count) => count + 1);
     onChange();
-  };
-  const showValue = (found: Device) => {
-    if (latest === undefined || latest.value === null) return null;
-    const shown: ShownValue = {
-      device: found,
-      probe: { ...latest, metric, value: latest.value, limitUnit: limit?.unit },
-      at: latest.at,
-      isStale: latest.stale,
-      isUnreachable: loaded.error.value !== undefined,
-      revision,
-      onChanged,
-    };
-    const corrections = <MetricCorrections device={found} {...{ metric, onChanged }} />;
-    const isEditable = mayChangeMetrics(found) && canHaveLimits(shown.probe);
-    return (
-      <AsyncContent from={alerting}>
-        {(watching) =>
-          isEditable ? (
-            <LimitEditor key={latest.counter} {...{ shown, corrections, close }} alerting={watching} />
-          ) : (
-            <LimitSummary {...{ shown, corrections }} alerting={watching} />
-          )
-        }
-      </AsyncContent>
-    );
-  };
+  });
+  const device = loaded.current();
   return (
-    <dialog ref={element} class="value-panel" aria-labelledby={titleId} closedby="any" onClose={onClose}>
-      <div class="value-head">
-        <h2 id={titleId}>{titleOf(metric, latest?.label)}</h2>
-        {device && <DeviceName device={device} />}
-        <button type="button" class="btn bare square" aria-label={t.close} onClick={close}>
-          <Icon name="cross" />
-        </button>
-      </div>
-      {limit && <MuteNote rule={limit.rule} device={deviceId} until={limit.muted_until} />}
-      {alerting.current()?.other_rules.map(({ id, muted_until: until }) => (
-        <MuteNote key={id} rule={id} device={deviceId} until={until} />
-      ))}
-      <AsyncContent from={loaded}>{showValue}</AsyncContent>
-      {/* The page's own toast is inert behind a modal dialog, and corrections offer Undo there. */}
-      <Toasts />
-    </dialog>
+    <ValueSheet
+      title={titleOf(metric, device && findMetric(device, metric)?.label)}
+      subtitle={device && <DeviceName device={device} />}
+      // Merging or deleting the metric leaves nothing to show.
+      isGone={device !== undefined && shown === undefined}
+      onClose={onClose}
+    >
+      {(close) => (
+        <>
+          {limit && <MuteNote rule={limit.rule} device={deviceId} until={limit.muted_until} />}
+          {alerting.current()?.other_rules.map(({ id, muted_until: until }) => (
+            <MuteNote key={id} rule={id} device={deviceId} until={until} />
+          ))}
+          {shown === undefined ? (
+            <AsyncContent from={loaded}>{() => null}</AsyncContent>
+          ) : (
+            <AsyncContent from={alerting}>
+              {(found) => <ValueBody {...{ shown, close }} alerting={found} />}
+            </AsyncContent>
+          )}
+        </>
+      )}
+    </ValueSheet>
   );
 }
 
-/** The sheet would cover the warning. */
-function useNewEarthquake(onRaised: () => void): void {
-  const ids = activeAlerts.value
-    .filter((alert) => alert.status === 'Actual' && isEarthquakeAlert(alert))
-    .map(({ id }) => id);
-  const [known] = useState(ids);
-  const hasNew = ids.some((id) => !known.includes(id));
-  useEffect(() => {
-    if (hasNew) onRaised();
-  }, [hasNew]);
+interface ValueBodyProps {
+  readonly shown: ShownValue;
+  readonly alerting: MetricAlerting;
+  readonly close: () => void;
 }
 
-function DeviceName({ device }: { readonly device: Device }) {
+function ValueBody({ shown, alerting, close }: ValueBodyProps) {
+  const { device, probe, onChanged } = shown;
+  const corrections = <MetricCorrections device={device} metric={probe.metric} onChanged={onChanged} />;
+  if (mayChangeMetrics(device) && canHaveLimits(probe))
+    return <DeviceLimitEditor key={probe.counter} {...{ shown, alerting, corrections, close }} />;
+  return (
+    <LimitSummary {...{ shown, probe, alerting }} site={device.site}>
+      {corrections}
+    </LimitSummary>
+  );
+}
+
+export function DeviceName({ device }: { readonly device: Device }) {
   const path = `/devices/${devicePathSegment(device.id)}`;
   const name = [device.name ?? device.id, device.site].filter(Boolean).join(' · ');
   return location.pathname === path ? <span class="soft">{name}</span> : <a href={path}>{name}</a>;

@@ -9,44 +9,29 @@ export const management: typeof english = {
     trigger: 'Activación de un quórum',
     chooseTemplate: 'Elija una plantilla',
     moreTemplates: 'Más plantillas',
-    rule: 'Regla',
-    severity: 'Gravedad',
+    limitQuestion: '¿Demasiado alto o bajo, una fuga, una puerta abierta, una batería baja?',
+    limitAdvice: 'Seleccione el valor y fije su límite, para un dispositivo, un sitio o todos los dispositivos.',
+    chooseValue: 'Elegir un valor en Inicio',
+    beyondLimits:
+      'Para dispositivos con una etiqueta, varias gravedades o un valor que aún no envía ninguno, escriba una regla:',
+    ownRules: { threshold: 'Regla de umbral', absence: 'Regla para valores desactualizados' },
+    otherRules: 'Otras reglas',
     disabled: 'Desactivada',
     templates: {
-      value: [
-        'Un valor es demasiado alto o bajo',
-        'Cualquier valor medido, como la humedad, el CO2 o un nivel: elija la métrica y sus límites.',
-      ],
       earthquake: [
         'Sismo',
         'Acelerómetros a cualquier distancia: estima la magnitud y avisa a los lugares donde temblará.',
       ],
       flood: ['Inundación', 'Medidores del nivel en metros: está alto, o sube medio metro por hora.'],
-      'water-leak': [
-        'Fuga de agua',
-        'Sensores que envían water_leak como verdadero o falso: avisa en cuanto uno se moja.',
-      ],
       fire: [
         'Incendio',
         'Detectores de humo y termómetros: humo, o una sala que se calienta 8 °C por minuto. La alerta de humo termina tras un minuto sin humo.',
       ],
       'cold-chain': ['Cadena de frío', 'Neveras: fuera del rango de 2 a 8 °C durante diez minutos.'],
       freezer: ['Congelador', 'Congeladores: fuera del rango de −25 a −15 °C durante diez minutos.'],
-      door: [
-        'Puerta abierta',
-        'Contactos que envían door como verdadero o falso: una puerta lleva cinco minutos abierta.',
-      ],
-      battery: [
-        'Batería baja',
-        'Dispositivos que envían battery en porcentaje, o battery_low como verdadero o falso: la batería está por debajo del 15 %, o baja.',
-      ],
       offline: [
         'Sin conexión',
-        'Cualquier dispositivo queda sin conexión, o sigue enviando datos sin un valor que otra regla vigila.',
-      ],
-      silence: [
-        'Sin datos',
-        'Un sensor no ha enviado la temperatura en diez minutos. Añada otras métricas si las necesita: se vigilan por separado.',
+        'Cualquier dispositivo queda sin conexión, o tiene desactualizado un valor que otra regla vigila.',
       ],
       condensation: [
         'Condensación',
@@ -73,7 +58,7 @@ export const management: typeof english = {
       threshold: 'Umbral',
       rate: 'Tasa de cambio',
       deviation: 'Desviación',
-      absence: 'Sin datos',
+      absence: 'Sin conexión o desactualizado',
       geofence: 'Geocerca',
       formula: 'Fórmula',
       quorum: 'Quórum',
@@ -126,7 +111,7 @@ export const management: typeof english = {
       long: 'Ventana larga',
       noiseFloor: 'Ruido de fondo',
       highpass: 'Filtro de paso alto',
-      absent: 'Sin datos durante',
+      absent: 'Sin lecturas durante',
       zone: 'Zona',
       triggers: 'Reglas de activación',
       k: 'Estaciones necesarias',
@@ -156,13 +141,10 @@ export const management: typeof english = {
         ? `, tantas como la versión ${version}.`
         : `, ${Math.abs(more)} ${more < 0 ? 'menos' : 'más'} que la versión ${version}.`,
     noMatchingDevices: 'Ningún dispositivo coincide con esta regla.',
-    alreadySilent: (devices) => `Ya sin lecturas: ${devices}.`,
-    silenceStartsWhenEnabled: 'Si un dispositivo ya no envía lecturas, el tiempo cuenta desde que se activa la regla.',
+    alreadyStale: (devices) => `Ya desactualizado en: ${devices}.`,
+    staleStartsWhenEnabled: 'Si un valor ya está desactualizado, el tiempo cuenta desde que se activa la regla.',
     backtestTruncated: 'El periodo se acortó porque contiene demasiados datos.',
-    plotLabel: (count, before) =>
-      `Lecturas y umbral: ${count} ${plural(count, 'alerta', 'alertas')} con su cambio, ${before} antes`,
     versionShort: (version) => `Versión ${version}`,
-    yourChange: 'Su cambio',
     removedAlerts: 'Ya no se emitirían',
     addedAlerts: 'Alertas nuevas',
     alerts: 'Alertas',
@@ -170,7 +152,6 @@ export const management: typeof english = {
     cause: 'Causa',
     noCause: 'Sin registrar',
     multipleDevices: 'varios dispositivos',
-    readings: 'Lecturas',
   },
 
   jobs: {

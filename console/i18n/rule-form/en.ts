@@ -14,12 +14,11 @@ export const en = {
   metricUnit: (symbol: string) => (symbol === '' ? 'As stored' : `As stored (${symbol})`),
   ratio: 'ratio (0 to 1)',
   perMetric: 'Watch each metric separately (each must report regularly)',
-  consumption: (condition: string) => `${condition}. To change that, select the value on Home or on its device’s page.`,
   offlineSwitch:
-    'Alerts when a device goes offline, or goes on without a regular value that another rule watches. It waits for three of their usual intervals, and for at least the time below.',
+    'Alerts when a device goes offline, or when a regular value that another rule watches is stale. It waits for three of their usual intervals, and for at least the time below.',
   offlineNoBacktest:
     'This rule cannot be backtested, because it depends on the intervals that Telltale learns and on what other rules watch.',
-  sendsChanges: 'The sensor reports every change (silence means no change)',
+  sendsChanges: 'The sensor reports every change (no reading means no change)',
   skippedReadings: (count: number, isOwn: boolean, reason: string) =>
     `${isOwn ? 'This rule' : 'A trigger rule'} skipped ${count} ${plural(count, 'reading', 'readings')}: ${reason}.`,
   formulaUntested: (lacking: readonly string[]) =>

@@ -15,12 +15,11 @@ export const es: RuleFormTexts = {
   metricUnit: (symbol) => (symbol === '' ? 'La guardada' : `La guardada (${symbol})`),
   ratio: 'proporción (0 a 1)',
   perMetric: 'Vigilar cada métrica por separado (todas deben llegar con regularidad)',
-  consumption: (condition) => `${condition}. Para cambiarlo, seleccione el valor en Inicio o en su dispositivo.`,
   offlineSwitch:
-    'Avisa cuando un dispositivo queda sin conexión, o sigue enviando datos sin un valor regular que otra regla vigila. Espera tres de sus intervalos habituales, y al menos el tiempo indicado abajo.',
+    'Avisa cuando un dispositivo queda sin conexión, o cuando está desactualizado un valor regular que otra regla vigila. Espera tres de sus intervalos habituales, y al menos el tiempo indicado abajo.',
   offlineNoBacktest:
     'Esta regla no se puede probar con datos anteriores, porque depende de los intervalos que aprende Telltale y de lo que vigilan otras reglas.',
-  sendsChanges: 'El sensor envía cada cambio (el silencio significa que no hay cambios)',
+  sendsChanges: 'El sensor envía cada cambio (sin lecturas, no hay cambios)',
   skippedReadings: (count, isOwn, reason) =>
     `${isOwn ? 'Esta regla' : 'Una regla de disparo'} omitió ${count} ${plural(count, 'lectura', 'lecturas')}: ${reason}.`,
   formulaUntested: (lacking) =>
@@ -119,16 +118,12 @@ export const TEMPLATE_HEADLINES_ES: Readonly<Record<string, string | undefined>>
   'value-out-of-range': 'Valor fuera de rango',
   'temperature-range': 'Temperatura fuera de rango',
   'freezer-range': 'Temperatura fuera de rango',
-  'door-open': 'Puerta abierta',
-  'battery-level': 'Batería baja',
-  'battery-low': 'Aviso de batería',
   'water-high': 'El nivel del agua es alto',
   'water-rises': 'El agua sube rápido',
-  'water-leak': 'Fuga de agua',
   smoke: 'Humo',
   'warms-fast': 'La temperatura sube rápido',
   silent: 'Sin lecturas',
-  'limit-offline': 'Sensor sin datos',
+  'limit-offline': 'Dispositivo sin conexión',
   condensation: 'Riesgo de condensación',
   'temperature-difference': 'Gran diferencia de temperatura',
   'tank-low': 'Nivel bajo en el depósito',

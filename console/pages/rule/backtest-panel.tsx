@@ -1,48 +1,50 @@
+import { useState } from 'preact/hooks';
 import type { BacktestPeriod, BacktestResult, BacktestAlert } from '../../../contracts/api/jobs.ts';
-import { kindHas } from '../../../core/detection/rules/rule-kinds.ts';
+import { devicePathSegment } from '../../../core/identity/derive-device-id.ts';
 import { now } from '../../api/clock.ts';
+import { currentUrl } from '../../app/router.ts';
 import { describeError } from '../../app/toast.tsx';
 import { Table } from '../../components/layout.tsx';
 import { formatEstimate } from '../../components/earthquake.ts';
 import { formatQuantity } from '../../format/measures.ts';
 import { formatDateTime, roundDuration } from '../../format/times.ts';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
-import type { BacktestRange, BacktestState } from '../../components/use-backtest.ts';
+import { useBacktest, type BacktestRange } from '../../components/use-backtest.ts';
+import { useDevices } from '../../components/use-devices.ts';
 import { ruleFormTexts } from '../../i18n/rule-form/texts.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
-import { withLimit } from './condition.ts';
-import { getAtPath, withValueAtPath, type RuleDraft } from './definition.ts';
-import { BacktestPlot, type DraggableThreshold } from './backtest-plot.tsx';
+import { BacktestChart } from './backtest-chart.tsx';
+import type { RuleDraft } from './definition.ts';
 import { isOfflineDraft } from './fields.ts';
 import { formatResult } from './formula/format-result.ts';
-import { resultTypeOf } from './formula/formula-draft.ts';
-import { describeSilenceBacktest } from './silence-note.ts';
+import type { RuleCheck } from './rule-checks.tsx';
+import { describeStaleBacktest } from './stale-note.ts';
 
-interface BacktestPanelProps {
-  readonly backtest: BacktestState;
-  readonly period: BacktestRange;
-  readonly setPeriod: (period: BacktestPeriod) => void;
-  readonly definition: RuleDraft;
+export interface BacktestPanelProps {
+  readonly draft: RuleDraft;
   readonly stored: RuleDraft;
-  readonly change: (definition: RuleDraft) => void;
-  readonly isInvalid: boolean;
+  /** Undefined while the draft is being checked. */
+  readonly check: RuleCheck | undefined;
+  readonly change?: (draft: RuleDraft) => void;
 }
 
 const PERIODS = ['day', 'week', 'month'] as const satisfies readonly BacktestPeriod[];
 const MAX_ROWS = 20;
 
-export function BacktestPanel({
-  backtest,
-  period,
-  setPeriod,
-  definition,
-  stored,
-  change,
-  isInvalid,
-}: BacktestPanelProps) {
+/** The track record links to the minutes around one event. */
+function initialPeriod(): BacktestRange {
+  const from = currentUrl.value.searchParams.get('from');
+  const to = currentUrl.value.searchParams.get('to');
+  return from && to ? { from, to } : 'day';
+}
+
+export function BacktestPanel({ draft, stored, check, change }: BacktestPanelProps) {
   const t = texts.value.rule;
-  const { result, progress, error } = backtest;
-  if (isOfflineDraft(definition)) return <p class="notice">{ruleFormTexts.value.offlineNoBacktest}</p>;
+  const [period, setPeriod] = useState(initialPeriod);
+  const isInvalid = check !== undefined && check.errors.length > 0;
+  const canRun = check !== undefined && !isInvalid && !isOfflineDraft(draft);
+  const { result, progress, error } = useBacktest(canRun ? draft : undefined, period);
+  if (isOfflineDraft(draft)) return <p class="notice">{ruleFormTexts.value.offlineNoBacktest}</p>;
   const waitingText = isInvalid ? t.fixErrorsFirst : t.backtestRunning;
   return (
     <section class="panel" aria-busy={progress !== undefined}>
@@ -70,66 +72,17 @@ export function BacktestPanel({
             <p key={`${rule} ${reason}`} class="verdict">
               {ruleFormTexts.value.skippedReadings(
                 count,
-                rule === definition['id'],
+                rule === draft['id'],
                 ruleFormTexts.value.skipReasons[reason],
               )}
             </p>
           ))}
-          {definition['kind'] === 'absence' && <p class="verdict">{describeSilenceBacktest(result.told, t)}</p>}
-          <div class="month">
-            <BacktestPlot
-              result={result}
-              limit={limitOf(definition, stored, change)}
-              lower={lowerLimitOf(definition, stored, change)}
-            />
-          </div>
-          <ChangedAlerts result={result} definition={definition} />
+          <BacktestChart {...{ result, draft, stored, change }} />
+          <ChangedAlerts result={result} definition={draft} />
         </>
       )}
     </section>
   );
-}
-
-function limitOf(
-  definition: RuleDraft,
-  stored: RuleDraft,
-  change: BacktestPanelProps['change'],
-): DraggableThreshold | undefined {
-  const [value, activeValue, unit] = [getAtPath(definition, 'limit'), getAtPath(stored, 'limit'), definition['unit']];
-  const kind = String(definition['kind']);
-  if (!kindHas(kind, 'hasLimit') || typeof value !== 'number' || 'per' in definition) return undefined;
-  // The limits of a condition are fixed, and a formula with a mistake may be one.
-  if (kind === 'formula' && resultTypeOf(definition) !== 'number') return undefined;
-  return {
-    value,
-    // Other rule kinds compare a derived value, whose unit differs from that of the readings.
-    unit: kind === 'threshold' && typeof unit === 'string' ? unit : null,
-    activeValue: typeof activeValue === 'number' ? activeValue : undefined,
-    set: (limit) => change(withClear(withValueAtPath(definition, 'limit', limit), limit)),
-  };
-}
-
-function lowerLimitOf(
-  definition: RuleDraft,
-  stored: RuleDraft,
-  change: BacktestPanelProps['change'],
-): DraggableThreshold | undefined {
-  const path = 'or_below/limit';
-  const [value, activeValue, unit] = [getAtPath(definition, path), getAtPath(stored, path), definition['unit']];
-  if (typeof value !== 'number') return undefined;
-  return {
-    value,
-    unit: definition['kind'] === 'threshold' && typeof unit === 'string' ? unit : null,
-    activeValue: typeof activeValue === 'number' ? activeValue : undefined,
-    set: (limit) => change(withLimit(definition, path, limit, stored)),
-  };
-}
-
-/** Clamps the recovery threshold so that it never lies beyond the alert threshold. */
-function withClear(definition: RuleDraft, limit: number): RuleDraft {
-  const clear = definition['clear_limit'];
-  const isBeyond = typeof clear === 'number' && (definition['when'] === 'below' ? clear < limit : clear > limit);
-  return isBeyond ? withValueAtPath(definition, 'clear_limit', limit) : definition;
 }
 
 function BacktestSummary({ result }: { readonly result: BacktestResult }) {
@@ -161,13 +114,16 @@ function ChangedAlerts({ result, definition }: { readonly result: BacktestResult
       ? formatResult(definition, value)
       : formatQuantity(value, unit, userLocale.value.locale);
   const added = result.told.filter(({ told_in_force: known }) => !known);
+  const listed = [result.no_longer_told, result.told].flatMap((alerts) => alerts.slice(0, MAX_ROWS));
+  const { nameOf } = useDevices([...listed, ...added.slice(0, MAX_ROWS)].flatMap(({ device }) => device ?? []));
   return (
     <>
-      <BacktestAlertTable title={t.removedAlerts} alerts={result.no_longer_told} format={format} />
+      {definition['kind'] === 'absence' && <p class="verdict">{describeStaleBacktest(result.told, t, nameOf)}</p>}
+      <BacktestAlertTable title={t.removedAlerts} alerts={result.no_longer_told} {...{ format, nameOf }} />
       <BacktestAlertTable
         title={result.version_in_force === null ? t.alerts : t.addedAlerts}
         alerts={added}
-        format={format}
+        {...{ format, nameOf }}
       />
     </>
   );
@@ -179,18 +135,24 @@ interface AlertTableProps {
   readonly title: string;
   readonly alerts: readonly BacktestAlert[];
   readonly format: FormatPeak;
+  readonly nameOf: (device: string) => string;
 }
 
-function BacktestAlertTable({ title, alerts, format }: AlertTableProps) {
+function BacktestAlertTable({ title, alerts, format, nameOf }: AlertTableProps) {
   const t = texts.value.rule;
   const localeSettings = userLocale.value;
   if (alerts.length === 0) return null;
   return (
-    <Table class="cards diff" columns={[title, [t.measured, 'num'], t.cause, null]}>
+    <Table class="cards diff" columns={[title, [t.measured, 'num'], t.cause]}>
       {alerts.slice(0, MAX_ROWS).map(({ at, device, severity, strongest, unit, cause, ...estimate }) => (
         <tr key={`${at}${device ?? ''}`}>
           <td>
-            {formatDateTime(Date.parse(at), localeSettings, now.value)}, {device ?? t.multipleDevices}{' '}
+            {formatDateTime(Date.parse(at), localeSettings, now.value)},{' '}
+            {device === null ? (
+              t.multipleDevices
+            ) : (
+              <a href={`/devices/${devicePathSegment(device)}`}>{nameOf(device)}</a>
+            )}{' '}
             <span class="quiet">{texts.value.severity[severity]}</span>
           </td>
           <td class="num">
@@ -198,7 +160,6 @@ function BacktestAlertTable({ title, alerts, format }: AlertTableProps) {
               (strongest !== null && format(strongest, unit))}
           </td>
           <td>{cause ?? <span class="quiet">{t.noCause}</span>}</td>
-          <td class="num">{device !== null && <a href={`/devices/${encodeURIComponent(device)}`}>{t.readings}</a>}</td>
         </tr>
       ))}
     </Table>

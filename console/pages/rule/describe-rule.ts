@@ -1,32 +1,30 @@
+import type { NamedRef } from '../../../contracts/api/common.ts';
 import { limitPeriodSchema } from '../../../core/detection/rules/limit-fields.ts';
 import { isRuleKind, type RuleKind } from '../../../core/detection/rules/rule-kinds.ts';
 import { withWindow } from '../../components/value/limit-text.ts';
-import { describeBooleanState, formatBoolean } from '../../format/booleans.ts';
+import { formatBoolean } from '../../format/booleans.ts';
 import { formatDurationText } from '../../format/duration-text.ts';
 import { formatKm, formatSignificant, formatUnrounded, NBSP, withUnit } from '../../format/measures.ts';
 import { formulaTexts } from '../../i18n/formula.ts';
 import { limitTexts } from '../../i18n/limits.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
+import { valueTexts } from '../../i18n/value.ts';
 import { capitalise } from '../../live/health.ts';
 import { isBooleanOperator, operatorOf } from './condition.ts';
 import { getAtPath, type RuleDraft } from './definition.ts';
-import { isExemptionDraft, isOfflineDraft, namesOf } from './fields.ts';
+import { isOfflineDraft, namesOf } from './fields.ts';
 import { formatResult } from './formula/format-result.ts';
 import { alertsWhileTrue, formulaOf, resultTypeOf } from './formula/formula-draft.ts';
 
 /** `2 to 8 °C` */
-export function formatRange({ min, max }: { readonly min: number; readonly max: number }, unit: string | null): string {
+function formatRange({ min, max }: { readonly min: number; readonly max: number }, unit: string | null): string {
   const format = (value: number): string => formatUnrounded(value, unit, userLocale.value.locale);
   return limitTexts.value.range(format(min).split(NBSP)[0] ?? '', format(max));
 }
 
-const describeState = (value: boolean, metric: string): string =>
-  describeBooleanState(value, metric, texts.value) ?? `${metric}: ${formatBoolean(value, metric, texts.value)}`;
-
 /** `Outside 2 to 8 °C for 10 min`. A kind from a newer server is only named. */
-export function describeCondition(rule: RuleDraft): string {
+export function describeCondition(rule: RuleDraft, areas: readonly NamedRef[]): string {
   const t = limitTexts.value.conditions;
-  if (isExemptionDraft(rule)) return capitalise(t.exempt);
   const { locale } = userLocale.value;
   const number = (path: string): number => Number(getAtPath(rule, path) ?? 0);
   const duration = (path: string): string => formatDurationText(number(path));
@@ -43,7 +41,8 @@ export function describeCondition(rule: RuleDraft): string {
   const conditions: Readonly<Record<RuleKind, () => string>> = {
     threshold: () => {
       if (operator === 'range') return t.outside(formatRange({ min: number('or_below/limit'), max: limit }, unit));
-      if (isBooleanOperator(operator)) return describeState(operator === 'isTrue', metric);
+      if (isBooleanOperator(operator))
+        return valueTexts.value.quoted(formatBoolean(operator === 'isTrue', metric, texts.value));
       return compare(formatUnrounded(limit, unit, locale));
     },
     formula: () => formulaTexts.value.describe(formulaOf(rule), describeResult()),
@@ -55,11 +54,11 @@ export function describeCondition(rule: RuleDraft): string {
     },
     deviation: () => t.deviation(compare(formatSignificant(limit, locale))),
     absence: () => t[isOfflineDraft(rule) ? 'offline' : 'absence'](duration('absent_s')),
-    geofence: () => t.geofence(rule['when'] === 'inside', String(rule['zone'])),
+    geofence: () =>
+      t.geofence(rule['when'] === 'inside', areas.find(({ id }) => id === rule['zone'])?.name ?? String(rule['zone'])),
     quorum: () => t.quorum(number('k'), formatKm(number('within_m'), locale)),
   };
   const condition = isRuleKind(kind) ? conditions[kind]() : kind;
   const text = number('duration_s') > 0 ? t.lasting(condition, duration('duration_s')) : condition;
-  const startsWithName = kind === 'formula' || (kind === 'threshold' && isBooleanOperator(operator));
-  return startsWithName ? text : capitalise(text);
+  return kind === 'formula' ? text : capitalise(text);
 }

@@ -124,5 +124,3 @@ export const isOfflineDraft = (draft: RuleDraft): boolean =>
   draft['kind'] === 'absence' && namesOf(getAtPath(draft, 'scope/metrics')).includes(ANY_METRIC);
 
 export const isLimitDraft = (rule: RuleDraft): boolean => rule['limit_for'] !== undefined;
-
-export const isExemptionDraft = (rule: RuleDraft): boolean => rule['exempt'] === true;

@@ -2,27 +2,20 @@ import { useRef, useState } from 'preact/hooks';
 import type { WatchedDevices } from '../../../contracts/api/rule-sets.ts';
 import { capStatusSchema, severitySchema } from '../../../core/alerts/alert.ts';
 import { isRuleKind, kindHas } from '../../../core/detection/rules/rule-kinds.ts';
+import { metricPhraseOf } from '../../../core/text/metric-title.ts';
 import { BehindMore } from '../../components/behind-more.tsx';
 import { MetricPicker, useDeviceScope, type ScopeMetric } from '../../components/fleet-pickers.tsx';
 import { Checkbox, Form } from '../../components/form.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
 import { ruleFormTexts } from '../../i18n/rule-form/texts.ts';
-import { texts } from '../../i18n/texts.ts';
+import { language, texts } from '../../i18n/texts.ts';
 import { showsSeismic } from '../../live/overview.ts';
 import { adaptLimitsToMetric } from './change-metric.ts';
 import { isBooleanOperator, operatorOf, withOperator, type Operator } from './condition.ts';
 import { getAtPath, withValueAtPath, type RuleDraft } from './definition.ts';
-import { describeCondition } from './describe-rule.ts';
 import { explainFieldError, isErrorAt, type RuleValidationError } from './field-errors.ts';
-import {
-  DURATION_FIELD,
-  isLimitDraft,
-  isOfflineDraft,
-  LIMIT_FIELDS,
-  RANGE_FIELDS,
-  RULE_FIELDS_BY_KIND,
-} from './fields.ts';
+import { DURATION_FIELD, isOfflineDraft, LIMIT_FIELDS, RANGE_FIELDS, RULE_FIELDS_BY_KIND } from './fields.ts';
 import { FormRow, type RuleFormState } from './form-row.tsx';
 import { CurrentResult } from './formula/current-result.tsx';
 import { inputNamesOf } from './formula/formula-draft.ts';
@@ -30,7 +23,6 @@ import { FormulaField } from './formula/formula-field.tsx';
 import { ConditionFields } from './formula/formula-limits.tsx';
 import { InputRows } from './formula/input-rows.tsx';
 import { useResultType } from './formula/use-result-type.ts';
-import { LimitTarget } from './limit-target.tsx';
 import { ScopeFields, scopeOf, TriggerPicker } from './scope-fields.tsx';
 import { EarthquakeFields, SeverityFields } from './severity-fields.tsx';
 import { RuleUnitSelect, ThresholdFields } from './threshold-fields.tsx';
@@ -49,10 +41,7 @@ export function RuleForm({ title, draft, stored, errors, watched, change }: Rule
   const t = texts.value.rule;
   const kind = String(draft['kind']);
   const isOffline = isOfflineDraft(draft);
-  const isLimit = isLimitDraft(draft);
-  // Its numbers are stored per second, and its window and direction are fixed.
-  const isConsumption = draft['per'] !== undefined;
-  const isRate = kind === 'rate' && !isConsumption;
+  const isRate = kind === 'rate';
   const scope = scopeOf(draft);
   const { summary } = useDeviceScope(scope);
   const metric = summary?.metrics.find(({ name }) => name === scope.metrics?.[0]);
@@ -91,7 +80,10 @@ export function RuleForm({ title, draft, stored, errors, watched, change }: Rule
     }
     const adapted = adaptLimitsToMetric(next, before.metric, chosen, isBoolean);
     if (adapted.limits === 'cleared') setBooleanChosen(false);
-    const text = ruleFormTexts.value.metricChanged[adapted.limits](before.name ?? '', name);
+    const text = ruleFormTexts.value.metricChanged[adapted.limits](
+      before.metric?.label ?? metricPhraseOf(before.name ?? '', language.value),
+      chosen?.label ?? metricPhraseOf(name, language.value),
+    );
     setMetricNote({ text, limits: limitsKeyOf(adapted.draft) });
     change(adapted.draft);
   };
@@ -99,12 +91,11 @@ export function RuleForm({ title, draft, stored, errors, watched, change }: Rule
   const lastWatched = useRef(watched);
   if (watched !== undefined || errors.length > 0) lastWatched.current = watched;
 
-  const fields = isRuleKind(kind) && !isConsumption ? RULE_FIELDS_BY_KIND[kind] : [];
+  const fields = isRuleKind(kind) ? RULE_FIELDS_BY_KIND[kind] : [];
   const isStoredActual = (stored['status'] ?? 'Actual') === 'Actual';
-  const hasLevels = kindHas(kind, 'hasLimit') && !isBoolean && !isConsumption;
+  const hasLevels = kindHas(kind, 'hasLimit') && !isBoolean;
   const shownPaths = [
-    ...(isLimit ? [] : ['scope']),
-    ...['headline', 'triggers', 'intensity_levels', 'strong_motion/intensity'],
+    ...['scope', 'headline', 'triggers', 'intensity_levels', 'strong_motion/intensity'],
     ...(hasOperator ? [...LIMIT_FIELDS, ...RANGE_FIELDS, DURATION_FIELD] : fields).map(({ path }) => path),
     ...(kind === 'formula' ? formulaPathsOf(draft) : []),
     ...(kind === 'threshold' || isRate ? ['unit'] : []),
@@ -117,8 +108,6 @@ export function RuleForm({ title, draft, stored, errors, watched, change }: Rule
       </header>
       <div class="form">
         <FormRow field={{ path: 'headline', label: 'headline', input: 'text' }} form={form} />
-        {isLimit && <LimitTarget rule={draft} />}
-        {isConsumption && <p>{ruleFormTexts.value.consumption(describeCondition(draft))}</p>}
         {kind === 'quorum' && <TriggerPicker form={form} />}
         {kind === 'formula' && (
           <>
@@ -128,7 +117,7 @@ export function RuleForm({ title, draft, stored, errors, watched, change }: Rule
           </>
         )}
         {isOffline && <p class="soft">{ruleFormTexts.value.offlineSwitch}</p>}
-        {kind !== 'quorum' && kind !== 'geofence' && kind !== 'formula' && !isOffline && !isLimit && (
+        {kind !== 'quorum' && kind !== 'geofence' && kind !== 'formula' && !isOffline && (
           <MetricPicker
             label={t.fields.metrics}
             values={scope.metrics ?? []}

@@ -12,7 +12,7 @@ import { formulaTexts } from '../../i18n/formula.ts';
 import { ruleFormTexts } from '../../i18n/rule-form/texts.ts';
 import { texts } from '../../i18n/texts.ts';
 import { getAtPath, withValueAtPath, type RuleDraft } from './definition.ts';
-import { isLimitDraft, isOfflineDraft, namesOf } from './fields.ts';
+import { isOfflineDraft, namesOf } from './fields.ts';
 import type { RuleFormState } from './form-row.tsx';
 import { readMetricsOf, inputNamesOf } from './formula/formula-draft.ts';
 
@@ -51,14 +51,10 @@ export function ScopeFields({ form, summary, watched }: ScopeFieldsProps) {
   const reach = summary && describeReach(form.draft, summary, watched);
   return (
     <>
-      {!isLimitDraft(form.draft) && (
-        <>
-          <TagPicker label={fields.tags} placeholder={t.anyTag} allowsNew {...bindList(form, 'scope/tags')} />
-          <CaseWarnings tags={scopeOf(form.draft).tags ?? []} />
-          <DevicePicker label={fields.devices} placeholder={t.allDevices} {...bindList(form, 'scope/devices')} />
-          <ZonePicker zones={zones} placeholder={zones.words.all} {...bindList(form, 'scope/zones')} />
-        </>
-      )}
+      <TagPicker label={fields.tags} placeholder={t.anyTag} allowsNew {...bindList(form, 'scope/tags')} />
+      <CaseWarnings tags={scopeOf(form.draft).tags ?? []} />
+      <DevicePicker label={fields.devices} placeholder={t.allDevices} {...bindList(form, 'scope/devices')} />
+      <ZonePicker zones={zones} placeholder={zones.words.all} {...bindList(form, 'scope/zones')} />
       <p class={reach?.isWarning ? 'notice warning' : 'notice'} role="status">
         {reach !== undefined && (
           <>

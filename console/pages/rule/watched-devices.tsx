@@ -1,5 +1,7 @@
 import { useRef } from 'preact/hooks';
 import type { WatchedDevices as Watched } from '../../../contracts/api/rule-sets.ts';
+import { metricPhraseOf } from '../../../core/text/metric-title.ts';
+import { Age } from '../../components/age.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { Panel } from '../../components/layout.tsx';
 import { unitSymbol } from '../../format/measures.ts';
@@ -7,7 +9,7 @@ import { formatValue } from '../../format/values.ts';
 import { formulaTexts } from '../../i18n/formula.ts';
 import { limitTexts } from '../../i18n/limits.ts';
 import { ruleFormTexts } from '../../i18n/rule-form/texts.ts';
-import { TimeAgo } from '../gateways/gateway-status.tsx';
+import { language } from '../../i18n/texts.ts';
 import type { RuleDraft } from './definition.ts';
 import { formatResult } from './formula/format-result.ts';
 import { resultTypeOf } from './formula/formula-draft.ts';
@@ -43,7 +45,10 @@ function SkippedList({ items, total }: NonNullable<Watched['skipped']>) {
             <Icon name="moderate" />
             <span>
               <a href={`/devices/${encodeURIComponent(device)}`}>{name ?? device}</a>{' '}
-              {t.skipCauses[reason](metric, unit === '/' ? t.ratio : unitSymbol(unit) || String(unit))}
+              {t.skipCauses[reason](
+                metricPhraseOf(metric, language.value),
+                unit === '/' ? t.ratio : unitSymbol(unit) || String(unit),
+              )}
             </span>
           </p>
         ))}
@@ -78,8 +83,7 @@ function WatchedList({ watched, rule }: { readonly watched: Watched; readonly ru
               )}
               {latest !== null && (
                 <>
-                  <b>{formatValue(latest.value, latest)}</b> {isOutside && `${t.isOutside} `}·{' '}
-                  <TimeAgo ms={Date.parse(latest.at)} />
+                  <b>{formatValue(latest.value, latest)}</b> {isOutside && `${t.isOutside} `}· <Age at={latest.at} />
                 </>
               )}
             </span>

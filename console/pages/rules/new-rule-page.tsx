@@ -1,10 +1,9 @@
 import { useRef, useState } from 'preact/hooks';
 import { rulesApi } from '../../../contracts/api/endpoints/rules.ts';
-import type { BacktestPeriod } from '../../../contracts/api/jobs.ts';
 import type { RuleResource, RuleTemplate } from '../../../contracts/api/zones-and-rules.ts';
 import { callApi } from '../../api/api.ts';
 import { currentUser } from '../../api/session.ts';
-import { currentUrl, navigate } from '../../app/router.ts';
+import { navigate } from '../../app/router.ts';
 import { showToast, withErrorToast } from '../../app/toast.tsx';
 import { Checkbox } from '../../components/form.tsx';
 import { Icon } from '../../components/icon.tsx';
@@ -12,19 +11,16 @@ import { PageLayout } from '../../components/layout.tsx';
 import { reportUnchosenText } from '../../components/picker.tsx';
 import { useUnsavedWarning } from '../../components/use-unsaved-warning.ts';
 import { useAction } from '../../components/use-action.ts';
-import { useBacktest } from '../../components/use-backtest.ts';
 import { TEMPLATE_HEADLINES_ES } from '../../i18n/rule-form/es.ts';
 import { ruleFormTexts } from '../../i18n/rule-form/texts.ts';
 import { language, texts } from '../../i18n/texts.ts';
-import { BacktestPanel } from '../rule/backtest-panel.tsx';
-import { withValueAtPath, type RuleDraft } from '../rule/definition.ts';
+import type { RuleDraft } from '../rule/definition.ts';
 import { QuorumStatus, RuleWarnings, useRuleChecks } from '../rule/rule-checks.tsx';
-import { isOfflineDraft } from '../rule/fields.ts';
 import { RuleForm } from '../rule/rule-form.tsx';
+import { RulePreview } from '../rule/rule-preview.tsx';
 import { WatchedDevices } from '../rule/watched-devices.tsx';
 import { canFire, hasOptionalParts } from './template-defaults.ts';
 import { ruleIdOfTitle, withUniqueRuleIds } from './unique-ids.ts';
-import '../rule/rule.css';
 
 interface Props {
   readonly template: RuleTemplate;
@@ -32,10 +28,7 @@ interface Props {
 }
 
 export function initialDrafts({ template, existingRules }: Props): readonly RuleDraft[] {
-  const metrics = currentUrl.value.searchParams.getAll('metric');
-  const translated = template.rules.map((given) => {
-    const rule =
-      metrics.length === 0 || isOfflineDraft(given) ? given : withValueAtPath(given, 'scope/metrics', metrics);
+  const translated = template.rules.map((rule) => {
     const headline = language.value === 'es' ? TEMPLATE_HEADLINES_ES[String(rule['id'])] : undefined;
     return headline === undefined ? rule : { ...rule, headline };
   });
@@ -68,15 +61,12 @@ export function NewRulePage(props: NewRulePageProps) {
   const [initial] = useState(() => initialDrafts(props));
   const [drafts, setDrafts] = useState(initial);
   const [omitted, setOmitted] = useState(unmatched);
-  const [period, setPeriod] = useState<BacktestPeriod>('day');
   const included = drafts.filter((_, index) => !omitted.includes(index));
   const checks = useRuleChecks(included);
   const checkOf = (draft: RuleDraft) => checks?.[included.indexOf(draft)];
   const hasErrors = checks?.some(({ errors }) => errors.length > 0) === true;
   const quorum = drafts.find(({ kind }) => kind === 'quorum');
   const only = drafts.length === 1 ? drafts[0] : undefined;
-  const canBacktest = checks !== undefined && !hasErrors && only !== undefined && !isOfflineDraft(only);
-  const backtest = useBacktest(canBacktest ? only : undefined, period);
   const duplicate =
     quorum?.['wave'] === undefined
       ? undefined
@@ -165,15 +155,7 @@ export function NewRulePage(props: NewRulePageProps) {
         <div class="cols">
           {forms}
           <div class="stack">
-            <RuleWarnings checks={checks} />
-            <WatchedDevices check={checks?.[0]} draft={only} />
-            <BacktestPanel
-              {...{ backtest, period, setPeriod }}
-              definition={only}
-              stored={{}}
-              change={changeAt(0)}
-              isInvalid={hasErrors}
-            />
+            <RulePreview draft={only} stored={{}} check={checks?.[0]} change={changeAt(0)} />
           </div>
         </div>
       ) : (

@@ -1,10 +1,11 @@
 import type { RuleResource, RuleTemplate } from '../../../contracts/api/zones-and-rules.ts';
 import { navigate } from '../../app/router.ts';
+import { Panel } from '../../components/layout.tsx';
+import { limitTexts } from '../../i18n/limits.ts';
 import { texts } from '../../i18n/texts.ts';
 import { isColdRule, monitorsColdStore } from '../../live/cold-store.ts';
 import { showsSeismic } from '../../live/overview.ts';
-
-export const NEW_RULE_HASH = '#new=';
+import { templatePath } from './addresses.ts';
 
 interface TemplatePickerProps {
   readonly templates: readonly RuleTemplate[];
@@ -21,10 +22,17 @@ export function TemplatePicker({ templates, existingRules }: TemplatePickerProps
   };
   const others = templates.filter((template) => !isOfUse(template));
   return (
-    <section class="panel" aria-label={t.add}>
-      <header>
-        <h2>{t.chooseTemplate}</h2>
-      </header>
+    <Panel title={t.chooseTemplate}>
+      <div class="limit-advice">
+        <p>
+          <b>{t.limitQuestion}</b> {t.limitAdvice} <a href="/">{t.chooseValue}</a> ·{' '}
+          <a href={templatePath('offline')}>{limitTexts.value.addSilenceRule}</a>
+        </p>
+        <p class="soft">
+          {t.beyondLimits} <a href={templatePath('threshold')}>{t.ownRules.threshold}</a> ·{' '}
+          <a href={templatePath('absence')}>{t.ownRules.absence}</a>
+        </p>
+      </div>
       <TemplateList templates={templates.filter(isOfUse)} />
       {others.length > 0 && (
         <details class="disclosure">
@@ -32,7 +40,7 @@ export function TemplatePicker({ templates, existingRules }: TemplatePickerProps
           <TemplateList templates={others} />
         </details>
       )}
-    </section>
+    </Panel>
   );
 }
 
@@ -42,7 +50,7 @@ function TemplateList({ templates }: Pick<TemplatePickerProps, 'templates'>) {
     <ul class="templates">
       {templates.map(({ id, name, about }) => (
         <li key={id}>
-          <button class="template" onClick={() => navigate(`/rules${NEW_RULE_HASH}${id}`)}>
+          <button class="template" onClick={() => navigate(templatePath(id))}>
             <b>{t.templates[id]?.[0] ?? name}</b>
             <span>{t.templates[id]?.[1] ?? about}</span>
           </button>

@@ -228,7 +228,7 @@ test('two colleagues are emailed about the fridges, acknowledge from the email, 
 test('another metric needs its own limits, the id comes from the title, and unmatched parts are unticked', async () => {
   await query(`INSERT INTO metrics (device_id, metric_id, name, unit, is_number)
     VALUES ('f1', 3, 'battery', '%', true), ('f2', 3, 'battery', 'V', true), ('oven', 3, 'battery', '%', true)`);
-  await browser.go(page, '/rules#new=value');
+  await browser.go(page, '/rules#new=threshold');
   await clickOn(page, '[aria-label="Remove temperature"]');
   await pick('Metrics', 'battery');
   await says(page, 'The limits for temperature do not suit battery.');
@@ -241,9 +241,9 @@ test('another metric needs its own limits, the id comes from the title, and unma
   await says(page, 'Version 1 is active');
   assert.equal((await definitionOf('odd-charge'))['unit'], '%');
 
-  await browser.go(page, '/rules#new=battery');
+  await browser.go(page, '/rules#new=fire');
   await says(page, 'No device sends what it needs.');
   await press(page, 'Save and enable');
   await says(page, 'Version 1 is active');
-  assert.deepEqual(await query(`SELECT id FROM rules WHERE id LIKE 'battery%'`), [{ id: 'battery-level' }]);
+  assert.deepEqual(await query(`SELECT id FROM rules WHERE id IN ('smoke', 'warms-fast')`), [{ id: 'warms-fast' }]);
 });

@@ -113,11 +113,13 @@ test('the device page leads with the value and sets limits, and the rules state 
   assert.deepEqual(rows, [{ instruction: 'Call Ana.' }]);
   await click(page, 'Alerts');
   await click(page, 'Rules');
-  await shows(page, 'Outside', 'tbody');
-  assert.deepEqual(await visibleTexts(page, 'tbody td:nth-child(2)'), [
-    'Outside −25 to −15 °C for 10 min · Limit for the device south-1 · 1 device',
-    'Outside 2 to 8 °C for 10 min · 1 device',
-  ]);
+  await eventually(async () =>
+    assert.deepEqual(await visibleTexts(page, '.rules .panel :is(h2, .rule-row > a, .rule-row > p)'), [
+      ...['Offline devices', 'All devices', 'Not set'],
+      ...['Temperature', 'south-1', 'Above −15 °C or below −25 °C for 10 min · 1 device'],
+      ...['Other rules', 'Temperature out of range', 'Temperature · Outside 2 to 8 °C for 10 min · 1 device'],
+    ]),
+  );
 });
 
 test('an edited rule is not left without asking, and keeps a device typed before the suggestions load', async () => {
@@ -193,23 +195,81 @@ test('a formula shows its result and its mistakes while it is typed, keeps its l
   await shows(page, 'on * depth + flow is above 30 <i>Cel for 2 min · 1 device');
 });
 
-test("a limit's target is text, an exemption has no form, and a site's report names the site", async () => {
+const definitionOf = async (id: string) => valueOf(await findVisibleRule(api.stores, ADMIN, id)).definition;
+
+async function saveAndClose(button: string): Promise<void> {
+  await page.waitForSelector('.value-foot .main:enabled');
+  await press(page, button);
+  await page.waitForSelector('.value-panel', { hidden: true });
+}
+
+test("a limit's address opens its panel, which also mutes, disables, backtests and removes it", async () => {
+  await using _jobs = await runJobs(api);
   resultOf(await saveSite(api.stores, ADMIN, { id: 'cellar', name: 'Cellar' }));
   resultOf(await updateDevice(api.stores, ADMIN, 'north-1', { site: 'Cellar' }));
   const set = async (input: object) =>
     resultOf(await setLimit(api.stores, ADMIN, limitInputSchema.parse({ metric: 'a', ...input }))).rule;
-  const limit = await set({ site: 'cellar', above: 5 });
   const exemption = await set({ device: 'north-1', exempt: true });
-  page = await browser.open(`/rules#welcome=${await api.createLink('ana')}`);
-  await shows(page, 'Above 5 V · Limit for the site Cellar', 'tbody');
-  const row = (await visibleTexts(page, 'tbody tr')).find((text) => text.includes('Exemption'));
-  assert.match(row ?? '', /Exemption for the device north-1\s*$/);
+  const limit = await set({ site: 'cellar', above: 5 });
+  page = await browser.open(`/rules/${exemption}#welcome=${await api.createLink('ana')}`);
+  await shows(page, /^A Cellar Above 5 V .* Vaccines Exempt\s+Offline devices/, '.rules .panel');
+  await press(page, 'Remove exemption…');
+  await clickOn(page, '.dialog .main');
+  await shows(page, 'Exemption removed');
+
   await browser.go(page, `/rules/${limit}`);
-  await shows(page, 'Limit for the site Cellar. Metric: a.');
-  assert.doesNotMatch(await visibleText(page), /Metrics|Tags/);
-  await browser.go(page, `/rules/${exemption}`);
-  await shows(page, 'Exemption for the device north-1');
-  assert.deepEqual(await visibleTexts(page, 'main :is(button, input)'), ['Delete…', 'Disable']);
+  await shows(page, /^A Cellar The chart shows Vaccines/, '.value-panel');
+  await clickOn(page, '.value-panel [aria-label^=Mute]');
+  await clickOn(page, '.dialog .main');
+  await shows(page, 'Muted until', '.value-panel');
+  await type(page, 'Alert me when', '0.5');
+  await click(page, 'Watched devices and backtest');
+  await shows(page, /1 device is already outside.* in 24 .* version 2/, '.value-panel');
+  await assertForEverybody(page);
+  await press(page, 'Disable');
+  await shows(page, 'Saving enables it again', '.value-panel');
+  await type(page, 'Alert title', 'Cellar voltage');
+  await press(page, 'Save limit');
+  await shows(page, 'Limit saved');
+  const { enabled, headline, definition } = valueOf(await findVisibleRule(api.stores, ADMIN, limit));
+  assert.deepEqual([enabled, headline, definition['limit']], [true, 'Cellar voltage', 0.5]);
+
+  await browser.load(page, `/rules/${limit}`);
+  await press(page, 'Edit as JSON…');
+  await fill(page, 'Includes schedules', JSON.stringify({ ...definition, repeat_every_s: 600 }));
+  await saveAndClose('Save changes');
+  assert.equal((await definitionOf(limit))['repeat_every_s'], 600);
+});
+
+test('the panel needs no device that sends the value, and only shows a limit that the user may not change', async () => {
+  const { rule } = resultOf(await setLimit(api.stores, ADMIN, { metric: 'water_leak', state: 'on' }));
+  await browser.go(page, `/rules/${rule}`);
+  await choose(page, 'Delay', '1 min');
+  await press(page, 'Save limit');
+  await shows(page, 'Limit saved');
+  assert.equal((await definitionOf(rule))['duration_s'], 60);
+
+  await browser.load(page, '/rules#new=water-leak');
+  await shows(page, /Select the value and set its limit(?!.*Door left open)/, '.rules .panel');
+  await click(page, 'Alert when any device goes offline');
+  await saveAndClose('Save limit');
+  assert.equal((await definitionOf('limit-offline'))['absent_s'], 300);
+
+  await api.signInAs({ handle: 'olga', role: 'operator', zones: ['cellar'] });
+  const anasPage = page;
+  page = await browser.open(`/rules/${rule}#welcome=${await api.createLink('olga')}`);
+  await shows(page, /^Water leak All devices An alert is raised when .* for 1 min\./, '.value-panel');
+  assert.deepEqual(await visibleTexts(page, '.value-body :is(button, input, select)'), []);
+  await browser.go(page, '/rules#new=offline');
+  await shows(page, /^Offline devices Cellar/, '.value-panel');
+  await click(page, 'Exempt this site');
+  await saveAndClose('Save exemption');
+  assert.equal((await definitionOf('limit-offline-cellar'))['exempt'], true);
+  await page.close();
+  page = anasPage;
+});
+
+test("a site's report names the site", async () => {
   await browser.go(page, '/records?zone=cellar&show');
   await shows(page, 'Site Cellar: the devices that are there now', '.report');
 });

@@ -46,12 +46,12 @@ after(async () => {
 });
 
 const limitOf = async (page: Page): Promise<number> =>
-  Number(await page.evaluate(`document.querySelector('.knob').getAttribute('aria-valuenow')`));
+  Number(await page.evaluate(`document.querySelector('.limit-handle').getAttribute('aria-valuenow')`));
 
 test('a limit is dragged over what the devices have measured, and shows what it would have told', async () => {
   await says(ana, '1 alert in 24');
-  await (await ana.waitForSelector('.knob'))?.scrollIntoView();
-  const box = await (await ana.$('.knob'))?.boundingBox();
+  await (await ana.waitForSelector('.limit-handle'))?.scrollIntoView();
+  const box = await (await ana.$('.limit-handle'))?.boundingBox();
   assert.ok(box);
   const [x, y] = [box.x + box.width / 2, box.y + box.height / 2];
   await ana.mouse.move(x, y);

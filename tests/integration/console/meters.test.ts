@@ -112,9 +112,9 @@ test('a limit on consumption is backtested, drawn on bars of its period, and wor
   assert.deepEqual([limit?.above, limit?.unit, limit?.per], [500, 'l', 'day']);
 
   await browser.go(page, '/rules');
-  await shows(page, 'Above 500 l in any 24 hours', 'tbody');
+  await shows(page, 'Above 500 l in any 24 hours', '.rule-row');
   await browser.go(page, `/rules/${limit?.rule}`);
-  await shows(page, 'Above 500 l in any 24 hours. To change that');
+  await shows(page, /Alert me when more than\s+l is used in any/, '.value-panel');
   await browser.go(page, '/devices/north-1');
   await shows(page, /Today 2\d\d l Meter reading 900,000 l Limit: above 500 l in any 24 hours/, '.current-values');
 

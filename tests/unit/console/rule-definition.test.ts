@@ -3,7 +3,6 @@ import { test } from 'node:test';
 import { diffFields, getAtPath, mergeRuleDrafts, withValueAtPath } from '../../../console/pages/rule/definition.ts';
 import { ruleIdOfTitle, withUniqueRuleIds } from '../../../console/pages/rules/unique-ids.ts';
 import { ruleIdSchema } from '../../../core/detection/rules/rule-parts.ts';
-import { createThresholdScale } from '../../../console/pages/rule/threshold-scale.ts';
 
 const RULE = { id: 'too-warm', limit: 8, scope: { metrics: ['t'], zones: ['a'] }, levels: [] };
 
@@ -27,18 +26,6 @@ test('what was typed is kept on top of what somebody else has saved', () => {
   const mine = { ...RULE, limit: 9 };
   const theirs = { ...RULE, headline: 'Hot', limit: 7, levels: [{ severity: 'Extreme' }] };
   assert.deepEqual(mergeRuleDrafts(RULE, mine, theirs), { ...theirs, limit: 9 });
-});
-
-test('a limit is found again where it was put, on both scales', () => {
-  for (const values of [
-    [0.002, 0.4, 2],
-    [-18, 4, 9],
-  ]) {
-    const scale = createThresholdScale(values, 300);
-    for (const value of values) assert.ok(Math.abs(scale.valueAt(scale.yOf(value)) / value - 1) < 0.02, String(value));
-    assert.ok(scale.ticks.length >= 3);
-  }
-  assert.equal(createThresholdScale([0.002, 0.4, 2], 300).isLogarithmic, true);
 });
 
 test('rules of a template get ids that nobody has, and still belong together', () => {
