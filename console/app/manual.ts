@@ -14,7 +14,6 @@ const PAGES = {
   '/records': 'cold-store.html#export-readings',
   '/rules': 'rules.html',
   '/security': 'security.html',
-  '/security/audit': 'people.html#audit-log',
   '/settings/channels': 'notifications.html',
   '/settings/map': 'console.html#street-map',
   '/settings/people': 'people.html',

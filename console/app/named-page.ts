@@ -1,4 +1,4 @@
-export type NavSection = 'home' | 'alerts' | 'devices' | 'notifications' | 'settings';
+export type NavSection = 'home' | 'alerts' | 'devices' | 'earthquakes' | 'notifications' | 'settings';
 
 /** What a link to a page needs to know of it. */
 export interface NamedPage {

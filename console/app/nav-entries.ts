@@ -8,7 +8,13 @@ export interface NavEntry {
 }
 
 /** The sections after Home and Map, in display order. */
-const SECTIONS = ['alerts', 'devices', 'notifications', 'settings'] as const satisfies readonly NavSection[];
+const SECTIONS = [
+  'alerts',
+  'devices',
+  'earthquakes',
+  'notifications',
+  'settings',
+] as const satisfies readonly NavSection[];
 
 export function frontPageEntries(): readonly NavEntry[] {
   const home: NavEntry = { id: 'home', path: homePath.value };
@@ -17,11 +23,11 @@ export function frontPageEntries(): readonly NavEntry[] {
   return isMapFirst.value ? [map, home] : [home, map];
 }
 
-/** The main navigation. A section leads to the first of its pages that the user may open, and is hidden without one. */
+/** The main navigation. A section leads to the first of its listed pages that the user may open, and is hidden without one. */
 export function navEntries(): readonly NavEntry[] {
   const pages = namedPages();
   const sections = SECTIONS.flatMap((id) => {
-    const first = pages.find(({ section }) => section === id);
+    const first = pages.find(({ section, isListed }) => section === id && isListed);
     return first === undefined ? [] : { id, path: first.path };
   });
   return [...frontPageEntries(), ...sections];

@@ -14,6 +14,7 @@ const ICONS: Readonly<Record<NavEntry['id'], IconName>> = {
   map: 'map',
   alerts: 'warning',
   devices: 'device',
+  earthquakes: 'wave',
   notifications: 'bell',
   settings: 'settings',
 };
@@ -60,9 +61,10 @@ export function SectionNav() {
   const section = findPage(pathname)?.section;
   useResource(section === 'notifications' && hasRole('operator') ? pathname : undefined, loadHasDrills);
   const pages = namedPages().filter((page) => page.section === section);
+  const isSectionHidden = !pages.some(({ isListed }) => isListed);
   // The route table has a page before those below it, so the last match is the closest.
   const current = pages.findLast(({ path }) => `${pathname}/`.startsWith(`${path}/`));
-  const tabs = pages.filter((page) => page.isListed || page === current);
+  const tabs = pages.filter((page) => page.isListed || page === current || isSectionHidden);
   if (section === undefined || tabs.length < 2) return null;
   return (
     <nav class="section-nav" aria-label={texts.value.frame[section]}>

@@ -7,7 +7,6 @@ import { overview, showsSeismic } from '../live/overview.ts';
 import { hasMap } from './front-page.ts';
 import { lazy, type LazyComponent } from './lazy.tsx';
 import type { NamedPage, NavSection } from './named-page.ts';
-import { currentUrl } from './router.ts';
 
 export interface ConsolePage {
   /** URL pattern; an `:id` segment is passed to the page as its `id` prop. */
@@ -18,12 +17,11 @@ export interface ConsolePage {
   readonly name?: (texts: Texts) => string;
   /** Whether the signed-in account may open the page; defaults to true. */
   readonly isAllowed?: () => boolean;
-  /** Whether the secondary navigation lists the page; defaults to true. Otherwise "More pages" does. */
+  /** Whether the secondary navigation lists the page; defaults to true. The search finds it in any case. */
   readonly isListed?: () => boolean;
 }
 
 const isSeismic = (): boolean => showsSeismic.value;
-const isInSecurity = (): boolean => currentUrl.value.pathname.startsWith('/security');
 
 function hasSeveralDevices(): boolean {
   const { stations = 0, sensors = 0 } = overview.value ?? {};
@@ -74,42 +72,57 @@ const PAGES: readonly ConsolePage[] = [
   {
     path: '/track-record',
     isListed: isSeismic,
-    section: 'alerts',
+    section: 'earthquakes',
     isAllowed: () => hasGlobalRole('viewer'),
     name: (texts) => texts.frame.trackRecord,
     Page: lazy(async () => (await import('../pages/track-record/track-record-page.tsx')).TrackRecordPage),
   },
   {
-    path: '/devices',
-    section: 'devices',
-    name: (texts) => texts.devices.title,
-    Page: lazy(async () => (await import('../pages/devices/devices-page.tsx')).DevicesPage),
-  },
-  {
     path: '/devices/blind-spots',
     isListed: isSeismic,
-    section: 'devices',
+    section: 'earthquakes',
     name: (texts) => texts.coverage.title,
     Page: lazy(async () => (await import('../pages/coverage/coverage-page.tsx')).CoveragePage),
   },
   {
     path: '/plan',
     isListed: isSeismic,
-    section: 'devices',
+    section: 'earthquakes',
     name: () => 'Plan',
     Page: lazy(async () => (await import('../pages/plan/plan-page.tsx')).PlanPage),
   },
   {
     path: '/plan/connect',
-    section: 'devices',
+    section: 'earthquakes',
     isAllowed: () => hasGlobalRole('operator'),
     Page: lazy(async () => (await import('../pages/connect-stations/connect-page.tsx')).ConnectPage),
   },
   {
     path: '/plan/earthquakes',
-    section: 'devices',
+    section: 'earthquakes',
     isAllowed: () => hasGlobalRole('operator'),
     Page: lazy(async () => (await import('../pages/past-earthquakes/past-earthquakes-page.tsx')).PastEarthquakesPage),
+  },
+  {
+    path: '/settings/places',
+    isListed: isSeismic,
+    section: 'earthquakes',
+    name: (texts) => texts.places.title,
+    Page: lazy(async () => (await import('../pages/places/places-page.tsx')).PlacesPage),
+  },
+  {
+    path: '/settings/public-page',
+    isListed: isSeismic,
+    section: 'earthquakes',
+    isAllowed: () => hasGlobalRole('admin'),
+    name: (texts) => texts.frame.publicPage,
+    Page: lazy(async () => (await import('../pages/public-settings/public-settings-page.tsx')).PublicSettingsPage),
+  },
+  {
+    path: '/devices',
+    section: 'devices',
+    name: (texts) => texts.devices.title,
+    Page: lazy(async () => (await import('../pages/devices/devices-page.tsx')).DevicesPage),
   },
   {
     path: '/gateways',
@@ -195,21 +208,6 @@ const PAGES: readonly ConsolePage[] = [
     Page: lazy(async () => (await import('../pages/zone/zone-page.tsx')).ZonePage),
   },
   {
-    path: '/settings/places',
-    isListed: isSeismic,
-    section: 'settings',
-    name: (texts) => texts.places.title,
-    Page: lazy(async () => (await import('../pages/places/places-page.tsx')).PlacesPage),
-  },
-  {
-    path: '/settings/public-page',
-    isListed: isSeismic,
-    section: 'settings',
-    isAllowed: () => hasGlobalRole('admin'),
-    name: (texts) => texts.frame.publicPage,
-    Page: lazy(async () => (await import('../pages/public-settings/public-settings-page.tsx')).PublicSettingsPage),
-  },
-  {
     path: '/settings/map',
     section: 'settings',
     isAllowed: () => hasGlobalRole('admin'),
@@ -228,7 +226,6 @@ const PAGES: readonly ConsolePage[] = [
     path: '/settings/jobs',
     section: 'settings',
     name: (texts) => texts.jobs.title,
-    isListed: () => false,
     Page: lazy(async () => (await import('../pages/jobs/jobs-page.tsx')).JobsPage),
   },
   {
@@ -242,39 +239,6 @@ const PAGES: readonly ConsolePage[] = [
     isAllowed: () => hasGlobalRole('admin'),
     name: (texts) => texts.security.title,
     Page: lazy(async () => (await import('../pages/security/security-page.tsx')).SecurityPage),
-  },
-  {
-    path: '/security/requests',
-    section: 'settings',
-    isAllowed: () => hasGlobalRole('admin'),
-    name: (texts) => texts.security.requests,
-    isListed: isInSecurity,
-    Page: lazy(async () => (await import('../pages/requests/request-log-page.tsx')).RequestLogPage),
-  },
-  {
-    path: '/security/sessions',
-    section: 'settings',
-    isAllowed: () => hasGlobalRole('admin'),
-    name: (texts) => texts.security.sessions,
-    isListed: isInSecurity,
-    Page: lazy(async () => (await import('../pages/sessions/sessions-page.tsx')).SessionsPage),
-  },
-  {
-    path: '/security/audit',
-    section: 'settings',
-    isAllowed: () => hasGlobalRole('admin'),
-    name: (texts) => texts.audit.title,
-    isListed: isInSecurity,
-    Page: lazy(async () => (await import('../pages/audit/audit-page.tsx')).AuditPage),
-  },
-  {
-    path: '/settings/more',
-    section: 'settings',
-    name: (texts) => texts.frame.morePages,
-    Page: lazy(async () => {
-      const { MorePage } = await import('../pages/more/more-page.tsx');
-      return () => <MorePage pages={namedPages()} />;
-    }),
   },
 ];
 

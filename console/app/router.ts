@@ -1,7 +1,15 @@
 import { signal } from '@preact/signals';
+import { findMovedPage } from './moved-pages.ts';
+
+/** The browser's address, after redirecting it if its page has moved. */
+function resolveUrl(): URL {
+  const moved = findMovedPage(new URL(location.href));
+  if (moved !== undefined) history.replaceState(null, '', moved);
+  return new URL(location.href);
+}
 
 /** The current URL. Filters are stored in it so that views can be shared as links. */
-export const currentUrl = signal(new URL(location.href));
+export const currentUrl = signal(resolveUrl());
 
 /** For each form with unsaved input, the question to confirm before leaving. */
 export const leaveWarnings: string[] = [];
@@ -9,7 +17,7 @@ export const leaveWarnings: string[] = [];
 const mayLeave = (): boolean => leaveWarnings.length === 0 || confirm(leaveWarnings[0]);
 
 function syncUrl(): void {
-  currentUrl.value = new URL(location.href);
+  currentUrl.value = resolveUrl();
 }
 
 export function navigate(to: string, mode: 'push' | 'replace' = 'push'): void {

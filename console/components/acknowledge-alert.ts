@@ -5,8 +5,7 @@ import { callApi } from '../api/api.ts';
 import { serverNowMs } from '../api/clock.ts';
 import { currentUser } from '../api/session.ts';
 import { showToast, showErrorToast } from '../app/toast.tsx';
-import { formatTimeOfDay } from '../format/times.ts';
-import { userLocale, texts } from '../i18n/texts.ts';
+import { texts } from '../i18n/texts.ts';
 import { openOutageOf } from '../live/causes.ts';
 
 /** Replaces the displayed alert with a newer version. */
@@ -23,13 +22,8 @@ export const isAcknowledgedByMe = ({ acknowledged }: Alert): boolean =>
   acknowledged !== null && acknowledged.by === currentUser.value?.handle;
 
 /** Acknowledges an alert optimistically, and reverts the display if the request fails. */
-export async function acknowledgeAlert(
-  alert: Alert,
-  durationMs: number | undefined,
-  onAlertChange: AlertListener,
-): Promise<void> {
-  const expected = acknowledgedByMe(alert, durationMs);
-  const { until } = expected.acknowledged;
+export async function acknowledgeAlert(alert: Alert, onAlertChange: AlertListener): Promise<void> {
+  const expected = acknowledgedByMe(alert, undefined);
   onAlertChange(expected);
   try {
     onAlertChange(await saveAcknowledgement(expected));
@@ -38,12 +32,7 @@ export async function acknowledgeAlert(
     showErrorToast(error);
     return;
   }
-  const t = texts.value.alert;
-  const message =
-    until === null
-      ? t.acknowledgedByYou
-      : t.acknowledgedByYouUntil(formatTimeOfDay(Date.parse(until), userLocale.value, 'minute'));
-  showToast(message, () => void unacknowledgeAlert(alert, onAlertChange));
+  showToast(texts.value.alert.acknowledgedByYou, () => void unacknowledgeAlert(alert, onAlertChange));
 }
 
 export async function unacknowledgeAlert(alert: Alert, onAlertChange: AlertListener): Promise<void> {

@@ -22,7 +22,7 @@ export function AlertActions({
   return (
     <div class="actions">
       {hasRole('operator') && !alert.warned_only && needsAcknowledgement(alert) && (
-        <button class="btn main" onClick={() => void acknowledgeAlert(alert, undefined, onAlertChange)}>
+        <button class="btn main" onClick={() => void acknowledgeAlert(alert, onAlertChange)}>
           {t.alert.acknowledge}
         </button>
       )}

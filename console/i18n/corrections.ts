@@ -50,7 +50,7 @@ const en = {
     count === 1 ? "The device's alert in this period stays." : `The device's ${count} alerts in this period stay.`,
   mergedStay: (metrics: string) =>
     `The chart also shows the readings merged from ${metrics}. To delete those, choose their metric in Delete readings.`,
-  limitsStay: 'Its limits stay. If the device no longer sends it, remove them first, or it counts as a silent probe.',
+  limitsStay: 'Its limits stay. If the device no longer sends it, remove them first, or it counts as a stale value.',
   readingsDeleted: (metric: string) => `The selected readings of ${metric} are deleted`,
   metricDeleted: (metric: string) => `${metric} is deleted`,
   restored: (metric: string) => `The deletion of readings of ${metric} is undone`,
@@ -109,7 +109,7 @@ const es: typeof en = {
   mergedStay: (metrics) =>
     `El gráfico también muestra las lecturas combinadas de ${metrics}. Para eliminarlas, elija su métrica en Eliminar lecturas.`,
   limitsStay:
-    'Sus límites se conservan. Si el dispositivo ya no la envía, quítelos antes, o contará como una sonda sin lecturas.',
+    'Sus límites se conservan. Si el dispositivo ya no la envía, quítelos antes, o contará como un valor desactualizado.',
   readingsDeleted: (metric) => `Se eliminaron las lecturas seleccionadas de ${metric}`,
   metricDeleted: (metric) => `Se eliminó ${metric}`,
   restored: (metric) => `Se deshizo la eliminación de lecturas de ${metric}`,

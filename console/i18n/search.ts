@@ -10,7 +10,7 @@ const englishSynonyms = {
   theme: 'dark light night mode',
   map: 'overview stations traces earthquakes',
   '/alerts': 'alarms incidents history',
-  '/rules': 'limits thresholds mute silence templates formula',
+  '/rules': 'limits thresholds mute offline stale templates formula',
   '/statistics': 'metrics latency charts',
   '/track-record': 'earthquakes missed false warnings',
   '/devices': 'sensors add import firmware maintenance retired',
@@ -30,10 +30,7 @@ const englishSynonyms = {
   '/settings/public-page': 'residents poster subscribers',
   '/settings/map': 'tiles',
   '/settings/jobs': 'queues tasks',
-  '/security': 'blocked addresses anomalies',
-  '/security/requests': 'log traffic',
-  '/security/sessions': 'signed in logins',
-  '/security/audit': 'changes history',
+  '/security': 'blocked addresses anomalies requests traffic sessions signed in logins audit log changes history',
 };
 
 const spanishSynonyms: typeof englishSynonyms = {
@@ -41,7 +38,7 @@ const spanishSynonyms: typeof englishSynonyms = {
   theme: 'modo oscuro claro noche',
   map: 'resumen estaciones trazas sismos terremotos',
   '/alerts': 'alarmas incidentes historial',
-  '/rules': 'límites umbrales silenciar silencio plantillas fórmula',
+  '/rules': 'límites umbrales silenciar sin conexión desactualizado plantillas fórmula',
   '/statistics': 'métricas latencia gráficas',
   '/track-record': 'sismos terremotos falsas alarmas',
   '/devices': 'sensores añadir importar firmware mantenimiento retirados',
@@ -61,10 +58,8 @@ const spanishSynonyms: typeof englishSynonyms = {
   '/settings/public-page': 'residentes cartel suscriptores',
   '/settings/map': 'teselas',
   '/settings/jobs': 'colas trabajos',
-  '/security': 'direcciones bloqueadas anomalías',
-  '/security/requests': 'registro tráfico peticiones',
-  '/security/sessions': 'accesos conectados',
-  '/security/audit': 'cambios historial',
+  '/security':
+    'direcciones bloqueadas anomalías solicitudes peticiones tráfico sesiones accesos registro de auditoría cambios historial',
 };
 
 const en = {

@@ -234,9 +234,9 @@ test('the audit says who changed what, from what to what', async () => {
   const subject = await ana.waitForSelector('input[aria-label^="Resource"]');
   await subject?.type('rule:too-warm\n');
   await eventually(async () =>
-    assert.match(await textOf(ana, '.entry'), /admin.*rule:too-warm: added.*rule\.add.*limit/s),
+    assert.match(await textOf(ana, '.audit tbody tr'), /admin.*Rule .+: added.*rule:too-warm rule\.add.*limit/s),
   );
-  assert.ok(!(await textOf(ana, 'ol')).includes('zone.add'));
+  assert.ok(!(await textOf(ana, '.audit')).includes('zone.add'));
   await assertForEverybody(ana);
 });
 

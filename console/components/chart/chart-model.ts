@@ -23,8 +23,8 @@ export interface ChartLine {
   readonly bucketMs: number;
   /** A boolean's state at the start of the range. */
   readonly initial?: number | undefined;
-  /** Index into the palette, for a lane that compares devices. */
-  readonly colour?: number | undefined;
+  /** Index into the palette, for a lane that compares devices, or the name of a colour token. */
+  readonly colour?: number | string | undefined;
 }
 
 export interface ChartLane {
@@ -34,6 +34,8 @@ export interface ChartLane {
   /** Unit of all values in the lane. */
   readonly unit: string | null;
   readonly isBoolean: boolean;
+  /** Draws the lines as stacked bars. They must have the same times. */
+  readonly hasBars?: boolean;
   readonly lines: readonly ChartLine[];
   readonly thresholds: readonly number[];
   /** A reading to mark, such as the worst of an alert. */

@@ -42,12 +42,17 @@ interface LanePlotProps {
 
 /** Readings at least this far apart on average are each marked with a dot. */
 const DOT_SPACING_PX = 14;
-/** A sensor that reports only changes is offline after a day of silence, so its state is drawn no further. */
+/** A sensor that reports only changes is offline after a day without readings, so its state is drawn no further. */
 const MAX_HOLD_MS = 86_400_000;
 const LABEL_PX = 13;
+/** The share of its bucket's width that a bar fills. */
+const BAR_SHARE = 0.8;
+/** The width of a bar that stands for an instant. */
+const INSTANT_BAR_PX = 3;
 
-export const lineColour = ({ colour }: Pick<ChartLine, 'colour'>): string =>
-  colour === undefined ? 'var(--trace)' : `var(--series-${colour + 1})`;
+export function lineColour({ colour = 'trace' }: Pick<ChartLine, 'colour'>): string {
+  return typeof colour === 'string' ? `var(--${colour})` : `var(--series-${colour + 1})`;
+}
 
 export function formatValueTick({ isBoolean, metric }: ChartLane, { decimals }: ValueScale, value: number): string {
   return isBoolean
@@ -86,7 +91,7 @@ export function LanePlot({ lane, scale, geometry, range, timeTicks, spans }: Lan
       ))}
       {lane.lines.map((line, index) => (
         <g key={index} style={{ color: lineColour(line) }}>
-          {lane.isBoolean ? stepsOf(line, geometry, range) : curveOf(line, geometry, range)}
+          {drawLine(line, lane, geometry, range)}
         </g>
       ))}
       {groupThresholds(lane.thresholds, y, LABEL_PX).map((values) => {
@@ -130,6 +135,20 @@ function PeakMark({
 }
 
 const at = (x: number, y: number): string => `${x.toFixed(1)} ${y.toFixed(1)}`;
+
+function drawLine(line: ChartLine, lane: ChartLane, geometry: LaneGeometry, range: TimeRange) {
+  if (lane.hasBars) return barsOf(line, lane.lines.slice(0, lane.lines.indexOf(line)), geometry);
+  return lane.isBoolean ? stepsOf(line, geometry, range) : curveOf(line, geometry, range);
+}
+
+function barsOf({ points, bucketMs }: ChartLine, linesBelow: readonly ChartLine[], { x, y }: LaneGeometry) {
+  const widthPx = (x(bucketMs) - x(0)) * BAR_SHARE || INSTANT_BAR_PX;
+  const bars = points.map(({ atMs, mean }, index) => {
+    const base = linesBelow.reduce((sum, line) => sum + (line.points[index]?.mean ?? 0), 0);
+    return `M${at(x(atMs + bucketMs / 2), y(base))}V${y(base + mean).toFixed(1)}`;
+  });
+  return <path class="bars" stroke-width={widthPx} d={bars.join('')} />;
+}
 
 /** The mean as a line, and for buckets a band from minimum to maximum. A point without neighbours is a dot. */
 function curveOf(line: ChartLine, { x, y }: LaneGeometry, [fromMs]: TimeRange) {

@@ -1,5 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import { useMemo, useRef, useState } from 'preact/hooks';
+import { DAY_MS } from '../../../core/time/units.ts';
 import { serverNowMs } from '../../api/clock.ts';
 import { formatBoolean } from '../../format/booleans.ts';
 import { formatDisplayValue, formatOffset, unitSymbol } from '../../format/measures.ts';
@@ -69,9 +70,12 @@ export function TimeChart({ lanes, spans, range, onZoom, laneHeightPx, overlay }
     const box = host.current?.getBoundingClientRect() ?? { left: 0, top: 0 };
     return { x: Math.min(right, Math.max(left, event.clientX - box.left)), y: event.clientY - box.top };
   };
-  const hovered = rows.map(({ lines }) =>
+  const hovered = rows.map(({ lane, lines }) =>
     lines.flatMap(({ line, segments }) => {
-      const point = pointer && findPointAt(segments, timeAt(pointer.x), HOVER_TOLERANCE_PX * msPerPx);
+      // A bar is centred on its bucket, but its point has the bucket's start.
+      const offsetMs = lane.hasBars ? line.bucketMs / 2 : 0;
+      const point =
+        pointer && findPointAt(segments, timeAt(pointer.x) - offsetMs, offsetMs + HOVER_TOLERANCE_PX * msPerPx);
       return point === undefined ? [] : { line, point };
     }),
   );
@@ -113,16 +117,17 @@ export function TimeChart({ lanes, spans, range, onZoom, laneHeightPx, overlay }
           </p>
           <svg class="plot" height={geometry.height}>
             {plot}
-            {hovered[index]?.map(({ line, point }, at) => (
-              <circle
-                key={at}
-                class="hovered"
-                r={4}
-                cx={geometry.x(Math.max(range[0], point.atMs))}
-                cy={geometry.y(point.mean)}
-                fill={lineColour(line)}
-              />
-            ))}
+            {!lane.hasBars &&
+              hovered[index]?.map(({ line, point }, at) => (
+                <circle
+                  key={at}
+                  class="hovered"
+                  r={4}
+                  cx={geometry.x(Math.max(range[0], point.atMs))}
+                  cy={geometry.y(point.mean)}
+                  fill={lineColour(line)}
+                />
+              ))}
           </svg>
         </div>
       ))}
@@ -234,6 +239,7 @@ function describeTime({ bucketMs }: ChartLine, { atMs }: ChartPoint, msPerPx: nu
   const coarsePrecision = bucketMs >= 60_000 ? 'minute' : 'second';
   const precision = isFine ? 'tenth' : coarsePrecision;
   const date = formatShortDate(atMs, locale, serverNowMs());
+  if (bucketMs === DAY_MS && new Date(atMs).getHours() === 0) return date;
   const start = `${date === formatShortDate(serverNowMs(), locale) ? '' : `${date}, `}${formatTimeOfDay(atMs, locale, precision)}`;
   return bucketMs === 0 ? start : `${start}–${formatTimeOfDay(atMs + bucketMs, locale, precision)}`;
 }

@@ -21,21 +21,19 @@ export function CommentForm({ alert, onSent }: { readonly alert: Alert; readonly
   });
   if (!mayCall(alertsApi.comment) || alert.warned_only) return null;
   return (
-    <div class="story-comment">
-      <Form onSubmit={() => void run(send)}>
-        <input
-          class="input"
-          aria-label={t.comment}
-          placeholder={t.commentHint}
-          value={text}
-          maxLength={MAX_COMMENT_LENGTH}
-          required
-          onInput={(event) => setText(event.currentTarget.value)}
-        />
-        <button class="btn" disabled={isBusy}>
-          {t.postComment}
-        </button>
-      </Form>
-    </div>
+    <Form class="story-form" onSubmit={() => void run(send)}>
+      <input
+        class="input"
+        aria-label={t.comment}
+        placeholder={t.commentHint}
+        value={text}
+        maxLength={MAX_COMMENT_LENGTH}
+        required
+        onInput={(event) => setText(event.currentTarget.value)}
+      />
+      <button class="btn" disabled={isBusy}>
+        {t.postComment}
+      </button>
+    </Form>
   );
 }

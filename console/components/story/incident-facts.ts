@@ -60,6 +60,20 @@ export function describeCause({ excursion, formula }: Alert, { t, words, setting
   return describeExcursion({ ...excursion, ...UNFINISHED, peak: null }, false, t, locale);
 }
 
+/** What neither the cause nor the peak says: the zone of a position, or the value of an alert without a peak. */
+export function describeEvidence(
+  { excursion, transitions }: AlertDetails,
+  { t, settings }: Wording,
+): string | undefined {
+  if (excursion === undefined) return undefined;
+  const { measure, peak, value, per } = excursion;
+  const zone = transitions[0]?.evidence.zone;
+  if (measure === 'position') return zone && t.excursion.measured(t.excursion.zone, zone);
+  if (measure === 'silence' || measure === 'boolean' || peak !== null || value === null) return undefined;
+  const label = t.excursion.whenRaised[per ? 'consumption' : measure];
+  return t.excursion.measured(label, formatExcursionValue(excursion, value, t, settings.locale));
+}
+
 /** Says so if stored readings have moved the start to before detection's own, as they do for a new limit. */
 export function describeBackdatedStart(alert: AlertDetails, { words, settings }: Wording): string | undefined {
   const { excursion, transitions, replaces } = alert;
@@ -94,7 +108,9 @@ export function describePeak(incident: Incident, { t, settings: { locale } }: Wo
   if (excursion?.peak) {
     const label = peakLabelOf(excursion, t);
     const value = formatExcursionValue(excursion, excursion.peak.value, t, locale);
-    return { text: `${isActive ? t.excursion.soFar(label) : label}: ${value}`, at: excursion.peak.at };
+    const { metric } = excursion.peak;
+    const source = metric === excursion.metric ? '' : ` (${metricTitleIn({ ...excursion, metric }, t)})`;
+    return { text: `${isActive ? t.excursion.soFar(label) : label}: ${value}${source}`, at: excursion.peak.at };
   }
   // While a formula's alert is active, its peak is only that of the last transition.
   const peak = formula && !isActive ? describeFormulaPeak(formula, t, locale) : undefined;

@@ -12,7 +12,7 @@ import { summariseIncident } from './story-summary.ts';
 import { currentWording } from './use-incident.ts';
 
 /** The device's page, with the period of the alert's chart. */
-export function deviceLinkOfAlert(deviceId: string, alert: Alert): string {
+function deviceLinkOfAlert(deviceId: string, alert: Alert): string {
   const [fromMs, toMs] = plottedRangeOf(alert, now.value);
   return deviceLinkFor(deviceId, { fromMs, toMs: Math.min(toMs, Math.ceil(now.value)) });
 }

@@ -5,6 +5,7 @@ import { estimateLinesOf, triggerLinesOf } from './earthquake-lines.ts';
 import {
   describeBackdatedStart,
   describeCause,
+  describeEvidence,
   describeExcess,
   describeLimit,
   describePeak,
@@ -37,14 +38,23 @@ function beganLineOf(incident: Incident, wording: Wording): StoryLine[] {
   const { first } = incident;
   if (periodOf(first) === undefined) return [];
   const atMs = startedMsOfIncident(incident);
-  if (first.excursion?.measure === 'silence') return [{ kind: 'fact', atMs, title: wording.t.excursion.lastSeenEvent }];
+  if (first.excursion?.measure === 'silence') {
+    const { lastSeenEvent, wentOfflineEvent } = wording.t.excursion;
+    const offlineSince = first.excursion.offline_since;
+    const offline = offlineSince === undefined ? [] : [lineAt(offlineSince, 'fact', wentOfflineEvent)];
+    return [{ kind: 'fact', atMs, title: lastSeenEvent }, ...offline];
+  }
   const severity = first.transitions[0]?.severity;
-  const detail = joinParts([describeCause(first, wording), describeBackdatedStart(first, wording)]);
+  const detail = joinParts([
+    describeCause(first, wording),
+    describeEvidence(first, wording),
+    describeBackdatedStart(first, wording),
+  ]);
   return [{ kind: 'began', atMs, title: wording.words.began, detail, severity }];
 }
 
 /** How an alert relates to the one that it follows. */
-export function describePredecessor({ replaces, continues }: Alert, t: Texts): string {
+function describePredecessor({ replaces, continues }: Alert, t: Texts): string {
   if (replaces !== undefined) return t.incident.tookOver;
   return continues === undefined ? t.incident.worsened : t.incident.continues;
 }

@@ -1,6 +1,6 @@
 import { periodOf } from '../../../contracts/alerts/alert-period.ts';
 import { hasRole } from '../../api/permissions.ts';
-import { formatShortDate, formatTimeOfDay } from '../../format/times.ts';
+import { formatDateTimeWithSeconds, formatShortDate, formatTimeOfDay } from '../../format/times.ts';
 import { Icon, severityIcon, type IconName } from '../icon.tsx';
 import { buildStory } from './story-lines.ts';
 import type { Incident, StoryLine, StoryLineKind } from './story-model.ts';
@@ -26,8 +26,8 @@ const ICONS: Partial<Record<StoryLineKind, IconName>> = {
 interface StoryListProps {
   readonly incident: Incident;
   readonly isLoaded: boolean;
-  /** The alert whose page this is. A handover links to the other alert. */
-  readonly shownId?: string;
+  /** The alert that was opened. A handover links to the other alert. */
+  readonly shownId: string;
 }
 
 export function StoryList({ incident, isLoaded, shownId }: StoryListProps) {
@@ -47,7 +47,10 @@ export function StoryList({ incident, isLoaded, shownId }: StoryListProps) {
       <ol class={`story is-${precision}`}>
         {lines.map((line, index) => (
           <li key={index} class={`is-${line.kind}`}>
-            <time dateTime={new Date(line.atMs).toISOString()}>
+            <time
+              dateTime={new Date(line.atMs).toISOString()}
+              title={formatDateTimeWithSeconds(line.atMs, settings, nowMs)}
+            >
               {formatTimeOfDay(line.atMs, settings, precision)}
               {dateOf(line.atMs) !== dateOf(lines[index - 1]?.atMs ?? nowMs) && <small> {dateOf(line.atMs)}</small>}
             </time>
@@ -68,7 +71,7 @@ export function StoryList({ incident, isLoaded, shownId }: StoryListProps) {
   );
 }
 
-function LineText({ line, shownId }: { readonly line: StoryLine; readonly shownId: string | undefined }) {
+function LineText({ line, shownId }: { readonly line: StoryLine; readonly shownId: string }) {
   const { title, detail, between } = line;
   const linkedId = between?.findLast((id) => id !== shownId);
   return (

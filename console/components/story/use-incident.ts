@@ -11,6 +11,7 @@ import { texts, userLocale } from '../../i18n/texts.ts';
 import { isCauseOpen } from '../../live/active-alerts.ts';
 import { withCauseAcknowledgement } from '../../live/causes.ts';
 import { alertChangeCount } from '../../live/live-alerts.ts';
+import type { AlertListener } from '../acknowledge-alert.ts';
 import { toIncident, type Incident, type Wording } from './story-model.ts';
 
 /** Each alert takes a request. */
@@ -36,18 +37,19 @@ async function loadOtherAlerts(id: string, incident: string | undefined, signal:
   return await Promise.all(others.map((each) => callApi(alertsApi.get, { params: { id: each.id }, signal })));
 }
 
-interface LoadedIncident {
+export interface Story {
   /** The alert that was asked for. */
-  readonly details: AsyncResource<AlertDetails>;
-  /** Undefined until that alert has loaded. The others of its incident may follow later. */
-  readonly incident: Incident | undefined;
+  readonly alert: AlertDetails;
+  /** Its other alerts may follow later. */
+  readonly incident: Incident;
   /** Whether the other alerts and the notifications have loaded, or failed to. */
   readonly isLoaded: boolean;
   readonly refresh: () => void;
+  readonly onAlertChange: AlertListener;
 }
 
-/** Loads the incident that an alert belongs to, and keeps it current. */
-export function useIncident(id: string): LoadedIncident {
+/** Loads the incident that an alert belongs to, and keeps it current. `story` is undefined until the alert has loaded. */
+export function useStory(id: string) {
   const details = useResource(
     id,
     async (signal) => withCauseAcknowledgement(await callApi(alertsApi.get, { params: { id }, signal })),
@@ -76,15 +78,21 @@ export function useIncident(id: string): LoadedIncident {
   }, [changes]);
   // Notifications are still sent while the database is down, so an earlier answer would be wrong.
   const known = notices.error.value === undefined ? notices.current() : undefined;
-  return {
-    details,
-    incident: alert && toIncident(alert, otherAlerts, known),
+  const story: Story | undefined = alert && {
+    alert,
+    incident: toIncident(alert, otherAlerts, known),
     isLoaded: hasAnswered(notices) && (!mayHaveOthers || hasAnswered(others)),
     refresh: () => {
       refreshAlerts();
       notices.refresh();
     },
+    onAlertChange: (changed) => {
+      const update = (shown: AlertDetails) => (shown.id === changed.id ? { ...shown, ...changed } : shown);
+      details.mutate(update);
+      others.mutate((alerts) => alerts.map(update));
+    },
   };
+  return { story, error: details.error.value, reload: details.reload };
 }
 
 const hasAnswered = <T>({ current, error }: AsyncResource<T>): boolean =>

@@ -20,7 +20,7 @@ export const earthquake = {
   className,
   estimated: (magnitude: string, likely: string) => `${magnitude} (estimated${likely})`,
   likely: (low: string, high: string) => `, likely ${low} to ${high}`,
-  cutShort: 'Most stations fell silent while the estimate was growing, so it may be too low.',
+  cutShort: 'Most stations went offline while the estimate was growing, so it may be too low.',
   noMagnitude: 'Magnitude not estimated',
   noOrigin: 'Shaking measured, epicentre unknown',
   expected: (intensityClass: number, place: string) => `${className(intensityClass)} shaking expected in ${place}.`,

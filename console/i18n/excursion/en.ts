@@ -64,7 +64,7 @@ export const excursion = {
   offline: (duration: string | undefined) =>
     duration === undefined ? 'The device is offline.' : `The device has been offline for ${duration}.`,
   wentOffline: 'The device went offline.',
-  offlineSince: 'Offline since',
+  wentOfflineEvent: 'Offline',
   stopped: (metrics: string) => `The device still reports, but has stopped sending ${metrics}.`,
   inside: 'Reported a position inside the zone.',
   outside: 'Reported a position outside the zone.',

@@ -59,7 +59,7 @@ export const excursion: typeof en = {
   silent: (limit) => `Sin lecturas durante más de ${limit}.`,
   offline: (duration) => `El dispositivo está sin conexión${duration === undefined ? '' : ` desde hace ${duration}`}.`,
   wentOffline: 'El dispositivo quedó sin conexión.',
-  offlineSince: 'Sin conexión desde',
+  wentOfflineEvent: 'Sin conexión',
   stopped: (metrics) => `El dispositivo sigue enviando datos, pero ha dejado de enviar ${metrics}.`,
   inside: 'Indicó una posición dentro de la zona.',
   outside: 'Indicó una posición fuera de la zona.',

@@ -1,6 +1,6 @@
 import { plural } from '../plural.ts';
 
-/** Strings for the security overview, request log and sessions pages. */
+/** Strings for the Security page. */
 export const security = {
   title: 'Security',
   block: 'Block an address',
@@ -42,9 +42,7 @@ export const security = {
   openToken: 'View token',
   traffic: 'Traffic',
   trafficHint: 'Requests per hour, last 24 h',
-  hoursLabel: 'Allowed and rejected requests per hour',
-  rejectedCount: (count: string) => `${count} rejected`,
-  now: 'now',
+  allowed: 'Allowed',
   from: 'Source',
   who: 'User',
   refused: 'Rejected',
@@ -60,9 +58,9 @@ export const security = {
   unblock: 'Unblock',
   unblocked: (target: string) => `${target} unblocked`,
   notBlocked: 'Not blocked',
-  changes: 'Recent changes',
-  allChanges: 'View audit log',
-  open: 'View',
+  activity: 'Activity',
+  logs: { changes: 'Changes', audit: 'Audit log', requests: 'Requests', sessions: 'Sessions' },
+  event: 'Event',
   /** What happened, by audit action or by its last part. */
   actions: {
     add: 'added',
@@ -159,7 +157,6 @@ export const security = {
   >,
   blockConfirm: 'Block',
   blocked: (target: string) => `${target} blocked`,
-  requests: 'Requests',
   requestsHint: 'Parameters and bodies are not logged',
   filters: {
     address: 'Address, such as 192.0.2.7',
@@ -175,7 +172,6 @@ export const security = {
   repeatCount: (count: string) => `${count} times`,
   none: 'No matching requests',
   older: 'Show older',
-  sessions: 'Sessions',
   browser: 'Browser',
   script: 'API client',
   lastUsed: 'Last used',

@@ -17,7 +17,6 @@ import { queryOf, REFRESH_INTERVAL_MS, type AlertScope } from './alert-scope.ts'
 import { AlertTable } from './alert-table.tsx';
 import { exportAlerts } from './export-alerts.ts';
 import { PeriodSteps } from './period-steps.tsx';
-import { UnacknowledgedAlerts } from './unacknowledged-alerts.tsx';
 
 const PAGE_SIZE = 50;
 const SEVERITIES = ['Extreme', 'Severe', 'Moderate', 'Minor'] as const satisfies readonly Severity[];
@@ -56,7 +55,6 @@ export function ListView({ scope }: { readonly scope: AlertScope }) {
   const isFiltered = (search.text ?? search.rule ?? severity ?? scope.zone) !== undefined;
   return (
     <>
-      <UnacknowledgedAlerts />
       <div class="toolbar" role="search">
         <SearchFilter text={search.text ?? ''} label={t.search} hint={t.searchHint} />
         <SegmentedControl

@@ -21,6 +21,7 @@ import { loadAlerts, loadReadings, spanOfAlert, useThresholds } from '../../comp
 import { formatLaneValue, TimeChart } from '../../components/chart/time-chart.tsx';
 import { DevicePicker, MetricPicker } from '../../components/fleet-pickers.tsx';
 import { PageLayout, Panel, Table } from '../../components/layout.tsx';
+import { titleOf } from '../../components/metric/metric-actions.ts';
 import { chartTexts } from '../../i18n/charts.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
 import './compare.css';
@@ -145,7 +146,9 @@ function ComparisonChart({ comparison, onZoom }: ComparisonChartProps) {
   const lanes = useMemo(() => {
     const sources = compared.flatMap(({ device, readings }, colour) => {
       const [series] = readings.series;
-      return series === undefined ? [] : { label: device.name ?? device.id, colour, readings, series };
+      if (series === undefined) return [];
+      const titled = { ...series, label: titleOf(series.metric, series.label) };
+      return { label: device.name ?? device.id, colour, readings, series: titled };
     });
     const limits = thresholds?.filter((each) => each.metric === metric);
     return groupByAxis(sources)

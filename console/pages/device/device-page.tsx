@@ -15,6 +15,7 @@ import { LoadingPage } from '../../components/async-content.tsx';
 import { Dialog } from '../../components/dialog.tsx';
 import { useDocumentTitle, Panel } from '../../components/layout.tsx';
 import { CorrectionsPanel } from '../../components/metric/corrections-panel.tsx';
+import { titleOf } from '../../components/metric/metric-actions.ts';
 import { formatMetricNames, formatNumber, formatPosition, formatPercent } from '../../format/measures.ts';
 import { formatShortDate, roundDuration } from '../../format/times.ts';
 import { GatewayLink } from '../../components/gateway-link.tsx';
@@ -88,9 +89,7 @@ export function DevicePage({ id: segment }: { readonly id: string }) {
   return (
     <main id="main" class="page device" tabIndex={-1}>
       <header class="page-head">
-        <h1>
-          {name} {device.name !== null && <span class="mono">{id}</span>}
-        </h1>
+        <h1>{name}</h1>
         <DeviceStatus device={device} />
         <span class="soft">{describeLastContact()}</span>
         {!isPhone && actions}
@@ -100,8 +99,8 @@ export function DevicePage({ id: segment }: { readonly id: string }) {
       <ReadingsPanel {...{ device, revision, onChanged }} />
       {isPhone && actions}
       <CorrectionsPanel {...{ device, revision, onChanged }} />
-      <div class="cols">
-        <div class="stack">
+      <div class="columns">
+        <div class="panel-stack">
           <SensorHealthPanel device={device} />
           {calibrations.isNeeded && <CalibrationPanel {...{ device, calibrations, mayChange }} />}
           {device.reported_status && <FirmwarePanel status={device.reported_status} />}
@@ -113,9 +112,9 @@ export function DevicePage({ id: segment }: { readonly id: string }) {
       {mayCall(devicesApi.update) && <RareActions device={device} open={open} />}
       <details class="disclosure">
         <summary>{limitTexts.value.diagnostics}</summary>
-        <div class="cols">
+        <div class="columns">
           <ClockPanel id={id} />
-          <div class="stack">
+          <div class="panel-stack">
             {!calibrations.isNeeded && <CalibrationPanel {...{ device, calibrations, mayChange }} />}
             <SigningKeysPanel device={device} mayChange={mayChange} reload={loaded.reload} />
             <ApiKeysPanel device={device} mayChange={mayChange} reload={loaded.reload} />
@@ -231,8 +230,11 @@ function DeviceDetailsPanel({ device }: { readonly device: Device }) {
   const { position, metrics, rules, tags, availability } = device;
   const perS = metrics.reduce((sum, { per_s: each }) => sum + (each ?? 0), 0);
   const isNew = now.value - Date.parse(device.created_at) < 30 * 86_400_000;
-  const names = formatMetricNames(metrics.map(({ name, label }) => label ?? name));
+  const names = formatMetricNames(
+    metrics.map(({ name, label }) => (isMotion(name) ? (label ?? name) : titleOf(name, label))),
+  );
   const facts: readonly (readonly [string, ComponentChildren])[] = [
+    [texts.value.devices.name, <code>{device.id}</code>],
     [t.site, device.site],
     [t.zone, formatAreaNames(device)],
     [t.location, position === null ? '' : placeOf(position, locale)],

@@ -104,10 +104,9 @@ function DeviceRow({ device, activity, isSelected, hasSites, hasZones, hasFirmwa
           />
         </label>
         <span class="who">
-          <a class="name" href={`/devices/${devicePathSegment(device.id)}`}>
+          <a class="name" href={`/devices/${devicePathSegment(device.id)}`} title={device.id}>
             {device.name ?? device.id}
           </a>
-          {device.name !== null && <span class="mono">{device.id}</span>}
           {device.alert !== undefined && <ActiveAlertLink alert={device.alert} />}
         </span>
       </td>

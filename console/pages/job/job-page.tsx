@@ -11,6 +11,7 @@ import { LoadingPage } from '../../components/async-content.tsx';
 import { ImportFindings } from '../../components/import-findings.tsx';
 import { importTexts } from '../../i18n/imports.ts';
 import { texts } from '../../i18n/texts.ts';
+import { JobTitle } from '../jobs/job-title.tsx';
 
 const REFRESH_INTERVAL_MS = 1000;
 
@@ -25,7 +26,7 @@ export function JobPage({ id }: { readonly id: string }) {
     <main id="main" class="page job" tabIndex={-1}>
       <header class="page-head">
         <h1>
-          {t.kinds[kind]}: {about}
+          <JobTitle job={job} />
         </h1>
         <span class="soft" role="status">
           {t.states[state]}

@@ -1,14 +1,14 @@
 import { jobsApi } from '../../../contracts/api/endpoints/jobs.ts';
 import type { Job } from '../../../contracts/api/jobs.ts';
 import { callApi } from '../../api/api.ts';
-import { now } from '../../api/clock.ts';
 import { useApi } from '../../api/use-api.ts';
 import { showErrorToast } from '../../app/toast.tsx';
 import { PageLayout, Table } from '../../components/layout.tsx';
-import { formatDateTime } from '../../format/times.ts';
+import { DateTime } from '../../components/badges.tsx';
 import { EmptyState, AsyncList } from '../../components/async-content.tsx';
-import { userLocale, texts } from '../../i18n/texts.ts';
+import { texts } from '../../i18n/texts.ts';
 import { hasGlobalRole } from '../../api/permissions.ts';
+import { JobTitle } from './job-title.tsx';
 
 const REFRESH_INTERVAL_MS = 2000;
 
@@ -40,7 +40,7 @@ export function JobsPage() {
       <section class="panel" aria-label={t.title}>
         <AsyncList from={jobs} empty={<EmptyState title={t.none} hint={t.noneHint} />}>
           {(found) => (
-            <Table class="cards" columns={[t.job, t.requestedBy, t.createdColumn, t.state, null]}>
+            <Table class="cards inline" columns={[t.job, t.requestedBy, t.createdColumn, t.state, null]}>
               {found.map((job) => (
                 <JobRow key={job.id} job={job} stop={() => void stop(job)} />
               ))}
@@ -54,17 +54,19 @@ export function JobsPage() {
 
 function JobRow({ job, stop }: { readonly job: Job; readonly stop: () => void }) {
   const t = texts.value.jobs;
-  const { id, kind, about, by, state, progress, created_at: createdAt, problem } = job;
+  const { id, by, state, progress, created_at: createdAt, problem } = job;
   const isOpen = state === 'waiting' || state === 'running';
   return (
     <tr>
       <td>
         <a class="name" href={`/settings/jobs/${id}`}>
-          {t.kinds[kind]}: {about}
+          <JobTitle job={job} />
         </a>
       </td>
-      <td>{job.token_name ?? by}</td>
-      <td>{formatDateTime(Date.parse(createdAt), userLocale.value, now.value)}</td>
+      <td>{job.token_name ?? by.replace(/^operator:/, '')}</td>
+      <td>
+        <DateTime at={createdAt} />
+      </td>
       <td>
         {t.states[state]} {state === 'running' && <progress aria-label={t.states.running} value={progress} />}
         {problem}

@@ -30,12 +30,12 @@ export function PublicSettingsPage() {
           return (
             <>
               <SwitchPanel settings={settings} url={url} onSwitch={(enabled) => change({ enabled })} />
-              <div class="cols">
-                <div>
+              <div class="columns">
+                <div class="panel-stack">
                   <TownForm saved={settings} onSave={change} />
                   <SubscribersPanel />
                 </div>
-                <div>
+                <div class="panel-stack">
                   <PosterPanel town={settings} url={url.href} />
                   <Panel title={t.embed}>
                     <div class="body">

@@ -45,7 +45,7 @@ export function MeterRecord({ meter, device }: { readonly meter: ReportMeter; re
   });
   return (
     <>
-      <h3>{`${device.name ?? device.id}: ${meter.label ?? meter.metric}`}</h3>
+      <h3>{`${device.name ?? device.id}: ${meter.label ?? nameMetric(device, meter.metric)}`}</h3>
       <Table class="meter" columns={[t.date, [SITE_SUMMARY_WORDS[language.value].consumption, 'num']]}>
         {[...rows, { ...meter, label: t.wholePeriod }].map((row, index) => (
           <tr key={row.label} class={index === rows.length ? 'total' : undefined}>
@@ -123,7 +123,7 @@ export function MetricRecord({ metric, device, report, clock, isColdStore }: Met
     <>
       {!isMeter && <ReportChart metric={metric} label={format.label} report={report} />}
       <ul>
-        {successor && <li class="flagged">{t.continuedAs[successor.after](successor.metric)}</li>}
+        {successor && <li class="flagged">{t.continuedAs[successor.after](nameMetric(device, successor.metric))}</li>}
         <VoidRecords metric={metric} clock={clock} />
         {!metric.watched && <li>{t.unwatched}</li>}
         {new Set(limits.map(({ min, max }) => `${min} ${max}`)).size > 1 && <li class="flagged">{t.limitsChanged}</li>}

@@ -9,7 +9,7 @@ import { reportTextsFor } from '../../i18n/plain-report.ts';
 import { recordTexts } from '../../i18n/records.ts';
 import { siteTexts } from '../../i18n/sites.ts';
 import { DeviceRecord } from './device-record.tsx';
-import { createReportClock } from './report-format.ts';
+import { createReportClock, nameMetric } from './report-format.ts';
 import { describeSites, SiteRecord } from './site-record.tsx';
 import { UnbrokenDates } from './unbroken-dates.tsx';
 
@@ -74,6 +74,7 @@ export function ReportDocument({ report, zone, isColdStore, children }: Renderab
       ...review,
       id: device.id,
       device: device.name ?? device.id,
+      metrics: review.metrics.map((metric) => nameMetric(device, metric)),
       isWhole: review.metrics.length === device.metrics.length,
     })),
   );

@@ -6,7 +6,8 @@ import { formatExcursionValue as formatAlertValue } from '../../components/excur
 import { formatBoolean } from '../../format/booleans.ts';
 import { formatInUnit, formatNumber, formatSignificant, NBSP, unitSymbol, withUnit } from '../../format/measures.ts';
 import type { Texts } from '../../i18n/en.ts';
-import { findLabel } from '../../../core/text/metric-title.ts';
+import { language } from '../../i18n/texts.ts';
+import { findLabel, metricTitleOf } from '../../../core/text/metric-title.ts';
 
 export type ReportClock = ReturnType<typeof createReportClock>;
 
@@ -47,7 +48,8 @@ export function formatTimeOutside({ out_of_range_s: seconds }: Pick<ReportMetric
   return seconds === 0 ? '0' : formatExactDuration(seconds);
 }
 
-export const nameMetric = ({ labels }: ReportDevice, metric: string): string => findLabel(labels, metric) ?? metric;
+export const nameMetric = ({ labels }: ReportDevice, metric: string): string =>
+  findLabel(labels, metric) ?? metricTitleOf(metric, language.value);
 
 /** Formats all values of a metric in one unit, with the decimals that its extremes need, up to four significant digits. */
 export function createMetricFormat(

@@ -15,7 +15,7 @@ interface AnomaliesProps {
 
 export function AnomaliesPanel({ id, title, anomalies }: AnomaliesProps) {
   return (
-    <Panel id={id} class="look" title={title}>
+    <Panel id={id} title={title}>
       <ul>
         {anomalies.map((anomaly) => (
           <AnomalyRow key={`${anomaly.kind} ${anomaly.at} ${anomaly.address ?? anomaly.who ?? ''}`} anomaly={anomaly} />

@@ -44,7 +44,7 @@ export function describeAnomaly(
       ? { to: '/settings/people', text: t.openToken }
       : address === null
         ? undefined
-        : { to: `/security/requests?address=${encodeURIComponent(address)}`, text: t.seeRequests },
+        : { to: `/security?log=requests&address=${encodeURIComponent(address)}`, text: t.seeRequests },
     signOut: address === null ? handle : undefined,
   };
 }

@@ -9,12 +9,17 @@ const NO_CHANGE = /^(session|audit|request|device|reading)\.(begin|open|end|read
 export const isConfigurationChange = ({ action }: Pick<AuditEntry, 'action'>): boolean => !NO_CHANGE.test(action);
 
 /**
- * Formats an audit subject: `rule:strong-motion` becomes "rule strong-motion".
+ * Formats an audit subject: `rule:strong-motion` becomes "Rule Strong motion", or keeps its id without a name.
  * @param nouns localised nouns by subject type
  */
-export function formatAuditSubject(subject: string, nouns: Readonly<Record<string, string | undefined>>): string {
+export function formatAuditSubject(
+  subject: string,
+  nouns: Readonly<Record<string, string | undefined>>,
+  name?: string | null,
+): string {
   const [kind = '', id = ''] = subject.split(/:(.*)/s);
-  return `${nouns[kind] ?? kind} ${UUID.test(id) ? id.slice(0, 8) : id}`.trim();
+  const shortId = UUID.test(id) ? id.slice(0, 8) : id;
+  return `${nouns[kind] ?? kind} ${name ?? shortId}`.trim();
 }
 
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
@@ -67,6 +72,7 @@ const PAGES: Readonly<Record<string, ((id: string) => string) | undefined>> = {
   device: (id) => `/devices/${id}`,
   rule: (id) => `/rules/${id}`,
   zone: (id) => `/settings/zones/${id}`,
+  alert: (id) => `/alerts/${id}`,
   drill: (id) => `/drills/${id}`,
   account: () => '/settings/people',
   invitation: () => '/settings/people',
@@ -77,12 +83,12 @@ const PAGES: Readonly<Record<string, ((id: string) => string) | undefined>> = {
 
 export function auditSubjectHref(subject: string): string | undefined {
   const [kind = '', id = ''] = subject.split(/:(.*)/s);
-  return PAGES[kind]?.(encodeURIComponent(id));
+  return id === '*' ? undefined : PAGES[kind]?.(encodeURIComponent(id));
 }
 
 const MAX_VALUE_LENGTH = 60;
 
-/** Formats a field value briefly; the audit page shows it in full. */
+/** Formats a field value briefly; the whole audit log shows it in full. */
 export function formatAuditValue(value: unknown): string {
   const isNames = Array.isArray(value) && value.every((each) => typeof each === 'string');
   const text = typeof value === 'string' ? value : isNames ? value.join(', ') : JSON.stringify(value);

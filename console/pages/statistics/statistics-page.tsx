@@ -6,18 +6,18 @@ import { serverNowMs } from '../../api/clock.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { currentUrl, updateQueryParams } from '../../app/router.ts';
 import { AsyncContent } from '../../components/async-content.tsx';
+import { Figure, Figures } from '../../components/figures.tsx';
 import { downloadFile } from '../../components/files.ts';
 import { PageLayout, Panel, Table } from '../../components/layout.tsx';
+import { describePeriod } from '../../components/period-control.tsx';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
 import { useZones } from '../../components/use-zones.ts';
 import { formatCsv } from '../../format/csv.ts';
 import { startOfRange, TIME_RANGES, type TimeRange } from '../../format/days.ts';
 import { formatNumber, formatPercent } from '../../format/measures.ts';
-import { formatLongDate, formatDateTime, roundDuration, roundDurationUp } from '../../format/times.ts';
-import { userLocale, texts, type Texts } from '../../i18n/texts.ts';
-import { delayTexts } from './delay-texts.ts';
-import { hasData, StatisticsTimeline } from './statistics-timeline.tsx';
-import './statistics.css';
+import { formatTimeZone, roundDuration, roundDurationUp } from '../../format/times.ts';
+import { userLocale, texts } from '../../i18n/texts.ts';
+import { StatisticsChart } from './statistics-chart.tsx';
 
 function ZoneStatisticsPanel({ statistics: { zones, totals } }: { readonly statistics: StatisticsResponse }) {
   const t = texts.value.statistics;
@@ -28,7 +28,7 @@ function ZoneStatisticsPanel({ statistics: { zones, totals } }: { readonly stati
   return (
     <Panel id="zones" title={words.by}>
       <Table
-        class="cards zones"
+        class="cards labelled inline zones"
         columns={[words.one, [t.deviceCount, 'num'], [t.uptime, 'num'], [t.alertsLane, 'num'], [t.rejected, 'num']]}
       >
         {zones.map(({ zone, devices, availability, alerts, refused }) => (
@@ -69,24 +69,16 @@ function ZoneStatisticsPanel({ statistics: { zones, totals } }: { readonly stati
   );
 }
 
-const BAR = 96;
-
 function RejectionCodesPanel({ statistics: { refusals } }: { readonly statistics: StatisticsResponse }) {
   const t = texts.value;
-  const maxCount = Math.max(1, ...refusals.map(({ count }) => count));
   return (
     <Panel id="codes" title={refusals.length === 0 ? t.statistics.noRejections : t.statistics.rejectionReasons}>
       {refusals.length > 0 && (
-        <table class="table codes">
+        <table class="table">
           <tbody>
             {refusals.map(({ code, count }) => (
               <tr key={code}>
                 <td title={code}>{t.rejections[code]?.[0] ?? code}</td>
-                <td>
-                  <svg class="bar" width={BAR} height={6} aria-hidden="true">
-                    <rect width={Math.max(2, (count / maxCount) * BAR)} height={6} fill="var(--trace-quiet)" />
-                  </svg>
-                </td>
                 <td class="num">{formatNumber(count, userLocale.value.locale)}</td>
               </tr>
             ))}
@@ -98,6 +90,9 @@ function RejectionCodesPanel({ statistics: { refusals } }: { readonly statistics
 }
 
 const REFRESH_INTERVAL_MS = 30_000;
+
+const hasData = ({ devices, readings, refused, alerts }: StatisticsResponse['steps'][number]): boolean =>
+  devices + readings + refused + Object.keys(alerts).length > 0;
 
 /** Without a chosen range, loads the shortest one that has all data of the last 30 days. */
 async function loadStatistics(chosen: TimeRange | undefined, timeZone: string, signal: AbortSignal) {
@@ -131,40 +126,34 @@ export function StatisticsPage() {
       class="statistics"
       title={t.title}
       header={
-        <div class="end">
-          <SegmentedControl
-            label={t.timeRange}
-            value={length}
-            choices={TIME_RANGES.map((value) => ({ value, text: t.timeRanges[value] }))}
-            onChange={(value: TimeRange) => updateQueryParams({ length: value })}
-          />
-          <button
-            class="btn"
-            disabled={statistics === undefined}
-            onClick={() => statistics && exportStatistics(statistics)}
-          >
-            {t.export}
-          </button>
-        </div>
+        <>
+          {statistics && <span class="soft">{describeRange(statistics)}</span>}
+          <div class="end">
+            <SegmentedControl
+              label={t.timeRange}
+              value={length}
+              choices={TIME_RANGES.map((value) => ({ value, text: t.timeRanges[value] }))}
+              onChange={(value: TimeRange) => updateQueryParams({ length: value })}
+            />
+            <button
+              class="btn"
+              disabled={statistics === undefined}
+              onClick={() => statistics && exportStatistics(statistics)}
+            >
+              {t.export}
+            </button>
+          </div>
+        </>
       }
     >
       <AsyncContent from={loaded}>
         {(statistics) => (
           <>
-            <p class="page-summary">
-              <b>{describeUptime(statistics, texts.value)}</b> {describeAlerts(statistics, texts.value)}{' '}
-              {describeNotificationDelay(statistics, texts.value)}
-            </p>
-            <Panel
-              id="time"
-              title={rangeOf(statistics, texts.value)}
-              aside={(statistics.step === 'day' ? t.dailyBuckets : t.hourlyBuckets)(cityOf(timeZone))}
-            >
-              <div class="lanes">
-                <StatisticsTimeline statistics={statistics} />
-              </div>
-            </Panel>
-            <div class="cols">
+            <section class="panel" aria-label={t.title}>
+              <Totals statistics={statistics} />
+              <StatisticsChart statistics={statistics} />
+            </section>
+            <div class="columns">
               <ZoneStatisticsPanel statistics={statistics} />
               <RejectionCodesPanel statistics={statistics} />
             </div>
@@ -175,38 +164,43 @@ export function StatisticsPage() {
   );
 }
 
-function describeUptime({ availability }: StatisticsResponse, t: Texts): string {
-  if (availability === null) return t.statistics.noDevices;
-  return t.statistics.uptimeSummary(formatPercent(availability, userLocale.value.locale));
+function describeRange({ from, to }: StatisticsResponse): string {
+  const toMs = Date.parse(to);
+  return `${describePeriod({ fromMs: Date.parse(from), toMs }, toMs)} ${formatTimeZone(toMs, userLocale.value)}`;
 }
 
-function describeAlerts({ totals, acknowledged }: StatisticsResponse, t: Texts): string {
-  const count = Object.values(totals.alerts).reduce((sum, each) => sum + each, 0);
-  const { alerts, slowest_s: slowestS } = acknowledged;
-  // State the acknowledgement time only if every alert was acknowledged; otherwise it would hide the missed ones.
-  if (count === 0 || alerts < count || slowestS === null) return t.statistics.alerts(count);
-  return t.statistics.alertsAcknowledged(count, t.span(roundDurationUp(slowestS)));
-}
+const MAX_DECIMAL_DELAY_S = 10;
 
-function describeNotificationDelay({ told: { median_s: medianS } }: StatisticsResponse, t: Texts): string {
-  if (medianS === null) return '';
+function Totals({ statistics }: { readonly statistics: StatisticsResponse }) {
+  const { span, statistics: t } = texts.value;
   const { locale } = userLocale.value;
-  return delayTexts.value.summary(
-    medianS < 10 ? `${formatNumber(medianS, locale, 1)} s` : t.span(roundDuration(medianS)),
+  const { now, totals, availability, acknowledged, told } = statistics;
+  const number = (value: number): string => formatNumber(value, locale);
+  const delay = (seconds: number): string =>
+    seconds < MAX_DECIMAL_DELAY_S ? `${formatNumber(seconds, locale, 1)} s` : span(roundDuration(seconds));
+  const alerts = Object.values(totals.alerts).reduce((sum, each) => sum + each, 0);
+  // Unless every alert was acknowledged, the time would hide the missed ones.
+  const slowestS = acknowledged.alerts < alerts ? null : acknowledged.slowest_s;
+  return (
+    <Figures>
+      <Figure label={t.devices} value={t.onlineOfTotal(number(now.online), number(now.devices))} note={t.now} />
+      <Figure label={t.uptime} value={availability === null ? '–' : formatPercent(availability, locale)} />
+      <Figure label={t.readings} value={number(now.readings_per_s)} note={t.now} />
+      <Figure
+        label={t.alertsLane}
+        value={number(alerts)}
+        note={slowestS !== null && t.acknowledgedWithin(span(roundDurationUp(slowestS)))}
+      />
+      {told.median_s !== null && (
+        <Figure
+          label={t.delay}
+          value={delay(told.median_s)}
+          note={told.slowest_s !== null && t.slowestAlert(delay(told.slowest_s))}
+        />
+      )}
+      <Figure label={t.rejected} value={number(totals.refused)} />
+    </Figures>
   );
-}
-
-function rangeOf({ from, to, step }: StatisticsResponse, t: Texts): string {
-  const [fromMs, toMs] = [Date.parse(from), Date.parse(to)];
-  const localeSettings = userLocale.value;
-  return step === 'day'
-    ? t.statistics.range(formatLongDate(fromMs, localeSettings), formatLongDate(toMs, localeSettings))
-    : t.statistics.range(formatDateTime(fromMs, localeSettings, toMs), formatDateTime(toMs, localeSettings, fromMs));
-}
-
-/** Formats `America/Mexico_City` as "Mexico City". */
-function cityOf(timeZone: string): string {
-  return (timeZone.split('/').at(-1) ?? timeZone).replaceAll('_', ' ');
 }
 
 const COLUMNS = ['from', 'devices_heard', 'readings', 'packs', 'refused_packs'];

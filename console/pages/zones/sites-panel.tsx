@@ -13,7 +13,6 @@ import { SiteDialog } from '../../components/site-dialog.tsx';
 import { ZONE_LIST_QUERY } from '../../components/use-zones.ts';
 import { siteTexts } from '../../i18n/sites.ts';
 import { texts } from '../../i18n/texts.ts';
-import './sites-panel.css';
 
 export function SitesPanel() {
   const t = siteTexts.value;
@@ -39,7 +38,7 @@ export function SitesPanel() {
       <AsyncList from={sites} empty={<EmptyState title={t.none} hint={t.noneHint} />}>
         {(found) => (
           <Table
-            class="cards"
+            class="cards labelled inline"
             columns={[t.kinds.sites.one, ...counts, ...(mayChange ? [[t.actions, 'num'] as const] : [])]}
           >
             {found.map(({ id, name, devices, offline, alerts }) => (
@@ -59,7 +58,7 @@ export function SitesPanel() {
                   {alerts}
                 </td>
                 {mayChange && (
-                  <td class="site-actions">
+                  <td class="num nowrap">
                     <button class="btn" aria-label={t.renameTitle(name)} onClick={() => setEditing({ id, name })}>
                       {t.rename}
                     </button>{' '}

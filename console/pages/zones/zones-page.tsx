@@ -69,8 +69,7 @@ export function ZonesPage() {
                       <td>
                         <a class="name" href={`/settings/zones/${id}`}>
                           {name}
-                        </a>{' '}
-                        <span class="mono quiet">{id}</span>
+                        </a>
                       </td>
                       <td class="num">{devices}</td>
                     </tr>

@@ -340,14 +340,13 @@ test('the menu fits on a phone', async () => {
 
 test("another alert is not shown above an alert's own bar", async () => {
   await clickOn(page, '.alert-strip a');
-  await page.waitForSelector('main.alert .band');
+  await page.waitForSelector('main .band');
   await shows(page, 'Alerts', '.tabs [data-count]');
   assert.deepEqual(await visibleTexts(page, '.alert-strip'), []);
 });
 
-test('a page that the navigation does not list is linked from Settings', async () => {
+test('Jobs is linked from Settings', async () => {
   await click(page, 'Settings');
-  await click(page, 'More pages');
   await click(page, 'Jobs');
   await shows(page, 'Jobs', '.section-nav [aria-current]');
 });

@@ -133,7 +133,7 @@ async function openAlert(rule: string, device: string): Promise<string> {
   const [id] = await query(`SELECT id FROM alerts WHERE rule_id = '${rule}' AND subject = '${device}'`);
   await browser.go(page, `/alerts/${String(id)}`);
   await page.waitForSelector('.chart .curve');
-  return plain(await textOf(page, '.lead .why'));
+  return plain(await textOf(page, '.story'));
 }
 
 const WARM_SUMMARY = 'Peak: 12.25 °C (limit: above 8 °C). Lasted 11 min.';
@@ -257,13 +257,14 @@ test('Home leads to the timeline, whose bar tells its story and whose period car
   await page.waitForSelector('.recap', { hidden: true });
 });
 
-test('an alert page has the crossing, the peak and the threshold in its chart', async () => {
-  assert.equal(await openAlert('range', 'north-1'), WARM_SUMMARY);
-  const facts = (await textsOf('.excursion-facts div')).join('|');
-  assert.match(facts, new RegExp(`Started[^|]*${await clockOf(16)}\\|Ended[^|]*${await clockOf(5)}\\|Duration11 min`));
+test("an alert's story has the crossing, the peak and the threshold in its chart", async () => {
+  assert.match(await openAlert('range', 'north-1'), /Temperature was above 8 °C\..+Peak: 12\.25 °C/);
+  await shows(page, /Resolved after 11 min/, '.band');
+  assert.ok(await page.$(`.is-began time[title$="${await clockOf(16)}"]`));
+  assert.ok(await page.$(`.is-resolved time[title$="${await clockOf(5)}"]`));
   assert.deepEqual(await textsOf('.chart .threshold'), ['Limit 8 °C']);
   assert.ok(await page.$('.band-ended'));
-  assert.ok(await page.$('.excursion a[href^="/devices/north-1?from="]'));
+  assert.ok(await page.$('.story-footer a[href^="/devices/north-1?from="]'));
   await assertForEverybody(page);
   await openAlert('range', 'south-1');
   assert.deepEqual(await textsOf('.chart .threshold'), ['Limit 2 °C']);
@@ -402,14 +403,15 @@ test("a formula's alert has its result and a chart of its inputs, and is no excu
     assert.deepEqual(await query(`SELECT state FROM alerts WHERE rule_id = 'delta'`), ['cleared']),
   );
 
-  const summary =
-    'When raised: pump ? s - r : 0 was 23 =<b>K, above 20 =<b>K (pump: yes, supply 68 °C, return 45 °C). Peak: 25 =<b>K. Lasted 5 min.';
-  assert.equal(await openAlert('delta', 'north-1'), summary);
+  const began = 'When raised: pump ? s - r : 0 was 23 =<b>K, above 20 =<b>K (pump: yes, supply 68 °C, return 45 °C).';
+  const story = await openAlert('delta', 'north-1');
+  assert.ok(story.includes(began) && story.includes('Peak: 25 =<b>K'), story);
+  await shows(page, /Resolved after 5 min/, '.band');
   assert.deepEqual(await textsOf('.formula-results td'), [
     ...['23 =<b>K', 'yes', '68 °C', '45 °C'],
     ...['16 =<b>K', 'yes', '61 °C', '45 °C'],
   ]);
-  assert.deepEqual(await textsOf('.chart-lane > p'), ['pump', 'supply °C', 'return °C']);
+  assert.deepEqual(await textsOf('.chart-lane > p'), ['Pump', 'Supply °C', 'Return °C']);
   assert.deepEqual(await textsOf('.chart .threshold'), []);
   await assertForEverybody(page);
 
@@ -479,7 +481,7 @@ test('a leak that was acknowledged, put in maintenance and dried is one row, and
   await says(page, 'All 1');
   await browser.go(page, `/alerts/${first}`);
   await says(page, 'Paused for maintenance');
-  await says(page, 'The incident went on in a later alert. Resolved:');
+  await shows(page, 'Resolved after', '.band');
   assert.ok(await page.$(`.story a[href="/alerts/${second}"]`));
   await browser.go(page, `/alerts/${second}`);
   await says(page, 'Still acknowledged by ana, from the earlier alert');
@@ -508,7 +510,7 @@ test('the timeline of an alert that took over has the handover, and both limits'
   await says(page, `Limit until then: above 8${NBSP}°C. From then on: above 6${NBSP}°C.`);
   await clickOn(page, '.story a');
   await says(page, 'Moved to another rule');
-  await says(page, 'The incident went on in a later alert. It is still active.');
+  await shows(page, 'Active for', '.band');
 });
 
 test("after a move, an alert calls the site the current one, and the old zone's timeline says that the device has left", async () => {
@@ -608,7 +610,7 @@ test('Home has one card for an outage and one for a value that keeps crossing, w
   await press(page, 'Mute');
   await says(page, 'Muted until');
   await shows(page, 'north-1 keeps crossing', 'h1');
-  await shows(page, 'Acknowledged by you', 'main .band');
+  await shows(page, 'Acknowledged by you', '.incident-story header');
   const [newest] = await query(`SELECT id FROM alerts WHERE rule_id = 'damp' AND crossing = 4`);
   await browser.go(page, `/alerts?incident=${String(crossing)}`);
   await page.waitForSelector(`.incident-story h2 a[href$="${String(newest)}"]`);

@@ -6,7 +6,7 @@ import { createSignInLink } from '../../../control/identity/accounts/create-sign
 import { ruleSchema } from '../../../core/detection/rules/rule.ts';
 import { PasswordHasher } from '../../../platform/crypto/password-hashes.ts';
 import { says, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
-import { choose, clickOn, fill, openConsoleBrowser, press } from '../../support/console-browser.ts';
+import { choose, clickOn, fill, openConsoleBrowser, press, shows } from '../../support/console-browser.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { eventually } from '../../support/eventually.ts';
 import { MailServer } from '../../../testbed/stack/mail-server.ts';
@@ -71,8 +71,9 @@ test('the acknowledge link asks first; messages that are not due are not missing
   await platform.addPerson('vera', { role: 'viewer' });
   const { code } = valueOf(await createSignInLink(platform.accounts, ADMIN, 'vera'));
   const viewer = await browser.open(`/alerts?view=list#welcome=${code}`);
-  await viewer.waitForSelector('.actions a[href^="/alerts/"]');
-  assert.equal(await viewer.$('.actions .btn.main'), null, 'a viewer cannot acknowledge');
+  await clickOn(viewer, '.past a[href^="/alerts/"]');
+  await shows(viewer, 'Unacknowledged', '.incident-story');
+  assert.equal(await viewer.$('.story-actions'), null, 'a viewer cannot acknowledge');
   await viewer.goto(origin + link);
   await says(viewer, 'Acknowledging an alert needs the operator role.');
   assert.equal(await viewer.$('dialog'), null);

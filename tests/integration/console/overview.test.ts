@@ -311,12 +311,13 @@ test('on a phone, Alerts has its own tab, and Statistics keeps its figures', asy
     '/#map',
     '/alerts',
     '/devices',
+    '/track-record',
     '/settings/channels',
     '/settings/people',
   ]);
   const hidden = `[...document.querySelectorAll('.zones td')].filter((cell) => !cell.checkVisibility()).length`;
   assert.equal(await page.evaluate(hidden), 0);
-  await eventually(async () => assert.match(await textOf(page, '.lanes'), /\d+ of 9/));
+  await eventually(async () => assert.match(await textOf(page, '.key-figures'), /\d+ of 9/));
   assert.equal(await textOf(page, '.switch [aria-pressed=true]'), 'Day', 'the period fits a new installation');
 });
 

@@ -167,8 +167,8 @@ test("an alert's page keeps its facts, and says why its chart lacks deleted read
   await browser.go(page, `/alerts/${rows[0]?.id}`);
   await shows(
     page,
-    /Value when raised 9 °C.*The chart leaves out readings that .* deleted: .* · <b>Test<\/b>/,
-    '.excursion',
+    /The chart leaves out readings that .* deleted: .* · <b>Test<\/b>.*Value when raised: 9 °C/,
+    '.incident-story',
   );
 });
 

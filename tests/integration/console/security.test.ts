@@ -82,10 +82,10 @@ test('somebody is let in again, and somebody else refused, where that is read', 
 });
 
 test('requests are searched by what stands in the address, and everybody who is signed in is seen', async () => {
-  await browser.go(page, `/security/requests?address=${PROBER}`);
+  await browser.load(page, `/security/requests?address=${PROBER}`);
   await says(page, 'Unknown path');
   await assertForEverybody(page);
-  await browser.go(page, '/security/sessions');
+  await click(page, 'Sessions');
   await says(page, 'daniel');
   await assertForEverybody(page);
   // There is no broadcaster, and one address was none.

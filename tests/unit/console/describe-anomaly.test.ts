@@ -23,7 +23,7 @@ test('an anomaly says who, what it means, and the one thing that helps', () => {
     icon: 'search',
     title: 'Vulnerability scan',
     means: '212 requests for paths such as /.env and /wp-login.php, from 198.51.100.23.',
-    link: { to: '/security/requests?address=198.51.100.23', text: 'View requests' },
+    link: { to: '/security?log=requests&address=198.51.100.23', text: 'View requests' },
     signOut: undefined,
   });
   const guessed = describeAnomaly({ ...STRANGER, kind: 'wrong-passwords', count: 14, tried: ['luis'] }, en, 'en-GB');

@@ -8,13 +8,13 @@ import { formatAlertTitle, startedMsOf } from '../../../components/alert-text.ts
 import { AsyncContent, LoadFailure } from '../../../components/async-content.tsx';
 import { DateTime } from '../../../components/badges.tsx';
 import { Icon, severityIcon } from '../../../components/icon.tsx';
-import { IncidentStory } from '../../../components/story/incident-story.tsx';
 import { STATUSES, useTimeline } from '../../../components/timeline/use-timeline.ts';
 import { texts } from '../../../i18n/texts.ts';
 import { timelineTexts } from '../../../i18n/timeline.ts';
 import { queryOf, REFRESH_INTERVAL_MS, type AlertScope } from '../alert-scope.ts';
 import { PeriodSteps } from '../period-steps.tsx';
 import { Lanes } from './lanes.tsx';
+import { SelectedStory } from './selected-story.tsx';
 import { Totals } from './totals.tsx';
 import '../../../components/timeline/bars.css';
 import '../../../styles/levels.css';
@@ -77,7 +77,7 @@ export function TimelineView({ scope }: { readonly scope: AlertScope }) {
           tabIndex={-1}
           onKeyDown={({ key, target }) => key === 'Escape' && target === story.current && close()}
         >
-          <IncidentStory key={selected} alertId={selected} />
+          <SelectedStory key={selected} alertId={selected} />
           <button class="btn bare" onClick={close}>
             <Icon name="cross" />
             {t.close}

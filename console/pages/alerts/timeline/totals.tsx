@@ -1,4 +1,5 @@
 import type { Timeline, TimelineIncident } from '../../../../contracts/api/alert-timeline.ts';
+import { Figure, Figures } from '../../../components/figures.tsx';
 import { formatRoughDuration, laneNameOf, levelOf } from '../../../components/timeline/incident-text.ts';
 import { bySeverity } from '../../../components/timeline/scale.ts';
 import { formatNumber } from '../../../format/measures.ts';
@@ -27,15 +28,16 @@ export function Totals({ timeline: { totals, lanes } }: { readonly timeline: Tim
   };
   const [worst] = lanes.flatMap(({ incidents }) => incidents.filter(isActive)).sort(bySeverity);
   return (
-    <dl class="timeline-totals">
+    <Figures class="timeline-totals">
       {(['incidents', 'active', 'escalated', 'resolved'] as const).map((name) => (
-        <div key={name}>
-          <dt>{t.totals[name]}</dt>
-          <dd data-level={name === 'active' && worst ? levelOf(worst) : undefined}>
-            {number(totals[name])} <small>{notes[name]}</small>
-          </dd>
-        </div>
+        <Figure
+          key={name}
+          label={t.totals[name]}
+          value={number(totals[name])}
+          note={notes[name]}
+          level={name === 'active' && worst ? levelOf(worst) : undefined}
+        />
       ))}
-    </dl>
+    </Figures>
   );
 }

@@ -2,9 +2,9 @@ import { voidsApi } from '../../../contracts/api/endpoints/voids.ts';
 import { devicePathParam } from '../../../core/identity/derive-device-id.ts';
 import { callApi } from '../../api/api.ts';
 import { useResource } from '../../api/use-resource.ts';
-import type { TimeRange } from '../../components/chart/chart-model.ts';
-import { describeVoidPeriod } from '../../components/metric/metric-actions.ts';
 import { correctionTexts } from '../../i18n/corrections.ts';
+import type { TimeRange } from '../chart/chart-model.ts';
+import { describeVoidPeriod } from '../metric/metric-actions.ts';
 
 interface DeletedReadingsNoteProps {
   readonly device: string;
@@ -22,7 +22,7 @@ export function DeletedReadingsNote({ device, metrics, range: [fromMs, toMs] }: 
       metrics.includes(metric) && Date.parse(to) > fromMs && (from === null || Date.parse(from) < toMs),
   );
   return voids.map((each) => (
-    <p key={each.id} class="deleted-readings soft small">
+    <p key={each.id} class="soft small">
       {correctionTexts.value.leftOutOfChart(each.name ?? each.by.replace(/^operator:/, ''))} {describeVoidPeriod(each)}{' '}
       · {each.reason}
     </p>

@@ -1,0 +1,23 @@
+import { channelsApi } from '../../../contracts/api/endpoints/channels.ts';
+import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
+import { routesApi } from '../../../contracts/api/endpoints/routes.ts';
+import { rulesApi } from '../../../contracts/api/endpoints/rules.ts';
+import { useApi } from '../../api/use-api.ts';
+import { useZones } from '../../components/use-zones.ts';
+
+const FIRST_PAGE = { query: { limit: 1000 } };
+
+/** The present names of audit subjects such as `rule:too-warm`. What is deleted, or beyond a first page, has none. */
+export function useSubjectNames(): ReadonlyMap<string, string | null> {
+  const rules = useApi(rulesApi.list, FIRST_PAGE).data.value?.items ?? [];
+  const named = {
+    device: useApi(devicesApi.list, FIRST_PAGE).data.value?.items ?? [],
+    channel: useApi(channelsApi.list, FIRST_PAGE).data.value?.items ?? [],
+    route: useApi(routesApi.list, FIRST_PAGE).data.value?.items ?? [],
+    zone: useZones().all,
+    rule: rules.map(({ id, headline }) => ({ id, name: headline })),
+  };
+  return new Map(
+    Object.entries(named).flatMap(([kind, items]) => items.map(({ id, name }) => [`${kind}:${id}`, name] as const)),
+  );
+}
