@@ -58,7 +58,7 @@ const es: typeof en = {
   isOutside: 'fuera de los límites',
   unchecked: (count) => `Hay demasiados dispositivos para comparar todos los valores: ${count} sin comprobar.`,
   unsaved: 'Los cambios aún no están guardados. ¿Salir de esta página?',
-  offline: 'Dispositivos sin conexión',
+  offline: 'Desconexiones',
   notSet: 'Sin fijar',
   showMore: (count) => `Mostrar más (${count})`,
   chartOf: 'El gráfico muestra',

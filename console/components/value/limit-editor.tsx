@@ -137,7 +137,7 @@ export function LimitEditor({ probe, shown, alerting, target, reach, children, o
               <label class="soft">
                 {t.severity}
                 <Select
-                  value={draft.severity ?? check.latest?.limit.severity}
+                  value={draft.severity ?? check.latest.limit.severity}
                   options={severitySchema.options
                     .filter((severity) => severity !== 'Unknown' || severity === check.latest?.limit.severity)
                     .map((severity) => [severity, texts.value.severity[severity]])}

@@ -2,6 +2,7 @@ import { MAX_INSTRUCTION_LENGTH, type Limit } from '../../../contracts/api/limit
 import { texts } from '../../i18n/texts.ts';
 import { valueTexts } from '../../i18n/value.ts';
 import { TextField } from '../form.tsx';
+import { ruleTitleOf } from '../rule-title.ts';
 
 const MAX_HEADLINE_LENGTH = 160;
 
@@ -28,7 +29,7 @@ export function MessageFields({ message, limit, onChange }: MessageFieldsProps) 
     <>
       <TextField
         label={texts.value.rule.fields.headline}
-        value={message.headline ?? limit?.headline ?? ''}
+        value={message.headline ?? ruleTitleOf(limit?.headline ?? '')}
         maxLength={MAX_HEADLINE_LENGTH}
         autocomplete="off"
         onValueChange={(headline) => onChange({ ...message, headline })}

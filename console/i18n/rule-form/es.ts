@@ -123,7 +123,7 @@ export const TEMPLATE_HEADLINES_ES: Readonly<Record<string, string | undefined>>
   smoke: 'Humo',
   'warms-fast': 'La temperatura sube rápido',
   silent: 'Sin lecturas',
-  'limit-offline': 'Dispositivo sin conexión',
+  'limit-offline': 'Sensor sin datos',
   condensation: 'Riesgo de condensación',
   'temperature-difference': 'Gran diferencia de temperatura',
   'tank-low': 'Nivel bajo en el depósito',

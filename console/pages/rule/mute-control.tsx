@@ -10,6 +10,7 @@ import { withErrorToast } from '../../app/toast.tsx';
 import { ConfirmButton } from '../../components/dialog.tsx';
 import { SelectField, TextField, type SelectOption } from '../../components/form.tsx';
 import { Icon } from '../../components/icon.tsx';
+import { ruleTitleOf } from '../../components/rule-title.ts';
 import { getFormText } from '../../format/form-data.ts';
 import { formatDateTime, roundDuration } from '../../format/times.ts';
 import { ruleFormTexts } from '../../i18n/rule-form/texts.ts';
@@ -48,11 +49,14 @@ export function MuteStatus({ rule }: { readonly rule: RuleResource }) {
 
 interface Props {
   readonly rule: RuleResource;
+  /** The site or device of a limit, whose title is shared with its exceptions. */
+  readonly target?: string | undefined;
   readonly onChanged: () => Promise<void> | void;
 }
 
-export function MuteButtons({ rule, onChanged }: Props) {
+export function MuteButtons({ rule, target, onChanged }: Props) {
   const t = ruleFormTexts.value.mute;
+  const name = [ruleTitleOf(rule.headline), target].filter(Boolean).join(' · ');
   const current = currentMuteOf(rule, now.value);
   const mute = async (form: FormData): Promise<void> => {
     const length = getFormText(form, 'length');
@@ -68,15 +72,15 @@ export function MuteButtons({ rule, onChanged }: Props) {
   return (
     <>
       {current !== undefined && (
-        <button class="btn" aria-label={t.unmuteNamed(rule.headline)} onClick={() => void unmute()}>
+        <button class="btn" aria-label={t.unmuteNamed(name)} onClick={() => void unmute()}>
           {t.unmute}
         </button>
       )}
       {(current === undefined || current.devices !== undefined) && (
         <ConfirmButton
           label={t.button}
-          aria-label={t.named(rule.headline)}
-          title={t.title(rule.headline)}
+          aria-label={t.named(name)}
+          title={t.title(name)}
           hint={t.hint}
           submitLabel={t.confirm}
           onSubmit={mute}

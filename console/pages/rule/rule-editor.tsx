@@ -6,6 +6,7 @@ import { navigate } from '../../app/router.ts';
 import { showToast, withErrorToast } from '../../app/toast.tsx';
 import { ConfirmButton } from '../../components/dialog.tsx';
 import { PageLayout } from '../../components/layout.tsx';
+import { ruleTitleOf } from '../../components/rule-title.ts';
 import { useUnsavedWarning } from '../../components/use-unsaved-warning.ts';
 import { ruleFormTexts } from '../../i18n/rule-form/texts.ts';
 import { texts } from '../../i18n/texts.ts';
@@ -122,7 +123,7 @@ export function RuleEditor({ current: loaded }: { readonly current: RuleResponse
     </>
   );
   return (
-    <PageLayout class="rule" title={current.headline} header={header}>
+    <PageLayout class="rule" title={ruleTitleOf(current.headline)} header={header}>
       {conflict !== undefined && (
         <section class="panel conflict" role="alert">
           <header>

@@ -5,6 +5,7 @@ import { SeverityBadge } from '../../components/badges.tsx';
 import { pickerTexts } from '../../i18n/pickers.ts';
 import { ruleFormTexts } from '../../i18n/rule-form/texts.ts';
 import { texts } from '../../i18n/texts.ts';
+import { isLimitDraft } from '../rule/fields.ts';
 import { MuteButtons, MuteStatus } from '../rule/mute-control.tsx';
 
 interface RuleRowProps {
@@ -35,7 +36,11 @@ export function RuleRow({ rule, title, path, condition, reload }: RuleRowProps) 
         {details.filter(Boolean).join(' · ')} {rule && <MuteStatus rule={rule} />}
       </p>
       <div>{rule && <RuleState rule={rule} />}</div>
-      <div class="row-actions">{rule && mayMuteRule(rule) && <MuteButtons rule={rule} onChanged={reload} />}</div>
+      <div class="row-actions">
+        {rule && mayMuteRule(rule) && (
+          <MuteButtons rule={rule} target={isLimitDraft(rule.definition) ? title : undefined} onChanged={reload} />
+        )}
+      </div>
     </li>
   );
 }

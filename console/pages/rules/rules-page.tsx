@@ -9,6 +9,7 @@ import { AsyncContent } from '../../components/async-content.tsx';
 import { useDeviceScope } from '../../components/fleet-pickers.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { PageLayout, Panel } from '../../components/layout.tsx';
+import { ruleTitleOf } from '../../components/rule-title.ts';
 import { useZones } from '../../components/use-zones.ts';
 import { texts } from '../../i18n/texts.ts';
 import { describeCondition } from '../rule/describe-rule.ts';
@@ -107,7 +108,7 @@ function OtherRules({ rules, names, reload }: OtherRulesProps) {
           <RuleRow
             key={rule.id}
             {...{ rule, reload }}
-            title={rule.headline}
+            title={ruleTitleOf(rule.headline)}
             path={`/rules/${encodeURIComponent(rule.id)}`}
             condition={describe(rule)}
           />
