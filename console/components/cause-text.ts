@@ -24,7 +24,7 @@ export function listNames(names: readonly string[], { t }: Pick<Wording, 't'>, c
 export const outagePlaceOf = ({ cause, subject }: AlertOutage, t: Wording['t']): string =>
   cause === 'telltale' ? 'Telltale' : t.groups.places[cause](subject?.name ?? '');
 
-/** `North: 30 devices silent since 02:10`, `Store keeps crossing 70 %`, or else the alert's own title. */
+/** `North: 30 devices offline since 02:10`, `Store keeps crossing 70 %`, or else the alert's own title. */
 export function formatCauseTitle(alert: Alert, wording: CauseWording): string {
   const { t, settings } = wording;
   const { outage, excursion, device } = alert;

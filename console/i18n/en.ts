@@ -189,8 +189,6 @@ export const en = {
     limits: (before: string, after: string) => `Limit until then: ${before}. From then on: ${after}.`,
     keptAcknowledgement: (user: string) => `Still acknowledged by ${user}, from the earlier alert`,
     wentOn: 'The incident went on in a later alert',
-    stillActive: 'It is still active.',
-    outcome: (end: string, time: string) => `${end}: ${time}.`,
     alerts: (count: number) => `One incident, ${count} alerts.`,
   },
 
@@ -272,8 +270,6 @@ export const en = {
 
   alerts: {
     title: 'Alerts',
-    summary: (active: number, open: number) =>
-      active === 0 ? 'No active alerts' : `${active} active, ${open} unacknowledged`,
     all: 'All',
     severity: 'Severity',
     status: 'Status',

@@ -199,8 +199,6 @@ export const es: Texts = {
     limits: (before, after) => `Límite hasta entonces: ${before}. Desde entonces: ${after}.`,
     keptAcknowledgement: (user) => `Sigue reconocida por ${user}, desde la alerta anterior`,
     wentOn: 'El incidente continuó en una alerta posterior',
-    stillActive: 'Sigue activo.',
-    outcome: (end, time) => `${end}: ${time}.`,
     alerts: (count) => `Un incidente, ${count} alertas.`,
   },
 
@@ -281,10 +279,6 @@ export const es: Texts = {
 
   alerts: {
     title: 'Alertas',
-    summary: (active, open) =>
-      active === 0
-        ? 'No hay alertas activas'
-        : `${active} ${plural(active, 'activa', 'activas')}, ${open} sin reconocer`,
     all: 'Todas',
     severity: 'Gravedad',
     status: 'Tipo',

@@ -2,7 +2,7 @@ import type { AlertDetails } from '../../../contracts/api/alerts.ts';
 import type { FormulaResult } from '../../../core/alerts/formula-result.ts';
 import { formatFormulaInput, formatFormulaValue } from '../../../core/text/formula-words.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
-import { formulaStyleOf } from '../excursion-text.ts';
+import { describeFormulaPeak, formulaStyleOf } from '../excursion-text.ts';
 
 interface FormulaResultsProps {
   readonly alert: AlertDetails;
@@ -16,10 +16,15 @@ export function FormulaResults({ alert: { formula, state }, labelOf }: FormulaRe
   const { raised, latest } = formula;
   const hasLaterResult = JSON.stringify(latest) !== JSON.stringify(raised);
   const laterCaption = state === 'cleared' ? words.whenEnded : words.lastUpdate;
+  // Once the alert has ended, its peak is a line of the story.
+  const peak = state === 'active' && describeFormulaPeak(formula, texts.value, userLocale.value.locale);
   return (
     <>
       <ResultTable caption={words.whenRaised} result={raised} labelOf={labelOf} />
       {hasLaterResult && <ResultTable caption={laterCaption} result={latest} labelOf={labelOf} />}
+      {peak && (
+        <p class="small soft">{texts.value.excursion.measured(peak.label, peak.value, words.untilLastUpdate)}</p>
+      )}
     </>
   );
 }

@@ -12,7 +12,7 @@ export function laneNameOf({ kind, name, incidents: [first] }: TimelineLane): st
   return kind === 'rule' ? texts.value.alert.headline(name, '') : name;
 }
 
-/** `Too warm`, `30 devices silent`, or `Earthquake near Pinotepa Nacional` */
+/** `Too warm`, `30 devices offline`, or `Earthquake near Pinotepa Nacional` */
 export function incidentTitleOf({ headline: stored, excursion, near, outage, crossings }: TimelineIncident): string {
   const { alert: t, causes, groups } = texts.value;
   if (outage !== undefined)

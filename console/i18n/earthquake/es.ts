@@ -22,7 +22,7 @@ export const earthquake: typeof en.earthquake = {
   estimated: (magnitude, likely) => `${magnitude} (estimada${likely})`,
   likely: (low, high) => `, probablemente de ${low} a ${high}`,
   cutShort:
-    'La mayoría de las estaciones dejó de transmitir mientras crecía la estimación, así que puede ser demasiado baja.',
+    'La mayoría de las estaciones quedó sin conexión mientras crecía la estimación, así que puede ser demasiado baja.',
   noMagnitude: 'Magnitud sin estimar',
   noOrigin: 'Sacudida medida, epicentro desconocido',
   expected: (intensityClass, place) => `Se espera ${shaking(intensityClass)} en ${place}.`,

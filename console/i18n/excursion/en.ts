@@ -1,13 +1,6 @@
 import { metricPhraseOf, metricTitleOf } from '../../../core/text/metric-title.ts';
 
 export const excursion = {
-  /** What an alert's period is called. */
-  terms: {
-    plain: 'What happened',
-    coldStore: 'Excursion',
-  },
-  device: 'Device',
-  metric: 'Metric',
   zone: 'Zone',
   metricTitle: (metric: string) => metricTitleOf(metric, 'en'),
   metricPhrase: (metric: string) => metricPhraseOf(metric, 'en'),
@@ -27,18 +20,12 @@ export const excursion = {
   meterReading: 'meter reading',
   within: { hour: 'in an hour', day: 'in 24 hours' },
   formula: {
-    title: 'Formula',
     whenRaised: 'When raised',
     lastKnown: 'Last known, before the result became unknown',
     whenEnded: 'When ended',
     untilLastUpdate: 'until the last update',
     lastUpdate: 'At the last update',
   },
-  started: 'Started',
-  lastSeen: 'No readings since',
-  ended: 'Ended',
-  duration: 'Duration',
-  ongoing: 'ongoing',
   conditions: {
     above: (limit: string) => `above ${limit}`,
     below: (limit: string) => `below ${limit}`,
@@ -72,7 +59,6 @@ export const excursion = {
   endedByRuleChange: 'Ended because other limits applied; the value had not recovered.',
   endedBeyondOtherLimit: 'Ended because the value went beyond the other limit of the range.',
   atMost: (duration: string) => `at most ${duration}`,
-  orEarlier: (since: string) => `or earlier: no readings since ${since}`,
   causes: ['Door left open', 'Power failure', 'Equipment fault', 'Sensor fault', 'Maintenance'],
   noReadings: 'No readings are stored for this period',
   lastSeenEvent: 'Last reading received',

@@ -2,12 +2,6 @@ import { metricPhraseOf, metricTitleOf } from '../../../core/text/metric-title.t
 import type { excursion as en } from './en.ts';
 
 export const excursion: typeof en = {
-  terms: {
-    plain: 'Qué ocurrió',
-    coldStore: 'Desviación',
-  },
-  device: 'Dispositivo',
-  metric: 'Métrica',
   zone: 'Zona',
   metricTitle: (metric) => metricTitleOf(metric, 'es'),
   metricPhrase: (metric) => metricPhraseOf(metric, 'es'),
@@ -27,18 +21,12 @@ export const excursion: typeof en = {
   meterReading: 'lectura del contador',
   within: { hour: 'en una hora', day: 'en 24 horas' },
   formula: {
-    title: 'Fórmula',
     whenRaised: 'Al activarse',
     lastKnown: 'Lo último que se supo, antes de desconocerse el resultado',
     whenEnded: 'Al terminar',
     untilLastUpdate: 'hasta la última actualización',
     lastUpdate: 'En la última actualización',
   },
-  started: 'Inicio',
-  lastSeen: 'Sin lecturas desde',
-  ended: 'Fin',
-  duration: 'Duración',
-  ongoing: 'en curso',
   conditions: {
     above: (limit) => `por encima de ${limit}`,
     below: (limit) => `por debajo de ${limit}`,
@@ -67,7 +55,6 @@ export const excursion: typeof en = {
   endedByRuleChange: 'Terminó porque pasaron a regir otros límites; el valor no se había recuperado.',
   endedBeyondOtherLimit: 'Terminó porque el valor rebasó el otro límite del rango.',
   atMost: (duration) => `como máximo ${duration}`,
-  orEarlier: (since) => `o antes: sin lecturas desde ${since}`,
   causes: ['Puerta abierta', 'Corte de luz', 'Avería del equipo', 'Fallo del sensor', 'Mantenimiento'],
   noReadings: 'No hay lecturas guardadas de este periodo',
   lastSeenEvent: 'Última lectura recibida',

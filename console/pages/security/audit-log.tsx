@@ -21,7 +21,7 @@ import { LOG_PAGE_SIZE, LogFilter, OlderButton, queryParam } from './log-control
 import { useSubjectNames } from './subject-names.ts';
 
 interface AuditLogProps {
-  /** Omits sign-ins and reads, and shortens long values. */
+  /** Omits sign-ins, reads and key hashes, and shortens long values. */
   readonly onlyChanges: boolean;
   readonly integrity: AuditIntegrity | null;
 }
@@ -72,7 +72,9 @@ function EntryRow({ entry, name, isBrief }: EntryRowProps) {
   const title = formatAuditSubject(subject, t.resourceTypes, name);
   const labels = { allZones: people.allZones, concealed: t.concealed };
   const changes = isBrief
-    ? listAuditChanges(entry, labels).slice(0, MAX_BRIEF_FIELDS)
+    ? listAuditChanges(entry, labels)
+        .filter((change) => change.name !== 'thumbprint')
+        .slice(0, MAX_BRIEF_FIELDS)
     : listAuditChanges(entry, labels, formatWholeValue);
   return (
     <tr>
@@ -93,7 +95,7 @@ function EntryRow({ entry, name, isBrief }: EntryRowProps) {
           ))}
         </p>
       </td>
-      <td class="quiet">{from === null ? via : `${via}, ${from}`}</td>
+      <td class="quiet nowrap">{from === null ? via : `${via}, ${from}`}</td>
     </tr>
   );
 }

@@ -19,7 +19,7 @@ export function formatAuditSubject(
 ): string {
   const [kind = '', id = ''] = subject.split(/:(.*)/s);
   const shortId = UUID.test(id) ? id.slice(0, 8) : id;
-  return `${nouns[kind] ?? kind} ${name ?? shortId}`.trim();
+  return `${nouns[kind] ?? kind} ${name?.trim() ? name : shortId}`.trim();
 }
 
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;

@@ -14,7 +14,7 @@ import { SegmentedControl } from '../../components/segmented-control.tsx';
 import { useZones } from '../../components/use-zones.ts';
 import { formatCsv } from '../../format/csv.ts';
 import { startOfRange, TIME_RANGES, type TimeRange } from '../../format/days.ts';
-import { formatNumber, formatPercent } from '../../format/measures.ts';
+import { formatNumber, formatPercent, formatSignificant } from '../../format/measures.ts';
 import { formatTimeZone, roundDuration, roundDurationUp } from '../../format/times.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
 import { StatisticsChart } from './statistics-chart.tsx';
@@ -165,11 +165,13 @@ export function StatisticsPage() {
 }
 
 function describeRange({ from, to }: StatisticsResponse): string {
-  const toMs = Date.parse(to);
+  // The API rounds the end up to a whole step.
+  const toMs = Math.min(Date.parse(to), serverNowMs());
   return `${describePeriod({ fromMs: Date.parse(from), toMs }, toMs)} ${formatTimeZone(toMs, userLocale.value)}`;
 }
 
 const MAX_DECIMAL_DELAY_S = 10;
+const RATE_DIGITS = 3;
 
 function Totals({ statistics }: { readonly statistics: StatisticsResponse }) {
   const { span, statistics: t } = texts.value;
@@ -185,7 +187,7 @@ function Totals({ statistics }: { readonly statistics: StatisticsResponse }) {
     <Figures>
       <Figure label={t.devices} value={t.onlineOfTotal(number(now.online), number(now.devices))} note={t.now} />
       <Figure label={t.uptime} value={availability === null ? '–' : formatPercent(availability, locale)} />
-      <Figure label={t.readings} value={number(now.readings_per_s)} note={t.now} />
+      <Figure label={t.readings} value={formatSignificant(now.readings_per_s, locale, RATE_DIGITS)} note={t.now} />
       <Figure
         label={t.alertsLane}
         value={number(alerts)}

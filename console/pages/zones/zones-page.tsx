@@ -63,7 +63,7 @@ export function ZonesPage() {
               areas.length === 0 ? (
                 <EmptyState title={t.none} hint={t.noneHint} />
               ) : (
-                <Table class="cards" columns={[t.zone, [t.devices, 'num']]}>
+                <Table class="cards labelled inline" columns={[t.zone, [t.devices, 'num']]}>
                   {areas.map(({ id, name, devices }) => (
                     <tr key={id}>
                       <td>
@@ -71,7 +71,9 @@ export function ZonesPage() {
                           {name}
                         </a>
                       </td>
-                      <td class="num">{devices}</td>
+                      <td class="num" data-label={t.devices}>
+                        {devices}
+                      </td>
                     </tr>
                   ))}
                 </Table>

@@ -24,6 +24,7 @@ import {
   choose,
   click,
   clickOn,
+  download,
   fill,
   openConsoleBrowser,
   press,
@@ -270,6 +271,20 @@ test("an alert's story has the crossing, the peak and the threshold in its chart
   assert.deepEqual(await textsOf('.chart .threshold'), ['Limit 2 °C']);
   await openAlert('rise', 'nowhere-1');
   assert.deepEqual(await textsOf('.chart .threshold'), ['Limit 0.3 m/min']);
+});
+
+test('the story beside the timeline records a comment and a cause, and downloads the alert', async () => {
+  const [id] = await query(`SELECT id FROM alerts WHERE rule_id = 'rise'`);
+  await browser.go(page, `/alerts?incident=${String(id)}`);
+  await fill(page, 'Comment', 'Pump restarted');
+  await press(page, 'Send');
+  await shows(page, '“Pump restarted”', '.story');
+  await fill(page, 'Cause', 'Blocked drain');
+  await press(page, 'Save');
+  await shows(page, 'Cause (recorded by ana)', '.incident-story');
+  await click(page, 'Rule, location and downloads');
+  const saved = alertDetailsSchema.parse(JSON.parse(await download(page, 'Evidence as JSON')));
+  assert.equal(saved.cause?.text, 'Blocked drain');
 });
 
 test("an alert's summary is copied without the Clipboard API, and its link to the device has the period", async () => {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { savedLimitSchema } from '../../../contracts/api/limits.ts';
 import { openConsoleBrowser, shows } from '../../support/console-browser.ts';
 import { PLACES } from '../../support/observed-region.ts';
 import { openPlatform } from '../authorization/platform.ts';
@@ -22,6 +23,8 @@ test("every address of 0.7.0's console leads to its content", async () => {
   const job = await add('devices/imports', { name: 'fleet.csv', content: btoa('id\n') });
   const audience = { to: { people: ['northerner'] }, channels: ['mail'], time_zone: 'UTC', at_night: true };
   const drill = await add('drills', { name: 'Spring drill', ...audience });
+  const limit = { metric: 'probe', unit: 'Cel', above: 8, headline: 'Probe too warm' };
+  const { limit: saved } = savedLimitSchema.parse(await succeed(root, 'PUT /v1/limits', limit));
   await add('gateways', { id: 'cellar' });
 
   const cases: readonly Case[] = [
@@ -42,6 +45,8 @@ test("every address of 0.7.0's console leads to its content", async () => {
     [`/alerts/${quake}/report`, /earthquake/i],
     ['/rules', 'Rules', 'h1'],
     ['/rules#add', 'Choose a template'],
+    ['/rules#new=offline', /offline/i, 'dialog'],
+    [`/rules/${saved.rule}`, /probe/i, 'dialog'],
     ['/rules/quake', 'Earthquake', 'h1'],
     ['/statistics?length=week', 'Week', PRESSED],
     ['/track-record', 'Track record', 'h1'],

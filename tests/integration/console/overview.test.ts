@@ -89,7 +89,7 @@ test('a new installation asks what is monitored, which picks the checklist, and 
   };
   await choose('A cold store', 'Add a thermometer');
   await choose('Earthquakes', '0 of 6 done');
-  await browser.go(page, '/devices');
+  await click(page, 'Earthquakes');
   await says(page, 'Coverage');
   // The following tests are those of an installation that was never asked.
   await api.stores.database.query('DELETE FROM installation');
@@ -319,6 +319,8 @@ test('on a phone, Alerts has its own tab, and Statistics keeps its figures', asy
   assert.equal(await page.evaluate(hidden), 0);
   await eventually(async () => assert.match(await textOf(page, '.key-figures'), /\d+ of 9/));
   assert.equal(await textOf(page, '.switch [aria-pressed=true]'), 'Day', 'the period fits a new installation');
+  await press(page, 'Week');
+  await shows(page, /^([A-Z][a-z]{2} \d+\s*){2,}$/, '.chart > .plot text');
 });
 
 /** One green pixel. */

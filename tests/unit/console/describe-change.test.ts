@@ -17,6 +17,8 @@ const LABELS = { allZones: 'All zones', concealed: '(value not logged)' };
 test('a change says what was changed, and where it is changed again', () => {
   assert.equal(formatAuditSubject('rule:strong-motion', en.security.resourceTypes), 'Rule strong-motion');
   assert.equal(formatAuditSubject('rule:strong-motion', es.security.resourceTypes), 'Regla strong-motion');
+  assert.equal(formatAuditSubject('rule:warm', en.security.resourceTypes, 'Too warm'), 'Rule Too warm');
+  assert.equal(formatAuditSubject('route:night', en.security.resourceTypes, ''), 'Route night');
   assert.equal(formatAuditSubject('something:else', en.security.resourceTypes), 'something else');
   assert.equal(auditSubjectHref('device:mx-001'), '/devices/mx-001');
   assert.equal(auditSubjectHref('partition:readings_p20260101'), undefined);

@@ -71,7 +71,7 @@ test('an estimate that was cut short is not presented as the size of the earthqu
   const alert = { ...earthquake(6), state: 'cleared' } as const;
   assert.doesNotMatch(summary(alert, 300), /too low/);
   const history = { ...alert.warning_history!, silent_us: 8e6 };
-  assert.match(summary({ ...alert, warning_history: history }, 300), /\)\. Most stations fell silent .+ too low\./);
+  assert.match(summary({ ...alert, warning_history: history }, 300), /\)\. Most stations went offline .+ too low\./);
 });
 
 test('a place counts down, stays "now" while it may still shake, and only then is past', () => {
