@@ -1,6 +1,5 @@
 /** Decides where the terms of cold stores appear: everywhere if an admin chose that use, and else where the data is cold. */
 import { computed } from '@preact/signals';
-import type { Alert } from '../../contracts/api/alerts.ts';
 import type { Report } from '../../contracts/api/records.ts';
 import { isColdMetric, isColdUpperLimit } from '../../core/records/cold-store.ts';
 import { monitors } from './overview.ts';
@@ -12,8 +11,3 @@ export const isColdRule = ({ kind, when, limit, unit }: Readonly<Record<string, 
 
 export const isColdStoreReport = ({ premises, devices }: Report): boolean =>
   monitorsColdStore.value || premises !== null || devices.some(({ metrics }) => metrics.some(isColdMetric));
-
-export function isColdStoreAlert({ excursion }: Alert): boolean {
-  const isTooHigh = excursion?.measure === 'value' && excursion.condition === 'above';
-  return monitorsColdStore.value || (isTooHigh && isColdUpperLimit(excursion.threshold, excursion.unit));
-}

@@ -1,4 +1,5 @@
 import type { CapStatus } from '../alerts/alert.ts';
+import { DEMO_EARTHQUAKE_RULE } from '../demo/demo-rules.ts';
 
 /** `demo`: nobody has switched the page on, and it shows the demo's exercises. */
 export const PUBLIC_PAGE_MODES = ['off', 'demo', 'on'] as const;
@@ -13,9 +14,6 @@ export const REHEARSAL_RULES = [PUBLIC_DRILL_RULE, PAGE_EXERCISE_RULE];
 export const REHEARSAL_RULES_GLOB = 'telltale:[de]*';
 /** Time from the start of a public drill to the shaking in the town. */
 export const DRILL_COUNTDOWN_S = 18;
-
-/** The demo's earthquake rule. Other exercises, such as replays and rules on trial, come from real devices. */
-export const DEMO_EARTHQUAKE_RULE = 'demo-earthquake';
 
 interface RuleAndStatus {
   readonly rule: string;

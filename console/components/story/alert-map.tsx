@@ -7,7 +7,6 @@ import { formatKm, formatPosition } from '../../format/measures.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
 import { toScenePlaces, toStationMarkers } from '../../map/alert-scene.ts';
 import { boundingBox, earthquakeBounds } from '../../map/bounds.ts';
-import { intensityAreas } from '../../map/intensity-rings.ts';
 import { MapView } from '../../map/map-view.tsx';
 import type { MapScene } from '../../map/scene.ts';
 import { pointToPosition } from '../arrivals.ts';
@@ -19,7 +18,13 @@ const PADDING = { top: 8, right: 8, bottom: 8, left: 8 };
 const AROUND_M = 320_000;
 const NO_PLACES: readonly Place[] = [];
 
-export function AlertMap({ alert }: { readonly alert: AlertDetails }) {
+interface AlertMapProps {
+  readonly alert: AlertDetails;
+  /** The areas of expected shaking, for an earthquake. */
+  readonly intensity?: MapScene['intensity'];
+}
+
+export function AlertMap({ alert, intensity = [] }: AlertMapProps) {
   const places = useResource('places', loadLandmarks).data.value ?? NO_PLACES;
   const { alertPage: t, earthquake } = texts.value;
   const { locale } = userLocale.value;
@@ -28,7 +33,7 @@ export function AlertMap({ alert }: { readonly alert: AlertDetails }) {
     const real = alert.state === 'cancelled' ? undefined : alert;
     return {
       wave,
-      intensity: intensityAreas(real?.shaking),
+      intensity,
       isExercise: status !== 'Actual',
       votes: toStationMarkers(alert, locale),
       alerts: toDeviceMarkers(alert),

@@ -17,6 +17,7 @@ import type { Story } from '../../components/story/use-incident.ts';
 import { IntensityBadge } from '../../components/warned-places.tsx';
 import { formatTimeZone } from '../../format/times.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
+import { intensityAreas } from '../../map/intensity-rings.ts';
 import { DeliveriesPanel } from './deliveries-panel.tsx';
 import { DownloadsPanel } from './downloads-panel.tsx';
 import { EarthquakeHeader } from './earthquake-header.tsx';
@@ -55,7 +56,10 @@ export function EarthquakePage({ story }: { readonly story: Story }) {
             <SourceLinks alert={alert} />
           </div>
           <div class="panel-stack">
-            <AlertMap alert={alert} />
+            <AlertMap
+              alert={alert}
+              intensity={intensityAreas(alert.state === 'cancelled' ? undefined : alert.shaking)}
+            />
             {isEarthquakeAlert(alert) && <DeliveriesPanel alertId={id} />}
             <Panel id="line" title={texts.value.alertPage.timeline} aside={timeZone}>
               <div class="body story-body">

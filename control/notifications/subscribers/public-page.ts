@@ -3,7 +3,8 @@ import { isEarthquake, isEarthquakeRule } from '../../../core/alerts/is-earthqua
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { canDetectEarthquakes, countOnlineStations } from '../../../core/health/assess.ts';
 import { isSameTown, type Place } from '../../../core/places/place.ts';
-import { DEMO_EARTHQUAKE_RULE, REHEARSAL_RULES_GLOB, type PublicPageMode } from '../../../core/residents/audience.ts';
+import { DEMO_EARTHQUAKE_RULE } from '../../../core/demo/demo-rules.ts';
+import { REHEARSAL_RULES_GLOB, type PublicPageMode } from '../../../core/residents/audience.ts';
 import { awaitWithTimeout } from '../../../platform/lifecycle/await-with-timeout.ts';
 import { stretchable } from '../../../platform/lifecycle/deadlines.ts';
 import { scanAlertRecords } from '../../../platform/redis/alert-log/scan-alert-records.ts';

@@ -1,8 +1,8 @@
 /** The demo's earthquake network, which is in service only for those who may want earthquakes. */
 import type { Pool } from 'pg';
+import { DEMO_EARTHQUAKE_RULE, DEMO_SHAKING_RULE } from '../../../core/demo/demo-rules.ts';
 import { DEMO_SENSOR_IDS } from '../../../core/demo/demo-sensors.ts';
 import { ruleSchema } from '../../../core/detection/rules/rule.ts';
-import { DEMO_EARTHQUAKE_RULE } from '../../../core/residents/audience.ts';
 import { successResult } from '../../../core/result.ts';
 import { SYSTEM_ACTOR } from '../../actor.ts';
 import { insertRuleVersions } from '../../alerting/rules/write-rules.ts';
@@ -13,7 +13,7 @@ import { listDemoRules } from './demo-manifest.ts';
 
 type Queryable = Pick<Pool, 'query'>;
 
-const SEISMIC_RULES = [DEMO_EARTHQUAKE_RULE, 'demo-shaking'];
+const SEISMIC_RULES = [DEMO_EARTHQUAKE_RULE, DEMO_SHAKING_RULE];
 /** Parameters: the ids of the demo's sensors, and whether the stations should be retired. */
 const IS_STATION_TO_CHANGE = 'id IN (TABLE demo_devices) AND id <> ALL($1) AND (retired_at IS NOT NULL) <> $2';
 

@@ -1,4 +1,5 @@
 import type { PoolClient } from 'pg';
+import { DEMO_EARTHQUAKE_RULE, DEMO_SHAKING_RULE } from '../../../core/demo/demo-rules.ts';
 import { type Rule, ruleSchema } from '../../../core/detection/rules/rule.ts';
 import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
@@ -16,7 +17,7 @@ import { writeDemoSites } from './install-sites.ts';
 const RELEASED_DEMO_RULES: readonly Rule[] = [
   {
     kind: 'deviation',
-    id: 'demo-shaking',
+    id: DEMO_SHAKING_RULE,
     scope: { metrics: ['acc_x', 'acc_y', 'acc_z'] },
     severity: 'Unknown',
     status: 'Exercise',
@@ -34,10 +35,10 @@ const RELEASED_DEMO_RULES: readonly Rule[] = [
   },
   {
     kind: 'quorum',
-    id: 'demo-earthquake',
+    id: DEMO_EARTHQUAKE_RULE,
     headline: 'Earthquake',
     status: 'Exercise',
-    triggers: ['demo-shaking'],
+    triggers: [DEMO_SHAKING_RULE],
     k: 4,
     fraction: 0.7,
     within_m: 40_000,

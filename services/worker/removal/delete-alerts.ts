@@ -3,7 +3,7 @@ import { filterActiveRecords, loadAlertRecords } from '../../../control/alerting
 import { IS_SIMULATED_ALERT_SQL } from '../../../control/system/demo/demo-manifest.ts';
 import { deleteAlertBatchSql } from '../../../control/system/retention/delete-alerts.ts';
 import type { Stores } from '../../../control/stores.ts';
-import { DEMO_EARTHQUAKE_RULE } from '../../../core/residents/audience.ts';
+import { DEMO_EARTHQUAKE_RULE } from '../../../core/demo/demo-rules.ts';
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import { Pacer } from '../evidence/pacer.ts';
 

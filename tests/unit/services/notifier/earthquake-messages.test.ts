@@ -4,7 +4,8 @@ import { assessPlace, warningAt } from '../../../../console/components/earthquak
 import { alertSchema } from '../../../../contracts/api/alerts.ts';
 import type { Evidence } from '../../../../core/alerts/alert.ts';
 import { accumulateEvidence } from '../../../../core/alerts/warned-area.ts';
-import { PUBLIC_DRILL_RULE, DEMO_EARTHQUAKE_RULE } from '../../../../core/residents/audience.ts';
+import { DEMO_EARTHQUAKE_RULE } from '../../../../core/demo/demo-rules.ts';
+import { PUBLIC_DRILL_RULE } from '../../../../core/residents/audience.ts';
 import { intensityAt, type ShakingEstimate } from '../../../../core/seismology/shaking.ts';
 import { toMessageText, toShortMessageText } from '../../../../services/notifier/channels/message-text.ts';
 import { homeAssistantPreset } from '../../../../services/notifier/channels/presets/home-assistant.ts';

@@ -6,12 +6,8 @@ import type { ResidentPushPayload } from '../../../../contracts/residents/push-p
 import { isKnownPushService } from '../../../../platform/sending/web/push-services.ts';
 import { accumulateEvidence } from '../../../../core/alerts/warned-area.ts';
 import { EMPTY_HISTORY } from '../../../../core/place-warning/history.ts';
-import {
-  DEMO_EARTHQUAKE_RULE,
-  PAGE_EXERCISE_RULE,
-  PUBLIC_DRILL_RULE,
-  type PublicPageMode,
-} from '../../../../core/residents/audience.ts';
+import { DEMO_EARTHQUAKE_RULE } from '../../../../core/demo/demo-rules.ts';
+import { PAGE_EXERCISE_RULE, PUBLIC_DRILL_RULE, type PublicPageMode } from '../../../../core/residents/audience.ts';
 import { estimateShaking } from '../../../../core/seismology/estimate-shaking.ts';
 import { sendFailure, type Sent } from '../../../../platform/sending/sent.ts';
 import { encryptWebPush } from '../../../../platform/sending/web/web-push-encryption.ts';
