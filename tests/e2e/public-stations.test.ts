@@ -204,7 +204,6 @@ async function followChecklist(page: Page, relayUrl: string): Promise<void> {
   assert.doesNotMatch(checklist, /quorum|vertices|\broute/i);
   assert.match(checklist, /Phones need the public page/);
   await click(page, 'Hold a drill');
-  await click(page, 'Start a public drill…');
   await click(page, 'Switch the public page on');
   await shows(page, 'The public page, including devices in alarm mode', 'dialog');
   await click(page, 'Cancel');

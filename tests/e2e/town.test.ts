@@ -224,6 +224,7 @@ async function nameSpoleto(page: Page): Promise<void> {
 async function startDrill(page: Page): Promise<void> {
   await click(page, 'Notifications');
   await click(page, 'Drills');
+  await click(page, 'Start a drill');
   for (const warden of WARDENS) {
     await fill(page, 'Participants', `${warden}@example.org`);
     await click(page, warden);

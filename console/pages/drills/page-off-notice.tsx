@@ -6,13 +6,13 @@ import { publicDrillTexts } from '../../i18n/public-drill.ts';
 import { publicSettingsTexts } from '../../i18n/public-settings.ts';
 
 /** Shown in a drill's dialog while the public page is off. */
-export function PageOffNotice({ onSwitched }: { readonly onSwitched?: () => Promise<void> }) {
+export function PageOffNotice({ onSwitched }: { readonly onSwitched: () => void }) {
   const t = publicDrillTexts.value;
   const settings = useApi(publicPageSettingsApi.get);
   const { run, isBusy, error } = useAction();
   const switchOn = async (): Promise<void> => {
     await callApi(publicPageSettingsApi.change, { body: { enabled: true } });
-    await onSwitched?.();
+    onSwitched();
     settings.reload();
   };
   if (settings.data.value?.mode !== 'off') return null;

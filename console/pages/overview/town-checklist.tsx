@@ -101,7 +101,10 @@ export function TownChecklist({ onChange }: { readonly onChange: () => void }) {
         href={hasAddress ? '/settings/public-page' : '/manual/earthquake-network.html#4-get-a-public-address'}
       />
       <Step {...step('poster', t.poster)} href="/settings/public-page" />
-      <Step {...step('drill', page?.mode === 'off' ? `${t.drill} ${t.drillNeedsPage}` : t.drill)} href="/drills" />
+      <Step
+        {...step('drill', page?.mode === 'off' ? `${t.drill} ${t.drillNeedsPage}` : t.drill)}
+        href="/drills#public"
+      />
     </Checklist>
   );
 }

@@ -117,7 +117,7 @@ test('the other pages of a seismic network are accessible', async () => {
   }
 });
 
-test('every page shows the active alert once, and an admin starts and ends a public drill', async () => {
+test('every page shows the active alert once, and an admin starts and ends a public drill and an exercise', async () => {
   await browser.go(page, '/drills');
   await shows(page, HEADLINE, '.alert-strip');
   const earthquakePath = String(await page.evaluate(`document.querySelector('.alert-strip a').pathname`));
@@ -127,8 +127,11 @@ test('every page shows the active alert once, and an admin starts and ends a pub
   await clickOn(page, '.user-menu summary');
   await clickOn(page, '.user-menu input[type=checkbox]:not(:checked)');
   await clickOn(page, '.user-menu summary');
-  await press(page, 'Start a public drill…');
+  await press(page, 'Start a drill');
+  await page.waitForSelector('dialog[open]');
+  await page.select('dialog select', 'public');
   await shows(page, 'no siren will sound', 'dialog');
+  await assertForEverybody(page);
   await clickOn(page, 'dialog input[name=at_night]');
   await press(page, 'Start public drill');
   await shows(page, /Exercise: Earthquake.*shaking expected in .* (in \d+\ss|now).*1 more/s, '.alert-strip');
@@ -138,6 +141,15 @@ test('every page shows the active alert once, and an admin starts and ends a pub
   // The drill's title starts like the earthquake's, and stays in the strip until the stream reports its end.
   const earthquakeLink = `.alert-strip a[href="${earthquakePath}"]`;
   await shows(page, HEADLINE, earthquakeLink);
+  await browser.load(page, '/drills?magnitude=7&lat=16.2&lon=-98&depth_km=15');
+  await shows(page, 'The public page shows it at once', 'dialog');
+  await press(page, 'Switch the public page on');
+  await page.waitForSelector('dialog ::-p-text(The public page is off)', { hidden: true });
+  await page.waitForSelector('dialog .btn.main:enabled');
+  await clickOn(page, 'dialog input[name=at_night]');
+  await press(page, 'Play as an exercise');
+  await press(page, 'End exercise');
+  await shows(page, /Exercise\s+Ended early/);
   await browser.go(page, '/alerts');
   await clickOn(page, earthquakeLink);
   await page.waitForSelector('.alert-strip', { hidden: true });

@@ -18,7 +18,7 @@ import {
   PHONE,
   press,
   shows,
-  stallRequests,
+  holdLoads,
 } from '../../support/console-browser.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -79,6 +79,7 @@ function linkIn(mail: ReceivedMail, pattern: RegExp): string {
 test('of three people in a drill two answer, and the report says who, how fast and by which channel', async () => {
   const { code } = valueOf(await createSignInLink(platform.accounts, ADMIN, 'ana'));
   const console = await browser.open(`/drills#welcome=${code}`);
+  await press(console, 'Start a drill');
   for (const name of ['marta', 'luis', 'rosa']) {
     await fill(console, 'Participants', name);
     await click(console, name);
@@ -131,12 +132,14 @@ test('a drill can be scheduled before the page has loaded the channels', async (
   const { code } = valueOf(await createSignInLink(platform.accounts, ADMIN, 'ana'));
   const page = await browser.open(`/drills#welcome=${code}`);
   await untilLoaded(page);
-  const untilStalled = await stallRequests(page, '/v1/channels');
-  await browser.load(page, '/drills');
-  await untilStalled();
+  await click(page, 'Start a drill');
+  await page.waitForSelector('dialog[open]');
   const tomorrow = new Date(Date.now() + 86_400_000).toISOString().slice(0, 10);
   await page.evaluate(`document.querySelector('input[name=at]').value = '${tomorrow}T12:00'`);
-  await click(page, 'Start drill');
+  {
+    await using _held = await holdLoads(page, '/v1/channels');
+    await click(page, 'Start drill');
+  }
   await click(page, 'Cancel drill');
   await shows(page, 'Cancel this drill?');
   await click(page, 'Cancel drill');
@@ -148,6 +151,8 @@ test('a second click on Start drill starts no second drill', async () => {
   const { code } = valueOf(await createSignInLink(platform.accounts, ADMIN, 'ana'));
   const page = await browser.open(`/drills#welcome=${code}`);
   await untilLoaded(page);
+  await click(page, 'Start a drill');
+  await page.waitForSelector('dialog[open]');
   let starts = 0;
   page.on('request', (request) => {
     if (request.method() === 'POST' && request.url().endsWith('/v1/drills')) starts += 1;
@@ -156,7 +161,7 @@ test('a second click on Start drill starts no second drill', async () => {
   // The requests differ, so that the form has to ignore the second one.
   await page.evaluate(`for (const time of ['12:00', '13:00']) {
     document.querySelector('input[name=at]').value = '${tomorrow}T' + time;
-    document.querySelector('form.start button.main').click();
+    document.querySelector('dialog button.main').click();
   }`);
   await shows(page, 'Cancel drill');
   assert.equal(starts, 1);

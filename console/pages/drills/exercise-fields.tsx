@@ -4,11 +4,10 @@ import type { NewExercise } from '../../../contracts/operations/drills.ts';
 import { useApi } from '../../api/use-api.ts';
 import { currentUrl } from '../../app/router.ts';
 import { formatAlertTitle } from '../../components/alert-text.ts';
-import { Dialog } from '../../components/dialog.tsx';
-import { Checkbox, SelectField, TextField } from '../../components/form.tsx';
+import { SelectField, TextField } from '../../components/form.tsx';
+import { getFormText } from '../../format/form-data.ts';
 import { publicDrillTexts } from '../../i18n/public-drill.ts';
 import { texts } from '../../i18n/texts.ts';
-import { PageOffNotice } from './page-off-notice.tsx';
 
 /** A link can give these, or `alert`. */
 const NUMBERS = ['magnitude', 'lat', 'lon', 'distance_km', 'depth_km', 'alert_after_s'];
@@ -17,12 +16,19 @@ const FIELDS: Record<string, ('magnitude' | 'distance_km' | 'lat' | 'lon')[]> = 
   epicentre: ['magnitude', 'lat', 'lon'],
 };
 
-interface Props {
-  readonly onPlay: (form: FormData, earthquake: NewExercise) => Promise<void>;
-  readonly onClose: () => void;
+export function readExercise(form: FormData): NewExercise {
+  const choice = getFormText(form, 'earthquake');
+  if (FIELDS[choice] === undefined) return { alert: choice };
+  const read = (name: string) => {
+    const text = form.get(name) ?? currentUrl.value.searchParams.get(name);
+    return text ? Number(text) : undefined;
+  };
+  const [magnitude = 0, lat = 0, lon = 0, distance_km, depth_km, alert_after_s] = NUMBERS.map(read);
+  const epicentre = choice === 'epicentre' ? { lat, lon } : undefined;
+  return { magnitude, epicentre, distance_km, depth_km, alert_after_s };
 }
 
-export function ExerciseDialog({ onPlay, onClose }: Props) {
+export function ExerciseFields() {
   const t = publicDrillTexts.value;
   const link = currentUrl.value.searchParams;
   const [choice, setChoice] = useState(link.get('alert') ?? (link.has('lat') ? 'epicentre' : 'distance'));
@@ -34,20 +40,16 @@ export function ExerciseDialog({ onPlay, onClose }: Props) {
       .filter(({ shaking }) => shaking)
       .map((each) => [each.id, `${each.raised_at.slice(0, 10)} ${formatAlertTitle(each, texts.value)}`] as const),
   ]);
-  const fields = FIELDS[choice];
-  const play = (form: FormData): Promise<void> => {
-    const read = (name: string) => {
-      const text = form.get(name) ?? link.get(name);
-      return text ? Number(text) : undefined;
-    };
-    const [magnitude = 0, lat = 0, lon = 0, distance_km, depth_km, alert_after_s] = NUMBERS.map(read);
-    const epicentre = choice === 'epicentre' ? { lat, lon } : undefined;
-    return onPlay(form, fields ? { magnitude, epicentre, distance_km, depth_km, alert_after_s } : { alert: choice });
-  };
   return (
-    <Dialog title={t.play} hint={t.playHint} submitLabel={t.play} onSubmit={play} onClose={onClose}>
-      <SelectField label={t.earthquake} value={choice} options={[...options]} onValueChange={setChoice} />
-      {fields?.map((name) => (
+    <>
+      <SelectField
+        label={t.earthquake}
+        name="earthquake"
+        value={choice}
+        options={[...options]}
+        onValueChange={setChoice}
+      />
+      {FIELDS[choice]?.map((name) => (
         <TextField
           key={name}
           label={t.fields[name]}
@@ -58,8 +60,6 @@ export function ExerciseDialog({ onPlay, onClose }: Props) {
           defaultValue={link.get(name) ?? ''}
         />
       ))}
-      <PageOffNotice />
-      <Checkbox label={texts.value.drills.atNight} name="at_night" />
-    </Dialog>
+    </>
   );
 }
