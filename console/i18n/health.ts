@@ -18,9 +18,6 @@ const en = {
     info: 'Information',
   },
   checked: (time: string) => `, checked ${time} ago`,
-  verified: 'Alerts would be raised and delivered',
-  verifiedHint:
-    'A test reading passed through the pipeline, and every rule for real alerts can fire and has a destination.',
   mutedUntil: (time: string) => `It raises no alert until ${time}`,
   fix: 'Fix',
   andMore: (count: number) => ` and ${count} more`,
@@ -50,9 +47,6 @@ const es: typeof en = {
     info: 'Información',
   },
   checked: (time) => `, comprobado hace ${time}`,
-  verified: 'Las alertas se emitirían y se entregarían',
-  verifiedHint:
-    'Una lectura de prueba recorrió el sistema, y cada regla de alertas reales puede activarse y tiene destino.',
   mutedUntil: (time) => `No emite alertas hasta: ${time}`,
   fix: 'Solución',
   andMore: (count) => ` y ${count} más`,

@@ -64,7 +64,7 @@ test('a town sets up earthquake warning in the browser, and is warned', async (t
   await shows(page, 'ben: delivered, no response');
 
   await click(page, 'Map');
-  await shows(page, 'None since Telltale was started');
+  await shows(page, 'No active alerts');
   const quake = { ...atKm(12, -14), depthKm: 9, magnitude: 6, originMs: Date.now(), seed: 7 };
   network.quake = quake;
   await shows(

@@ -1,9 +1,6 @@
 import { signal } from '@preact/signals';
 import { useState } from 'preact/hooks';
-import type { Alert } from '../../../contracts/api/alerts.ts';
 import { overviewApi } from '../../../contracts/api/endpoints/overview.ts';
-import type { SystemStatus } from '../../../contracts/api/platform.ts';
-import { serverNowMs } from '../../api/clock.ts';
 import { hasRole } from '../../api/permissions.ts';
 import { currentUser } from '../../api/session.ts';
 import { useApi } from '../../api/use-api.ts';
@@ -12,23 +9,12 @@ import { lazy } from '../../app/lazy.tsx';
 import { currentUrl } from '../../app/router.ts';
 import { AsyncContent, EmptyState } from '../../components/async-content.tsx';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
-import { useCurrentAndNextDrill } from '../../components/use-drills.ts';
 import { homeTexts } from '../../i18n/home.ts';
 import { overviewTexts } from '../../i18n/overview.ts';
 import { texts } from '../../i18n/texts.ts';
-import { MAX_ACTIVE_ALERTS } from '../../live/active-alerts.ts';
-import { groupIdOf, withoutTakenOver } from '../../live/causes.ts';
-import { alertStreamStatus } from '../../live/live-alerts.ts';
 import { overview, showsSeismic } from '../../live/overview.ts';
-import { AlertCard, MAX_CARDS } from '../overview/alert-card.tsx';
-import { AlertListState, DrillRow } from '../overview/alerts-and-problems-list.tsx';
-import { DemoNotice } from '../overview/demo.tsx';
+import { Attention, rankAlerts, type FrontPageProps } from '../overview/attention.tsx';
 import { PagingControls, usePaging } from '../overview/ranked-list.tsx';
-import { SetupChecklist } from '../overview/setup-checklist.tsx';
-import { sortForHome } from '../overview/urgency.ts';
-import type { ActiveAlerts } from '../overview/use-active-alerts.ts';
-import { Advice, NewSensors } from './advice.tsx';
-import { RecapCard } from './recap-card.tsx';
 import {
   FoldedSections,
   MAX_OPEN_DEVICES,
@@ -37,9 +23,7 @@ import {
   valueEdits,
   type SensorFilter,
 } from './sensor-sections.tsx';
-import { StatusLine } from './status-line.tsx';
 import { POLL_INTERVAL_MS, useOutdatedSince } from './use-outdated-since.ts';
-import '../../styles/levels.css';
 import './home.css';
 
 type Grouping = SensorFilter['group_by'];
@@ -59,13 +43,7 @@ const ValuePanel = lazy(
   () => <></>,
 );
 
-interface Props {
-  readonly active: ActiveAlerts;
-  readonly platform: SystemStatus | undefined;
-  readonly onSetupChange: () => void;
-}
-
-export function HomePage({ active, platform, onSetupChange }: Props) {
+export function HomePage({ active, platform, onSetupChange }: FrontPageProps) {
   const t = homeTexts.value;
   const paging = usePaging(GROUPS_PER_PAGE);
   const zone = currentUrl.value.searchParams.get('site') ?? undefined;
@@ -77,10 +55,8 @@ export function HomePage({ active, platform, onSetupChange }: Props) {
   const outdatedSince = useOutdatedSince(groups);
   const isOutdated = outdatedSince !== undefined;
   const [opened, setOpened] = useState<{ readonly deviceId: string; readonly metric: string }>();
-  const alerts = active.alerts && sortForHome(withoutTakenOver(active.alerts), serverNowMs());
-  const isCertain = alertStreamStatus.value.state !== 'disconnected' && !active.isStale;
   const context = {
-    alerts: alerts ?? [],
+    alerts: rankAlerts(active) ?? [],
     isOutdated,
     onOpen: (deviceId: string, metric: string) => setOpened({ deviceId, metric }),
   };
@@ -89,17 +65,8 @@ export function HomePage({ active, platform, onSetupChange }: Props) {
   const Sections = isLarge ? FoldedSections : OpenSections;
   return (
     <main id="main" class="page home" tabIndex={-1}>
-      <header class="page-head">
-        <StatusLine alerts={alerts} isCertain={isCertain} counts={isOutdated ? undefined : all} />
-        <NewSensors />
-        <Advice />
-      </header>
+      <Attention {...{ active, platform, onSetupChange }} counts={isOutdated ? undefined : all} isOnHome />
       {isOutdated && <OutdatedNotice sinceMs={outdatedSince} />}
-      <Lead alerts={context.alerts} platform={platform} onAlertChange={active.onAlertChange} />
-      <AlertListState active={active} />
-      {/* A real alert must not be taken for part of the demo. */}
-      {!context.alerts.some(({ status }) => status === 'Actual') && <DemoNotice platform={platform} />}
-      <SetupChecklist onChange={onSetupChange} />
       <div class="toolbar">
         {zone !== undefined && (
           <p>
@@ -134,35 +101,6 @@ export function HomePage({ active, platform, onSetupChange }: Props) {
         />
       )}
     </main>
-  );
-}
-
-interface LeadProps extends Pick<ActiveAlerts, 'onAlertChange'>, Pick<Props, 'platform'> {
-  readonly alerts: readonly Alert[];
-}
-
-function Lead({ alerts, platform, onAlertChange }: LeadProps) {
-  const drills = useCurrentAndNextDrill()?.running ?? [];
-  const unshown = alerts.length - MAX_CARDS;
-  return (
-    <div class="lead">
-      {alerts.slice(0, MAX_CARDS).map((alert) => (
-        <AlertCard key={groupIdOf(alert) ?? alert.id} alert={alert} onAlertChange={onAlertChange} isOnHome />
-      ))}
-      {unshown > 0 && (
-        <a class="more-alerts" href="/alerts?view=list">
-          {alerts.length < MAX_ACTIVE_ALERTS ? homeTexts.value.moreAlerts(unshown) : texts.value.alerts.showAll}
-        </a>
-      )}
-      <RecapCard platform={platform} />
-      {drills.length > 0 && (
-        <ul class="panel">
-          {drills.map((drill) => (
-            <DrillRow key={drill.id} drill={drill} />
-          ))}
-        </ul>
-      )}
-    </div>
   );
 }
 

@@ -27,8 +27,6 @@ import {
 } from '../../components/use-deliveries.ts';
 import { groupIdOf } from '../../live/causes.ts';
 
-/** Further alerts get no card of their own, so that the rest of the page stays visible. */
-export const MAX_CARDS = 3;
 /** More places would push the buttons off a phone's screen. The alert page lists them all. */
 const MAX_PLACES = 5;
 const VALUE_INTERVAL_MS = 5000;
@@ -37,11 +35,11 @@ interface AlertCardProps {
   readonly alert: Alert;
   readonly onAlertChange: (alert: Alert) => void;
   /** There, an earthquake links to the map, and only an actual one takes room for its places. */
-  readonly isOnHome?: boolean;
+  readonly isOnHome: boolean;
 }
 
 /** A prominent card for an active alert. Until it is acknowledged, it has the only solid colour on the page. */
-export function AlertCard({ alert, onAlertChange, isOnHome = false }: AlertCardProps) {
+export function AlertCard({ alert, onAlertChange, isOnHome }: AlertCardProps) {
   const t = texts.value;
   const { locale } = userLocale.value;
   const id = `alarm-${alert.id}`;

@@ -7,7 +7,6 @@ import { gatewayTexts } from '../../i18n/gateways/texts.ts';
 import { healthTexts } from '../../i18n/health.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
 import { capitalise, health } from '../../live/health.ts';
-import { Group } from './group.tsx';
 import { isInChecklist } from './setup-checklist.tsx';
 
 export const FINDING_ICONS = {
@@ -48,7 +47,7 @@ function FindingRow({ finding }: { readonly finding: HealthFinding }) {
   const { level, title, cause, since, until } = finding;
   const link = linkOf(finding);
   return (
-    <li class="row finding" data-level={level} tabIndex={-1}>
+    <li class="row finding" data-level={level}>
       <Icon name={FINDING_ICONS[level]} />
       <div>
         <h3>{capitalise(title, finding.device_names)}</h3>
@@ -106,16 +105,22 @@ export function Findings({ level }: { readonly level: HealthFinding['level'] }) 
   const { findings = [], finding_count: count = 0 } = health.value ?? {};
   const shown = findings.filter((finding) => finding.level === level && !isInChecklist(finding));
   const unlisted = findings.at(-1)?.level === level ? count - findings.length : 0;
+  if (shown.length === 0) return null;
   return (
-    <Group name={healthTexts.value.groups[level]} count={shown.length}>
-      {shown.map((finding) => (
-        <FindingRow key={`${finding.code} ${finding.title} ${finding.cause}`} finding={finding} />
-      ))}
-      {unlisted > 0 && (
-        <li class="row">
-          <p class="act">{healthTexts.value.more(unlisted)}</p>
-        </li>
-      )}
-    </Group>
+    <>
+      <h2 class="group">
+        {healthTexts.value.groups[level]} <span>{shown.length}</span>
+      </h2>
+      <ul>
+        {shown.map((finding) => (
+          <FindingRow key={`${finding.code} ${finding.title} ${finding.cause}`} finding={finding} />
+        ))}
+        {unlisted > 0 && (
+          <li class="row">
+            <p class="act">{healthTexts.value.more(unlisted)}</p>
+          </li>
+        )}
+      </ul>
+    </>
   );
 }

@@ -2,7 +2,6 @@ import { signal } from '@preact/signals';
 import { useEffect, useMemo } from 'preact/hooks';
 import type { MapDevice } from '../../../contracts/api/devices.ts';
 import type { HealthFinding } from '../../../contracts/api/health.ts';
-import type { SystemStatus } from '../../../contracts/api/platform.ts';
 import type { Place } from '../../../contracts/api/zones-and-rules.ts';
 import { nowInMinutes, serverNowMs } from '../../api/clock.ts';
 import { frontPage } from '../../app/front-page.ts';
@@ -12,8 +11,8 @@ import { Loading } from '../../components/async-content.tsx';
 import { roundDuration } from '../../format/times.ts';
 import { texts, type Texts } from '../../i18n/texts.ts';
 import { health } from '../../live/health.ts';
-import { AlertsAndProblemsList } from './alerts-and-problems-list.tsx';
-import type { ActiveAlerts } from './use-active-alerts.ts';
+import { Attention, type FrontPageProps } from './attention.tsx';
+import { MapDeviceList } from './map-device-list.tsx';
 import { ViewTabs } from './view-tabs.tsx';
 
 /** How much of the map the bottom sheet covers on a phone. */
@@ -30,12 +29,9 @@ if (frontPage.peek() === 'map') LiveMap.preload();
 
 const LiveTraces = lazy(async () => (await import('./live-traces.tsx')).LiveTraces, Loading);
 
-interface Props {
-  readonly active: ActiveAlerts;
-  readonly platform: SystemStatus | undefined;
+interface Props extends FrontPageProps {
   readonly devices: readonly MapDevice[] | undefined;
   readonly places: readonly Place[] | undefined;
-  readonly onSetupChange: () => void;
 }
 
 /** The list of alerts and problems, beside the map or the live traces. */
@@ -46,6 +42,7 @@ export function MapPage({ active, platform, devices, places, onSetupChange }: Pr
   useEffect(() => {
     sheet.value = 'half';
   }, [view]);
+  const counts = platform && { devices: platform.devices.total, online: platform.devices.online, maintenance: 0 };
   const findings = health.value?.findings;
   // Recomputed every minute because the notes contain relative times.
   const notes = useMemo(
@@ -54,12 +51,12 @@ export function MapPage({ active, platform, devices, places, onSetupChange }: Pr
   );
   return (
     <main id="main" class="now" data-view={view} tabIndex={-1}>
-      <section class="attention" aria-labelledby="needs" data-open={sheet.value}>
+      <section class="attention" aria-label={t.title} data-open={sheet.value}>
         <button class="handle" aria-label={t.toggleList} onClick={() => (sheet.value = NEXT_SHEET[sheet.value])} />
-        <h1 id="needs" class="sr">
-          {t.title}
-        </h1>
-        <AlertsAndProblemsList {...{ active, platform, devices, onSetupChange }} />
+        <div class="attention-list">
+          <Attention {...{ active, platform, onSetupChange }} counts={active.isStale ? undefined : counts} />
+        </div>
+        <MapDeviceList devices={active.isStale ? undefined : devices} platform={platform} />
       </section>
       <div class="stage">
         <ViewTabs view={view} />

@@ -186,8 +186,8 @@ test('on a phone, the earthquake precedes more severe alerts, and a problem is n
       { polling: 50 },
     );
   // No worker runs here.
-  await isOnScreen('.problem-summary');
-  assert.match(await textOf(page, '.problem-summary'), /^Nothing is detected/);
+  await isOnScreen('.advice');
+  assert.match(await textOf(page, '.advice'), /^Nothing is detected/);
   assert.match(await textOf(page, '.alert-card h2'), /^Earthquake/);
   await isOnScreen('.alert-card .btn.main');
   await press(page, 'Nothing is detected');

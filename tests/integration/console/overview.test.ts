@@ -488,7 +488,7 @@ test("Home's bars show alerts, outages and maintenance in their hours, and its c
   assert.deepEqual(await count('?zone=garden', northToken), []);
 });
 
-test('Home fits 15 devices, an alert and the night on a laptop, starts its sensors on a phone, and shows that it has lost the server', async () => {
+test('Home fits 15 devices, an alert and the night on a laptop and 30 on a wall, starts its sensors on a phone, and shows that it has lost the server', async () => {
   await api.signInAs({ handle: 'vera', role: 'viewer' });
   const night = ['room-4', 'room-5'].flatMap((subject) => {
     const id = seededUuid();
@@ -520,6 +520,21 @@ test('Home fits 15 devices, an alert and the night on a laptop, starts its senso
   const first = await boxOf('.device');
   assert.ok(first.y + first.height <= (await boxOf('.tabs')).y, `the first row ends at ${first.y + first.height} px`);
   await assertForEverybody(viewer);
+
+  const more = ROOMS.map((_, index) => `room-${ROOMS.length + index + 1}`);
+  await new Registry(api.stores.database).registerDevices(
+    more.map((id, index) => deviceRegistration(id, { site: SITES[index % 2] })),
+  );
+  await region.project();
+  const nowUs = Date.now() * 1000;
+  const readings = [numberReading('co2', nowUs, 640, 'ppm'), numberReading('humidity', nowUs, 64, '%RH')];
+  await region.send(...more.map((device) => ({ device, readings: [...readings, temperature(4.1, 0)] })));
+  await viewer.setViewport({ ...DRAFT, width: 1920, height: 1080 });
+  await shows(viewer, '1 active alert 30 of 30 online', '.status-line');
+  await viewer.waitForSelector('[data-device=room-30] .chip + .chip + .chip');
+  await viewer.setViewport({width:1920,height:1080}); await viewer.screenshot({path:'/tmp/shots/c/wall-30.png'});
+  assert.equal(await viewer.evaluate('document.documentElement.scrollHeight'), 1080);
+  assert.equal(await viewer.evaluate(`getComputedStyle(document.querySelector('.chip b')).fontSize`), '13px');
 
   await region.send({ device: 'room-1', readings: [numberReading('humidity', Date.now() * 1000, 65, '%RH')] });
   await shows(viewer, 'Humidity 65', '[data-device=room-1]');
