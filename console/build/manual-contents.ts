@@ -96,7 +96,7 @@ const SECTIONS: readonly ManualSection[] = [
     entries: [
       page('docs/api.md', 'REST API', 'Routes, authentication and error codes.'),
       page('docs/alerts.md', 'Alerts', 'The life cycle of an alert, the alert stream and CAP.'),
-      page('docs/outages.md', 'Outages', 'One cause that silences several devices.'),
+      page('docs/outages.md', 'Outages', 'One cause that takes several devices offline.'),
       page('clients/js/README.md', 'JavaScript client', 'Use the API and the alert stream from JavaScript.'),
       page('docs/protocol.md', 'Device protocol', 'How firmware signs and sends readings.'),
       page('clients/arduino/README.md', 'Arduino library', 'Send readings from an ESP32.'),

@@ -79,7 +79,7 @@ const en = {
     taken: (name: string) => `${name} has already acknowledged it.`,
     alerts: (count: number) => `This covers ${count} ${count === 1 ? 'alert' : 'alerts'} of the message.`,
     silent: (count: number) =>
-      `This covers the outage. Silent devices: ${count}. One that stays silent afterwards gets its own message.`,
+      `This covers the outage. Offline devices: ${count}. One that stays offline afterwards gets its own message.`,
     crossings: (count: number) =>
       `The value has crossed its limit ${count} times. This also covers the next crossings.`,
     note: 'Note (optional)',
@@ -173,7 +173,7 @@ const es: typeof en = {
     taken: (name) => `${name} ya la ha reconocido.`,
     alerts: (count) => `Esto abarca ${count} ${count === 1 ? 'alerta' : 'alertas'} del mensaje.`,
     silent: (count) =>
-      `Esto abarca la interrupción. Dispositivos sin señal: ${count}. Si uno sigue así después, tendrá su propio mensaje.`,
+      `Esto abarca la interrupción. Dispositivos sin conexión: ${count}. Si uno sigue así después, tendrá su propio mensaje.`,
     crossings: (count) => `El valor ha cruzado su límite ${count} veces. Esto abarca también los próximos cruces.`,
     note: 'Nota (opcional)',
     button: 'Reconocer',

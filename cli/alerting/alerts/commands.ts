@@ -94,7 +94,7 @@ export function addAlertCommands(program: Command): void {
 }
 
 export function addOutageCommands(program: Command): void {
-  const outages = addCommandGroup(program, 'outages', 'list and acknowledge causes that silence several devices');
+  const outages = addCommandGroup(program, 'outages', 'list and acknowledge causes that take several devices offline');
   addCommand(outages, { usage: 'list', description: 'list outages, newest first', examples: ['outages list'] })
     .option('--limit <number>', 'maximum number of results', '50')
     .action(async (options: Parameters<typeof printOutages>[0]) =>

@@ -12,7 +12,7 @@ export function addLimitCommands(program: Command): void {
   withTarget(
     addCommand(limits, {
       usage: 'set [metric]',
-      description: 'alert when a value is too high or too low, on or off, or silent; the nearest limit applies',
+      description: 'alert when a value is too high or too low, on or off, or stale; the nearest limit applies',
       examples: [
         'limits set humidity --above 70',
         'limits set temperature --site cold-room --below 2 --above 8 --for 10m',
@@ -63,7 +63,7 @@ export function addLimitCommands(program: Command): void {
       examples: ['limits unset humidity --device greenhouse-1', 'limits unset --offline'],
     }),
   )
-    .option('--offline', 'in place of a metric: the alert for silence')
+    .option('--offline', 'in place of a metric: the alert for offline devices and stale values')
     .action(async (metric: string | undefined, options: Parameters<typeof unsetLimit>[1]) =>
       (await import('./limits.ts')).unsetLimit(metric, options),
     );
