@@ -156,12 +156,7 @@ export const es: Texts = {
   now: {
     title: 'Alertas activas y problemas',
     toggleList: 'Expandir o contraer la lista',
-    exercises: 'Simulacros',
-    acknowledged: 'Reconocidas',
     noActiveAlerts: 'No hay alertas activas',
-    allOnline: (devices) =>
-      plural(devices, 'El único dispositivo está en línea.', `Los ${devices} dispositivos están en línea.`),
-    someOnline: (online, devices) => `${online} de ${devices} dispositivos están en línea.`,
     disconnected: 'Sin conexión: pueden faltar alertas',
     notConnected: 'Todavía sin conexión',
     disconnectedSince: (clock) => `Conexión perdida a las ${clock}. Reconectando…`,
@@ -169,8 +164,7 @@ export const es: Texts = {
     connecting: 'Conectando con el servidor. Las alertas nuevas aparecerán al conectar.',
     tryNow: 'Reintentar ahora',
     lastAlert: 'Última alerta',
-    noAlertYet: 'Ninguna desde que se inició Telltale',
-    devicesOnline: (online, total) => `${online} de ${total} dispositivos en línea`,
+    listDevices: 'Ver la lista de dispositivos',
     deviceStatusUnknown: 'Estado de los dispositivos desconocido: un worker no funciona o está saturado',
     noDevice: 'Todavía no hay dispositivos',
     noDeviceInZones: 'No hay dispositivos en sus sitios o zonas',

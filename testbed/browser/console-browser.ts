@@ -132,7 +132,8 @@ export async function untilTrue(page: Page, name: string, code: string): Promise
 /** The text of each visible element that matches, with all white space reduced to single spaces. */
 export async function visibleTexts(page: Page, selector: string): Promise<string[]> {
   return (await page.evaluate(`[...document.querySelectorAll(${JSON.stringify(selector)})]
-    .filter((each) => each.checkVisibility()).map((each) => each.innerText.replace(/\\s+/g, ' ').trim())`)) as string[];
+    .filter((each) => each.checkVisibility())
+    .map((each) => (each.innerText ?? each.textContent).replace(/\\s+/g, ' ').trim())`)) as string[];
 }
 
 export const visibleText = async (page: Page): Promise<string> => (await visibleTexts(page, 'body')).join('');

@@ -124,7 +124,6 @@ export const en = {
     title: 'New sensors',
     waiting: (count: number) => `${count} new ${plural(count, 'sensor is', 'sensors are')} waiting`,
     hint: 'Name them, choose a site and check the units. They raise no alerts until you adopt them.',
-    noticeHint: 'Nothing is stored or watched before adoption.',
     none: 'No new sensors are waiting',
     noMatches: 'No new sensor matches',
     noneHint: 'A sensor appears here when a gateway hears it.',

@@ -128,7 +128,6 @@ export const es: typeof en = {
     title: 'Sensores nuevos',
     waiting: (count) => `${count} ${plural(count, 'sensor nuevo', 'sensores nuevos')} en espera`,
     hint: 'Póngales nombre, elija un sitio y revise las unidades. No generan alertas hasta que los adopte.',
-    noticeHint: 'Antes de la adopción no se guarda ni se vigila nada.',
     none: 'No hay sensores nuevos en espera',
     noMatches: 'Ningún sensor nuevo coincide',
     noneHint: 'Un sensor aparece aquí cuando una pasarela lo detecta.',

@@ -157,12 +157,9 @@ export const management = {
   },
 
   audit: {
-    title: 'Audit log',
-    hint: 'Who changed what, and when',
     actor: 'Actor, such as operator:ana',
     subject: 'Resource, such as rule: or device:dev-1',
     none: 'No matching entries',
-    older: 'Show older',
   },
 
   zones: {

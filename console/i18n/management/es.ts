@@ -194,12 +194,9 @@ export const management: typeof english = {
   },
 
   audit: {
-    title: 'Registro de auditoría',
-    hint: 'Cambios por usuario y recurso',
     actor: 'Autor, como operator:ana',
     subject: 'Recurso, como rule: o device:dev-1',
     none: 'Ninguna entrada coincide',
-    older: 'Mostrar anteriores',
   },
 
   zones: {

@@ -26,10 +26,7 @@ export function DeliveriesPanel({ alertId }: { readonly alertId: string }) {
 function ByChannel({ deliveries }: { readonly deliveries: readonly Delivery[] }) {
   const t = texts.value;
   const { locale } = userLocale.value;
-  const channels = new Map<string, Delivery[]>();
-  for (const delivery of deliveries) {
-    channels.set(delivery.channel.id, [...(channels.get(delivery.channel.id) ?? []), delivery]);
-  }
+  const channels = Map.groupBy(deliveries, ({ channel }) => channel.id);
   return (
     <Table
       class="deliveries"

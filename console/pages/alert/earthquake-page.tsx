@@ -8,7 +8,7 @@ import { isAcknowledgeLink } from '../../app/acknowledge-link.ts';
 import { navigate } from '../../app/router.ts';
 import { AlertBanner } from '../../components/alert-banner.tsx';
 import { assessPlace, warningAt } from '../../components/earthquake.ts';
-import { Panel } from '../../components/layout.tsx';
+import { Panel, Table } from '../../components/layout.tsx';
 import { AlertMap } from '../../components/story/alert-map.tsx';
 import { SourceLinks } from '../../components/story/source-links.tsx';
 import { StoryFooter } from '../../components/story/story-footer.tsx';
@@ -80,40 +80,31 @@ function ExpectedShaking({ alert }: { readonly alert: AlertDetails }) {
   if (places.length === 0 || state === 'cancelled') return null;
   return (
     <Panel id="expected" class="expected" title={t.expectedShaking}>
-      <table class="table">
-        <thead>
-          <tr>
-            <th>{t.place}</th>
-            <th>{t.intensity}</th>
-            {wave !== null && <th class="num">{t.warningTime}</th>}
-          </tr>
-        </thead>
-        <tbody>
-          {places.map((place) => {
-            const warning = findFirstWarningForPlace(alert, place);
-            const seconds = warning?.seconds ?? 0;
-            const exposure = assessPlace(alert, place);
-            const isUnknown = warning === undefined && alert.warning_history !== undefined && !exposure.isMissed;
-            const noWarningText = isUnknown ? '' : t.noWarningTime;
-            return (
-              <tr key={place.id}>
-                <td>{place.named ? <b>{place.name}</b> : place.name}</td>
-                <td>
-                  <IntensityBadge warning={warningAt(exposure, serverNowMs())} />
+      <Table columns={[t.place, t.intensity, ...(wave === null ? [] : [[t.warningTime, 'num'] as const])]}>
+        {places.map((place) => {
+          const warning = findFirstWarningForPlace(alert, place);
+          const seconds = warning?.seconds ?? 0;
+          const exposure = assessPlace(alert, place);
+          const isUnknown = warning === undefined && alert.warning_history !== undefined && !exposure.isMissed;
+          const noWarningText = isUnknown ? '' : t.noWarningTime;
+          return (
+            <tr key={place.id}>
+              <td>{place.named ? <b>{place.name}</b> : place.name}</td>
+              <td>
+                <IntensityBadge warning={warningAt(exposure, serverNowMs())} />
+              </td>
+              {wave !== null && (
+                <td class="num">
+                  {seconds > 0 ? formatWarningTime(seconds, texts.value) : noWarningText}
+                  {seconds > 0 && warning?.lowerClass !== undefined && (
+                    <div class="small soft first-class">{t.firstExpected(warning.lowerClass)}</div>
+                  )}
                 </td>
-                {wave !== null && (
-                  <td class="num">
-                    {seconds > 0 ? formatWarningTime(seconds, texts.value) : noWarningText}
-                    {seconds > 0 && warning?.lowerClass !== undefined && (
-                      <div class="small soft first-class">{t.firstExpected(warning.lowerClass)}</div>
-                    )}
-                  </td>
-                )}
-              </tr>
-            );
-          })}
-        </tbody>
-      </table>
+              )}
+            </tr>
+          );
+        })}
+      </Table>
       {wave !== null && <p class="hint">{t.warningHint}</p>}
     </Panel>
   );

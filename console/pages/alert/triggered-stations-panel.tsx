@@ -40,7 +40,7 @@ export function TriggeredStationsPanel({ alert, waveforms }: Props) {
           return (
             <li key={id}>
               <h3>
-                <b class={`v-${severity.toLowerCase()}`}>{order}</b>
+                <b class={`band-${severity.toLowerCase()}`}>{order}</b>
                 <a href={`/devices/${encodeURIComponent(id)}`}>{name}</a>
                 {typeof witness?.distance_m === 'number' && (
                   <span>{formatKm(Math.round(witness.distance_m / 1000) * 1000, locale)}</span>

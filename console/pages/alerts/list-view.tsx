@@ -83,7 +83,7 @@ export function ListView({ scope }: { readonly scope: AlertScope }) {
           {(items) => <AlertTable alerts={items} />}
         </AsyncList>
       </section>
-      <div class="actions">
+      <div class="toolbar">
         {typeof found?.next === 'string' && (
           <button class="btn" onClick={() => updateQueryParams({ pages: String(scope.pages + 1) })}>
             {t.older}

@@ -59,7 +59,7 @@ export function ComparePage() {
   const metric = chosenMetric ?? loaded.data.value?.metric;
   return (
     <PageLayout class="compare" title={t.compare}>
-      <div class="selection">
+      <div class="columns">
         <DevicePicker
           label={texts.value.frame.devices}
           hint={

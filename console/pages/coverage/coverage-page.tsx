@@ -86,9 +86,6 @@ function Summary({
   return (
     <section class="sidebar" aria-labelledby="gist">
       <header>
-        <p class="crumb">
-          <a href="/devices">{texts.value.devices.title}</a> / {t.title}
-        </p>
         <h1 id="gist">{total > 0 ? t.covered(rule.headline, formatArea(total)) : t.notCovered(rule.headline)}</h1>
         <ul class="key">
           {(['soon', 'late'] as const).map((part) => (
@@ -124,26 +121,26 @@ function Summary({
       </header>
       {places !== null && <WarningTimes places={places} />}
       {places?.length === 0 && addPlace}
-      <h2 class="group">
+      <h2 class="list-heading">
         {t.repairs} <span>{gainLabel}</span>
       </h2>
       {repairs.length === 0 && <p class="nothing">{report.in_zones ? t.noRepairInZones : t.noRepair}</p>}
       <ul>
         {repairs.map(({ id, name, state, gain_km2: wins }) => (
-          <li key={id} class="suggestion">
+          <li key={id} class="row">
             <Icon name={state === 'online' ? 'cross' : state} />
             <a href={`/devices/${encodeURIComponent(id)}`}>{name}</a>
             <b>{gain(wins)}</b>
           </li>
         ))}
       </ul>
-      <h2 class="group">
+      <h2 class="list-heading">
         {t.newStation} <span>{gainLabel}</span>
       </h2>
       {newDevice === null ? (
         <p class="nothing">{t.noSite[online < rule.k - 1 ? 'few' : 'covered']}</p>
       ) : (
-        <p class="suggestion">
+        <p class="row">
           <Icon name="plus" />
           <span>{formatPosition(newDevice.position.coordinates[1], newDevice.position.coordinates[0], locale)}</span>
           <b>{gain(newDevice.gain_km2)}</b>
@@ -220,7 +217,7 @@ function WarningTimes({ places }: { readonly places: NonNullable<CoverageReport[
   };
   return (
     <>
-      <h2 class="group">
+      <h2 class="list-heading">
         {t.warningTimes} <span>{t.byDistance}</span>
       </h2>
       {places.map(({ id, name, warning }) => (

@@ -96,7 +96,7 @@ export function DevicesPage() {
             </a>
           )}
         </header>
-        <NewSensorsNotice class="panel" />
+        <NewSensorsNotice />
         <RolloutsPanel />
         <div class="toolbar">
           <SearchFilter text={text ?? ''} label={t.search} hint={t.searchHint} />

@@ -8,7 +8,6 @@ import { useDocumentTitle, Panel, Table, ListRow } from '../../components/layout
 import { formatTimeOfDay, formatLongDate, formatDateTime, roundDuration } from '../../format/times.ts';
 import { channelIcon } from '../../components/channel-icon.ts';
 import { ConfirmButton } from '../../components/dialog.tsx';
-import { Icon } from '../../components/icon.tsx';
 import { LoadingPage } from '../../components/async-content.tsx';
 import { userLocale, texts } from '../../i18n/texts.ts';
 import { ResponseTimePlot } from './response-time-plot.tsx';
@@ -50,7 +49,7 @@ export function DrillPage({ id }: { readonly id: string }) {
             </h1>
             <Summary drill={drill} />
           </div>
-          <div class="actions">
+          <div class="toolbar">
             {unanswered.length > 0 && drill.state === 'over' && hasStarted && (
               <a
                 class="btn main"
@@ -67,8 +66,8 @@ export function DrillPage({ id }: { readonly id: string }) {
             )}
           </div>
         </header>
-        <div class="cols">
-          <div>
+        <div class="columns">
+          <div class="panel-stack">
             <Panel
               id="silent"
               title={
@@ -95,7 +94,7 @@ export function DrillPage({ id }: { readonly id: string }) {
             )}
             <Responses participants={drill.participants.filter(({ state }) => state === 'answered')} />
           </div>
-          <div>
+          <div class="panel-stack">
             {hasStarted && <DrillResponseTables participants={drill.participants} />}
             {drill.state !== 'planned' && <NextDrillPanel />}
           </div>
@@ -110,7 +109,7 @@ function Summary({ drill }: { readonly drill: DrillReport }) {
   const { state, half_within_s: medianS, previous, ended_by: endedBy, starts_at: startsAt } = drill;
   const time = (seconds: number): string => t.span(roundDuration(seconds));
   return (
-    <p>
+    <p class="why">
       {medianS !== null && <b>{t.drills.medianResponse(time(medianS))} </b>}
       {previous !== null && medianS !== null && (
         <>
@@ -200,16 +199,16 @@ function NextDrillPanel() {
   const { next } = drills;
   return (
     <Panel id="next" title={t.next}>
-      <div class="row">
-        <Icon name="clock" />
-        <div>
-          <h3>{next === null ? t.noNext : formatDateTime(Date.parse(next.starts_at), userLocale.value, now.value)}</h3>
-          {next !== null && <p>{t.by(next.people, next.channels)}</p>}
-        </div>
+      <ListRow
+        as="div"
+        icon="clock"
+        title={next === null ? t.noNext : formatDateTime(Date.parse(next.starts_at), userLocale.value, now.value)}
+        description={next !== null && t.by(next.people, next.channels)}
+      >
         <a class="act" href={next === null ? '/drills#start' : `/drills/${next.id}`}>
           {next === null ? t.schedule : t.view}
         </a>
-      </div>
+      </ListRow>
     </Panel>
   );
 }

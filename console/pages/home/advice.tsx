@@ -2,11 +2,8 @@ import { useEffect } from 'preact/hooks';
 import type { HealthFinding } from '../../../contracts/api/health.ts';
 import { hasRole } from '../../api/permissions.ts';
 import { Icon } from '../../components/icon.tsx';
-import { gatewayTexts } from '../../i18n/gateways/texts.ts';
 import { healthTexts } from '../../i18n/health.ts';
-import { homeTexts } from '../../i18n/home.ts';
 import { areFindingsOpen, capitalise, health } from '../../live/health.ts';
-import { overview } from '../../live/overview.ts';
 import { FINDING_ICONS, Findings } from '../overview/findings.tsx';
 import { isInChecklist } from '../overview/setup-checklist.tsx';
 
@@ -47,19 +44,5 @@ export function Advice() {
         </div>
       )}
     </>
-  );
-}
-
-/** The API counts new sensors only for those who can adopt them. */
-export function NewSensors() {
-  const count = overview.value?.new_sensors;
-  if (count === undefined) return null;
-  return (
-    <a class="pill new-sensors" href="/new-sensors">
-      <Icon name="device" />
-      <span>{gatewayTexts.value.inbox.waiting(count)}</span>
-      <b>{homeTexts.value.review}</b>
-      <Icon name="next" />
-    </a>
   );
 }

@@ -54,7 +54,7 @@ export function StatusBar({ hours, labels }: Props) {
 export function StatusKey({ bars }: { readonly bars: readonly (readonly HourStatus[] | undefined)[] }) {
   const used = new Set(bars.flat());
   return (
-    <p class="status-key">
+    <p class="marks-key">
       {hourStatusSchema.options
         .filter((status) => used.has(status))
         .map((status) => (

@@ -25,7 +25,7 @@ export function MapSettingsPage() {
   return (
     <PageLayout class="map-settings" title={texts.value.frame.streetMap}>
       <p class="soft">{streetMapTexts.value.hint}</p>
-      <div class="cols">
+      <div class="columns">
         <AsyncContent from={setting}>{({ street_map: saved }) => <StreetMapForm saved={saved} />}</AsyncContent>
         <Preview />
       </div>
@@ -56,7 +56,7 @@ function StreetMapForm({ saved }: { readonly saved: StreetMap | null }) {
   };
   const [raster, style] = [saved?.kind === 'raster' ? saved : undefined, saved?.kind === 'style' ? saved : undefined];
   return (
-    <Form class="panel" onSubmit={save}>
+    <Form class="panel panel-stack" onSubmit={save}>
       <SelectField
         label={t.kind}
         value={kind}

@@ -44,7 +44,7 @@ export function AlertCard({ alert, onAlertChange, isOnHome }: AlertCardProps) {
   const { locale } = userLocale.value;
   const id = `alarm-${alert.id}`;
   return (
-    <article class={`alert-card${alert.status === 'Actual' ? '' : ' is-exercise'}`} aria-labelledby={id}>
+    <article class={`panel alert-card${alert.status === 'Actual' ? '' : ' is-exercise'}`} aria-labelledby={id}>
       <AlertBanner alert={alert} />
       <div class="inside">
         <h2 id={id}>

@@ -3,12 +3,13 @@ import type { SystemStatus } from '../../../contracts/api/platform.ts';
 import { serverNowMs } from '../../api/clock.ts';
 import { LoadFailure, Loading } from '../../components/async-content.tsx';
 import { DisconnectedNotice } from '../../components/disconnected-notice.tsx';
+import { NewSensorsNotice } from '../../components/new-sensors-notice.tsx';
 import { homeTexts } from '../../i18n/home.ts';
 import { texts } from '../../i18n/texts.ts';
 import { MAX_ACTIVE_ALERTS } from '../../live/active-alerts.ts';
 import { groupIdOf, withoutTakenOver } from '../../live/causes.ts';
 import { alertStreamStatus } from '../../live/live-alerts.ts';
-import { Advice, NewSensors } from '../home/advice.tsx';
+import { Advice } from '../home/advice.tsx';
 import { RecapCard } from '../home/recap-card.tsx';
 import { StatusLine, type PresenceCounts } from '../home/status-line.tsx';
 import { AlertCard } from './alert-card.tsx';
@@ -50,7 +51,7 @@ export function Attention({ active, platform, onSetupChange, counts, isOnHome = 
     <>
       <header class="page-head">
         <StatusLine alerts={ranked} isCertain={!isDisconnected && !isStale} counts={counts} isOnHome={isOnHome} />
-        <NewSensors />
+        <NewSensorsNotice />
         <Advice />
       </header>
       <div class="lead">

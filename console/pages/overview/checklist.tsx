@@ -21,7 +21,7 @@ export function Checklist({ title, done, total, onDismiss, children }: Checklist
   const isCollapsible = (overview.value?.sensors ?? 0) > 0;
   const isCollapsed = isCollapsible && !isExpanded;
   return (
-    <section class="setup" aria-labelledby="setup" data-collapsed={String(isCollapsed)}>
+    <section class="panel setup" aria-labelledby="setup" data-collapsed={String(isCollapsed)}>
       <h2 id="setup">{title}</h2>
       <span class="progress">{t.progress(done, total)}</span>
       <ol>{children}</ol>
@@ -42,7 +42,7 @@ export function Checklist({ title, done, total, onDismiss, children }: Checklist
 
 interface StepProps {
   readonly state: string;
-  readonly title: string;
+  readonly title: ComponentChildren;
   readonly href?: string | undefined;
   readonly hint?: string | undefined;
   /** Buttons below the hint. */

@@ -2,13 +2,23 @@ import { demoApi } from '../../../contracts/api/endpoints/demo.ts';
 import type { SystemStatus } from '../../../contracts/api/platform.ts';
 import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
-import { showToast, showErrorToast } from '../../app/toast.tsx';
+import { showToast, withErrorToast } from '../../app/toast.tsx';
 import { demoTexts } from '../../i18n/demo.ts';
 import { texts } from '../../i18n/texts.ts';
 import { hasGlobalRole } from '../../api/permissions.ts';
 import { overview } from '../../live/overview.ts';
 import { RemoveDemoButton, useDemoRemoval } from './remove-demo.tsx';
 import './demo.css';
+
+const startDemoQuake = withErrorToast(async () => {
+  await callApi(demoApi.startQuake);
+  showToast(texts.value.now.quakeSimulated);
+});
+
+const openFridgeDoor = withErrorToast(async () => {
+  await callApi(demoApi.openFridgeDoor);
+  showToast(demoTexts.value.doorOpened);
+});
 
 /** One line that says that this is a demo, with what the user may do with it. */
 export function DemoNotice({ platform }: { readonly platform: SystemStatus | undefined }) {
@@ -43,7 +53,7 @@ function describeDemo(isRunning: boolean): string {
   return overview.value?.only_demo === true ? t.intro : t.introBesideOwn;
 }
 
-/** Map overlay that marks the data as simulated and can start a demo earthquake. */
+/** Map overlay that marks the data as simulated, and counts down to the next earthquake. */
 export function DemoBanner({ demo }: { readonly demo: NonNullable<SystemStatus['demo']> }) {
   const t = texts.value;
   if (demo.next_quake_at === null) return null;
@@ -51,35 +61,12 @@ export function DemoBanner({ demo }: { readonly demo: NonNullable<SystemStatus['
   return (
     <div class="over demo">
       <span class="status status-exercise">{t.status.Exercise}</span>
-      <span class="mid">
+      <span>
         {t.now.simulated(demo.devices)}
         {left >= 0 && <span class="long">{t.now.nextQuake(countdown(left))}</span>}
       </span>
-      {hasGlobalRole('operator') && (
-        <button class="btn" onClick={() => void startDemoQuake()}>
-          {t.now.simulateQuake}
-        </button>
-      )}
     </div>
   );
-}
-
-async function startDemoQuake(): Promise<void> {
-  try {
-    await callApi(demoApi.startQuake);
-    showToast(texts.value.now.quakeSimulated);
-  } catch (error) {
-    showErrorToast(error);
-  }
-}
-
-async function openFridgeDoor(): Promise<void> {
-  try {
-    await callApi(demoApi.openFridgeDoor);
-    showToast(demoTexts.value.doorOpened);
-  } catch (error) {
-    showErrorToast(error);
-  }
 }
 
 /** Formats seconds as `0:34`. */

@@ -108,7 +108,7 @@ export function Findings({ level }: { readonly level: HealthFinding['level'] }) 
   if (shown.length === 0) return null;
   return (
     <>
-      <h2 class="group">
+      <h2 class="list-heading">
         {healthTexts.value.groups[level]} <span>{shown.length}</span>
       </h2>
       <ul>

@@ -56,7 +56,7 @@ export function MapPage({ active, platform, devices, places, onSetupChange }: Pr
         <div class="attention-list">
           <Attention {...{ active, platform, onSetupChange }} counts={active.isStale ? undefined : counts} />
         </div>
-        <MapDeviceList devices={active.isStale ? undefined : devices} platform={platform} />
+        <MapDeviceList devices={active.isStale ? undefined : devices} />
       </section>
       <div class="stage">
         <ViewTabs view={view} />

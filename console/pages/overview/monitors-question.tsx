@@ -18,7 +18,7 @@ export function MonitorsQuestion({ onAnswered }: { readonly onAnswered: () => vo
     onAnswered();
   };
   return (
-    <Form class="setup question" onSubmit={answer}>
+    <Form class="panel setup question" onSubmit={answer}>
       <MonitorsChoice />
       <Checkbox class="offline" name="offline" label={t.offline} defaultChecked />
       <button class="btn main">{t.proceed}</button>

@@ -7,7 +7,6 @@ import type { Channel } from '../../../contracts/api/notifications.ts';
 import { isSirenChannel } from '../../../contracts/operations/siren-channels.ts';
 import { callApi } from '../../api/api.ts';
 import { describeError, showToast } from '../../app/toast.tsx';
-import { Icon } from '../../components/icon.tsx';
 import { sendChannelTest } from '../../components/send-channel-test.ts';
 import { setupTexts } from '../../i18n/setup.ts';
 import { texts } from '../../i18n/texts.ts';
@@ -119,21 +118,11 @@ function TestStep({ setup, onSent }: { readonly setup: SetupProgress; readonly o
     onSent();
   };
   const hint = channels.length === 0 ? t.testNeedsChannel : t.testVia(channels.map(({ name }) => name).join(', '));
-  return (
-    <li class="row" data-state="todo">
-      <Icon name="silent" />
-      <div>
-        <h3>
-          {channels.length === 0 ? (
-            t.test
-          ) : (
-            <button class="link" disabled={isSending} onClick={() => void send()}>
-              {t.test}
-            </button>
-          )}
-        </h3>
-        <p>{isSending ? texts.value.channels.sendingTest : (outcome ?? hint)}</p>
-      </div>
-    </li>
+  const button = (
+    <button class="link" disabled={isSending} onClick={() => void send()}>
+      {t.test}
+    </button>
   );
+  const progress = isSending ? texts.value.channels.sendingTest : outcome;
+  return <Step state="todo" title={channels.length === 0 ? t.test : button} hint={progress ?? hint} />;
 }

@@ -7,7 +7,7 @@ export function ViewTabs({ view }: { readonly view: (typeof VIEWS)[number] }) {
   const t = overviewTexts.value;
   if (view === 'map' && fleetViews.value?.includes('traces') !== true) return null;
   return (
-    <nav class="views" aria-label={t.view}>
+    <nav class="section-nav views" aria-label={t.view}>
       {VIEWS.map((each) => (
         <a key={each} href={`/#${each}`} aria-current={each === view ? 'true' : undefined}>
           {t.views[each]}

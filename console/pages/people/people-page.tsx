@@ -27,8 +27,8 @@ export function PeoplePage() {
       title={isAdmin ? t.title : t.ownAccess}
       header={found !== undefined && <span class="soft">{t.summary(found.length, writing)}</span>}
     >
-      <div class="cols">
-        <div>
+      <div class="columns">
+        <div class="panel-stack">
           {isAdmin && (
             <AsyncContent from={accounts}>
               {(all) => <AccountListPanel accounts={all} loaded={accounts} />}
@@ -36,7 +36,7 @@ export function PeoplePage() {
           )}
           <ApiTokenPanel />
         </div>
-        <div>{isAdmin && <InvitePanel />}</div>
+        <div class="panel-stack">{isAdmin && <InvitePanel />}</div>
       </div>
     </PageLayout>
   );

@@ -122,14 +122,14 @@ export function ProfilePage() {
       header={account && <span class="soft">{`${account.name} (${account.handle})`}</span>}
     >
       {account && (
-        <div class="cols">
-          <div>
+        <div class="columns">
+          <div class="panel-stack">
             <EmailPanel account={account} canSend={methods?.password_reset !== false} />
             <PasswordPanel />
             <TwoFactorPanel />
             {methods?.provider && <SsoPanel provider={methods.provider.name} isLinked={account.has_sso} />}
           </div>
-          <div>
+          <div class="panel-stack">
             <SessionPanel />
           </div>
         </div>

@@ -38,7 +38,7 @@ export function PublicSettingsPage() {
                 <div class="panel-stack">
                   <PosterPanel town={settings} url={url.href} />
                   <Panel title={t.embed}>
-                    <div class="body">
+                    <div class="body panel-stack">
                       <p class="soft">{t.embedHint}</p>
                       <CopyableCode
                         text={`<iframe src="${url.origin}/embed" width="320" height="40" title="${title}"></iframe>`}
@@ -67,7 +67,7 @@ function SwitchPanel({ settings: { mode, enabled, forced }, url, onSwitch }: Swi
   const warning = isLoopback(url.hostname) ? t.localOnly : url.protocol === 'https:' ? undefined : t.notHttps;
   return (
     <Panel title={t.modes[mode]}>
-      <div class="body">
+      <div class="body panel-stack">
         <p>{t.modeHints[mode]}</p>
         {forced && <p>{t.forced}</p>}
         <CopyableCode text={url.href} />

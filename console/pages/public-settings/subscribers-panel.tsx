@@ -24,7 +24,7 @@ export function SubscribersPanel() {
   };
   return (
     <Panel title={t.subscribers}>
-      <div class="body">
+      <div class="body panel-stack">
         <AsyncContent from={counts}>
           {(count) =>
             KINDS.map((kind) => (

@@ -33,7 +33,7 @@ export function TownForm({ saved, onSave }: TownFormProps) {
   const link = { type: 'url', hint: t.linkHint, maxLength: 300 } as const;
   return (
     <Panel title={t.town}>
-      <Form class="body" onSubmit={save}>
+      <Form class="body panel-stack" onSubmit={save}>
         <TextField label={t.name} hint={t.nameHint} name="name" maxLength={80} defaultValue={saved.name} />
         <TextField label={t.contact} hint={t.contactHint} name="contact" maxLength={200} defaultValue={saved.contact} />
         <Field label={t.instructions} hint={t.instructionsHint}>

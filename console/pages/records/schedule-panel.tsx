@@ -89,7 +89,7 @@ function ScheduleRow({ schedule, sites, reload, onSaved }: ScheduleRowProps) {
   const address = (all: string, position: string): string => schedule.recipients[Number(position) - 1] ?? all;
   const problem = error ?? failure?.replace(/^recipient (\d+) of \d+/, address) ?? null;
   return (
-    <div class="schedule">
+    <div class="toolbar body schedule">
       <div>
         <h3>{title}</h3>
         <p>{schedule.recipients.join(', ')}</p>

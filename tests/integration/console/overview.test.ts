@@ -532,9 +532,8 @@ test('Home fits 15 devices, an alert and the night on a laptop and 30 on a wall,
   await viewer.setViewport({ ...DRAFT, width: 1920, height: 1080 });
   await shows(viewer, '1 active alert 30 of 30 online', '.status-line');
   await viewer.waitForSelector('[data-device=room-30] .chip + .chip + .chip');
-  await viewer.setViewport({width:1920,height:1080}); await viewer.screenshot({path:'/tmp/shots/c/wall-30.png'});
   assert.equal(await viewer.evaluate('document.documentElement.scrollHeight'), 1080);
-  assert.equal(await viewer.evaluate(`getComputedStyle(document.querySelector('.chip b')).fontSize`), '13px');
+  assert.equal(await viewer.evaluate(`getComputedStyle(document.querySelector('.chip b')).fontSize`), '16px');
 
   await region.send({ device: 'room-1', readings: [numberReading('humidity', Date.now() * 1000, 65, '%RH')] });
   await shows(viewer, 'Humidity 65', '[data-device=room-1]');

@@ -57,7 +57,7 @@ test('the sign-in link opens a map with all devices, which are also listed besid
   page = await browser.open('/sign-in');
   await using _maps = await enableMaps(page);
   await page.goto(api.url + link);
-  await shows(page, `${DEVICES} of ${DEVICES} devices online`);
+  await shows(page, `${DEVICES} of ${DEVICES} online`);
   assert.equal(await page.evaluate('location.hash'), '', 'the code stays in the address');
   await says(page, HEADLINE);
   await clickOn(page, '.foot summary');

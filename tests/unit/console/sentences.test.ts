@@ -5,7 +5,7 @@ import { describeQuorum, describePeakReading, formatAlertTitle } from '../../../
 import { formatRejectionDetail } from '../../../console/format/rejection-detail.ts';
 import { en } from '../../../console/i18n/en.ts';
 import { es } from '../../../console/i18n/es.ts';
-import { describeDevicesOnline } from '../../../console/pages/overview/devices-online.ts';
+import { isPresenceUnknown } from '../../../console/pages/overview/devices-online.ts';
 import type { NoTriggerReason, StationEvidence } from '../../../contracts/api/alerts.ts';
 import { PROBLEM_CODES } from '../../../contracts/protocol/problem.ts';
 
@@ -63,10 +63,9 @@ test('a quorum is a sentence', () => {
 });
 
 test('devices are not reported offline while their worker is down', () => {
-  const describe = (online: number, code: string) => describeDevicesOnline({ online, total: 7 }, [{ code }], en).text;
-  assert.match(describe(0, 'no-worker'), /^Device status unknown/);
-  assert.match(describe(3, 'shards-unowned'), /^Device status unknown/);
-  assert.equal(describe(0, 'zone-offline'), '0 of 7 devices online');
+  assert.equal(isPresenceUnknown([{ code: 'no-worker' }]), true);
+  assert.equal(isPresenceUnknown([{ code: 'shards-unowned' }]), true);
+  assert.equal(isPresenceUnknown([{ code: 'zone-offline' }]), false);
 });
 
 test('an exercise says so before anything else', () => {

@@ -110,7 +110,7 @@ function Legend({ timeline, scope }: { readonly timeline: Timeline | undefined; 
   const used = new Set(timeline?.lanes.flatMap(({ incidents }) => incidents.map(({ severity }) => severity)));
   const [status] = STATUSES[scope.status];
   return (
-    <footer class="timeline-legend">
+    <footer class="marks-key timeline-legend">
       {severitySchema.options
         .filter((severity) => USUAL_SEVERITIES.has(severity) || used.has(severity))
         .map((severity) => (
