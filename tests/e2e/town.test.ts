@@ -9,7 +9,16 @@ import { distanceM, type Position } from '../../core/geo/position.ts';
 import type { Quake } from '../../firmware-sim/ground-motion/quake.ts';
 import { peakAccelerationMs2, S_SPEED_KM_S } from '../../firmware-sim/ground-motion/shaking.ts';
 import { visibleText, visibleTexts } from '../../testbed/browser/console-browser.ts';
-import { choose, click, fill, enableMaps, openConsoleBrowser, shows } from '../support/console-browser.ts';
+import {
+  choose,
+  chooseTemplate,
+  click,
+  clickOn,
+  fill,
+  enableMaps,
+  openConsoleBrowser,
+  shows,
+} from '../support/console-browser.ts';
 import { enrolSensor } from '../../testbed/protocol/enrolled-sensor.ts';
 import { eventually } from '../support/eventually.ts';
 import { MailServer } from '../../testbed/stack/mail-server.ts';
@@ -146,7 +155,7 @@ async function enableDetection(page: Page): Promise<void> {
   await shows(page, '10 of 10 online');
   await click(page, 'Alerts');
   await click(page, 'Rules');
-  await click(page, 'Earthquake');
+  await chooseTemplate(page, 'Earthquake');
   await shows(page, 'The network can reach the quorum');
   await click(page, 'Enable earthquake detection');
   await shows(page, 'Version 1 is active');
@@ -186,6 +195,7 @@ async function findFaultyStations(page: Page): Promise<void> {
       assertBetween(Number(peak), 2 * noise, 6 * noise, row);
     }
   }, DEADLINE_MS);
+  await clickOn(page, '.advice');
   await shows(
     page,
     new RegExp(`Rule "Earthquake" is impaired [89] eligible stations, 3 required; faulty[^.]*${STUCK}`),
@@ -210,7 +220,7 @@ async function readWarningTime(page: Page): Promise<void> {
 
 /** Named places are always listed with an alert. Which other towns are depends on the size of the warned area. */
 async function nameSpoleto(page: Page): Promise<void> {
-  await click(page, 'Settings');
+  await click(page, 'Earthquakes');
   await click(page, 'Places');
   await shows(page, 'Norcia');
   await click(page, 'Add a place');
