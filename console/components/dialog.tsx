@@ -89,7 +89,7 @@ export function ConfirmButton({
   const [isOpen, setOpen] = useState(false);
   return (
     <>
-      <button class={className} aria-label={ariaLabel} onClick={() => setOpen(true)}>
+      <button type="button" class={className} aria-label={ariaLabel} onClick={() => setOpen(true)}>
         {label}
       </button>
       {isOpen && <Dialog {...dialog} onClose={() => setOpen(false)} />}

@@ -8,6 +8,7 @@ import { useApi } from '../api/use-api.ts';
 import { useResource } from '../api/use-resource.ts';
 import { unitSymbol } from '../format/measures.ts';
 import { pickerTexts } from '../i18n/pickers.ts';
+import { titleOf } from './metric/metric-actions.ts';
 import { MAX_PICKER_OPTIONS, Picker, type PickerFieldProps } from './picker.tsx';
 
 interface FleetPickerProps extends PickerFieldProps {
@@ -95,8 +96,8 @@ export function MetricPicker({ scope, allowsNew = false, onChange, ...props }: M
   const { summary, hasFailed } = useDeviceScope({ ...scope, metrics: undefined });
   const options = summary?.metrics.map(({ name, label, unit, devices }) => ({
     value: name,
-    label: label ?? name,
-    detail: [unitSymbol(unit), pickerTexts.value.devices(devices)].filter((part) => part !== '').join(' · '),
+    label: titleOf(name, label),
+    detail: [name, unitSymbol(unit), pickerTexts.value.devices(devices)].filter((part) => part !== '').join(' · '),
   }));
   const findMetric = (name: string | undefined) => summary?.metrics.find((each) => each.name === name);
   // Metric names have the same form as tags.

@@ -16,9 +16,6 @@ const en = {
     between: (min: string, max: string) => `Allowed ${min} to ${max}`,
     atLeast: (min: string) => `Allowed: ${min} or more`,
     atMost: (max: string) => `Allowed up to ${max}`,
-    above: 'Above the limit',
-    below: 'Below the limit',
-    alarmState: 'A rule watches for this state',
   },
   traces: {
     live: 'Live',
@@ -80,9 +77,6 @@ const es: typeof en = {
     between: (min, max) => `Permitido de ${min} a ${max}`,
     atLeast: (min) => `Permitido: ${min} o más`,
     atMost: (max) => `Permitido hasta ${max}`,
-    above: 'Por encima del límite',
-    below: 'Por debajo del límite',
-    alarmState: 'Una regla vigila este estado',
   },
   traces: {
     live: 'En vivo',

@@ -286,7 +286,7 @@ test('a cold store is set up and run from the browser', async (t) => {
   await fillDate('Calibrated on', dateOf(Date.now() - DAY_MS));
   await fillDate('Due on', dueOn);
   await click(page, 'Save');
-  await shows(page, 'temperature +0.5 °C Certificate C-1042');
+  await shows(page, 'Temperature +0.5 °C Certificate C-1042');
   // Saves waiting for the next whole minute. Editing the device then passes the earlier time on to the rules.
   const database = new pg.Client(`postgres://postgres@127.0.0.1:${ports['TELLTALE_DEV_POSTGRES_PORT']}/postgres`);
   await database.connect();

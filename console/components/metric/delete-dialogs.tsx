@@ -7,7 +7,7 @@ import { correctionTexts } from '../../i18n/corrections.ts';
 import type { TimeRange } from '../chart/chart-model.ts';
 import { SelectField, TextField } from '../form.tsx';
 import { ExtremeButtons } from './extreme-buttons.tsx';
-import { findMetric, labelOf, labelWithName, type MetricDialogProps } from './metric-actions.ts';
+import { findMetric, labelOf, metricOptions, type MetricDialogProps } from './metric-actions.ts';
 import { VoidDialog } from './void-dialog.tsx';
 
 export function DeleteMetricDialog(props: MetricDialogProps) {
@@ -45,7 +45,7 @@ export function DeleteReadingsDialog({ range, ...props }: MetricDialogProps & { 
       <SelectField
         label={chartTexts.value.metric}
         value={metric}
-        options={[...names].map((name) => [name, labelWithName(device, name)])}
+        options={metricOptions(device, [...names])}
         onValueChange={setMetric}
       />
       {range === undefined && <ExtremeButtons device={device.id} metric={metric} onChoose={chooseMinute} />}

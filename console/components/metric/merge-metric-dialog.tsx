@@ -12,7 +12,7 @@ import {
   changeMetric,
   findMetric,
   labelOf,
-  labelWithName,
+  metricOptions,
   showWithUndo,
   type MetricDialogProps,
 } from './metric-actions.ts';
@@ -49,7 +49,7 @@ export function MergeMetricDialog({ onClose, ...props }: MetricDialogProps) {
       <SelectField
         label={t.mergeTarget}
         value={target}
-        options={targets.map((name) => [name, labelWithName(device, name)])}
+        options={metricOptions(device, targets)}
         onValueChange={setTarget}
       />
       <p>{t.mergeHint(...labels)}</p>

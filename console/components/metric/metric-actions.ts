@@ -13,6 +13,7 @@ import { showErrorToast, showToast } from '../../app/toast.tsx';
 import { formatDateTime } from '../../format/times.ts';
 import { correctionTexts } from '../../i18n/corrections.ts';
 import { language, userLocale } from '../../i18n/texts.ts';
+import type { SelectOption } from '../form.tsx';
 
 export interface MetricProps {
   readonly device: Device;
@@ -28,14 +29,18 @@ export const mayChangeMetrics = (device: Device): boolean => hasRole('operator')
 export const mayDeleteReadings = (): boolean => hasRole('admin');
 
 export const findMetric = ({ metrics }: Device, metric: string) => metrics.find(({ name }) => name === metric);
-export const labelOf = (device: Device, metric: string): string => findMetric(device, metric)?.label ?? metric;
 /** A metric's heading, as on Home. */
 export const titleOf = (metric: string, label: string | undefined): string =>
   label ?? metricTitleOf(metric, language.value);
-/** For a choice between metrics, whose labels may be equal. */
-export function labelWithName(device: Device, metric: string): string {
-  const label = labelOf(device, metric);
-  return label === metric ? metric : `${label} (${metric})`;
+export const labelOf = (device: Device, metric: string): string => titleOf(metric, findMetric(device, metric)?.label);
+
+/** The options of a choice between metrics. Those with equal titles also show their names. */
+export function metricOptions(device: Device, metrics: readonly string[]): readonly SelectOption[] {
+  return metrics.map((metric) => {
+    const title = labelOf(device, metric);
+    const isShared = metrics.some((other) => other !== metric && labelOf(device, other) === title);
+    return [metric, isShared ? `${title} (${metric})` : title];
+  });
 }
 
 export async function changeMetric({ device, metric, onChanged }: MetricProps, body: MetricChange) {

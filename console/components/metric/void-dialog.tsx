@@ -73,7 +73,7 @@ export function VoidDialog({ title, submitLabel, bounds, children, onClose, ...p
         )}
         {check && check.watched_by.length > 0 && <p class="flagged">{t.limitsStay}</p>}
         {check && Date.parse(check.to) > Date.now() && <p>{t.omitsLater}</p>}
-        {merged.length > 0 && <p>{t.mergedStay(merged.join(', '))}</p>}
+        {merged.length > 0 && <p>{t.mergedStay(merged.map((name) => labelOf(device, name)).join(', '))}</p>}
         {check && !isEmpty && (
           <p>
             {check.alerts > 0 && t.alertsStay(check.alerts)} {t.willStay}

@@ -9,7 +9,7 @@ import { hasGlobalRole } from '../../api/permissions.ts';
 import { showToast } from '../../app/toast.tsx';
 import { valueTexts } from '../../i18n/value.ts';
 import { capitalise } from '../../live/health.ts';
-import { Dialog } from '../dialog.tsx';
+import { ConfirmButton } from '../dialog.tsx';
 import { Checkbox } from '../form.tsx';
 import { initialDraft, isBeyondDraft } from './limit-draft.ts';
 import { LimitEditor } from './limit-editor.tsx';
@@ -126,7 +126,6 @@ interface RemoveButtonProps extends Pick<ReachFieldsProps, 'shown' | 'alerting' 
 
 function RemoveButton({ shown: { device, probe }, alerting, limit, next, onRemoved }: RemoveButtonProps) {
   const t = valueTexts.value.removal;
-  const [isAsking, setAsking] = useState(false);
   const kind = limit.exempt ? 'exemption' : 'limit';
   const describeFallback = (fallback: Limit): string => {
     const applies = t.fallsBack(describeSource(fallback, device.site), describeLimit(fallback, probe));
@@ -140,19 +139,13 @@ function RemoveButton({ shown: { device, probe }, alerting, limit, next, onRemov
     onRemoved();
   };
   return (
-    <>
-      <button type="button" class="btn bare" onClick={() => setAsking(true)}>
-        {t.button[kind]}…
-      </button>
-      {isAsking && (
-        <Dialog
-          title={t.title[kind](describeSource(limit, device.site))}
-          hint={next ? describeFallback(next) : t.effect[kind]}
-          submitLabel={t.button[kind]}
-          onSubmit={remove}
-          onClose={() => setAsking(false)}
-        />
-      )}
-    </>
+    <ConfirmButton
+      class="btn bare"
+      label={`${t.button[kind]}…`}
+      title={t.title[kind](describeSource(limit, device.site))}
+      hint={next ? describeFallback(next) : t.effect[kind]}
+      submitLabel={t.button[kind]}
+      onSubmit={remove}
+    />
   );
 }

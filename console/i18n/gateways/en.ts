@@ -79,8 +79,6 @@ export const en = {
   deviceId: 'Device ID',
   deviceName: 'Name (optional)',
   continues: 'Continue the device with this ID, and its history. It must belong to this gateway or a revoked one.',
-  latitude: 'Latitude',
-  longitude: 'Longitude',
   positionHint: 'A position is optional, but the map and zones need one.',
   model: 'Model',
   chooseModel: 'Choose a model',
@@ -185,7 +183,6 @@ export const en = {
     showNew: 'Back to the new sensors',
   },
   drops: 'Dropped values and warnings from the gateway',
-  latestOfKind: (count: string, time: string) => `Latest of ${count} of this kind, ${time}`,
   signedBy: 'Signed by gateway',
   sharedVote: (id: string, devices: number) =>
     `${devices} stations share the untrusted gateway ${id} and have one vote.`,

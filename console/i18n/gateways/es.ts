@@ -82,8 +82,6 @@ export const es: typeof en = {
   deviceId: 'ID del dispositivo',
   deviceName: 'Nombre (opcional)',
   continues: 'Continuar el dispositivo con este ID y su historial. Debe ser de esta pasarela o de una revocada.',
-  latitude: 'Latitud',
-  longitude: 'Longitud',
   positionHint: 'La posición es opcional, pero el mapa y las zonas la necesitan.',
   model: 'Modelo',
   chooseModel: 'Elija un modelo',
@@ -190,7 +188,6 @@ export const es: typeof en = {
     showNew: 'Volver a los sensores nuevos',
   },
   drops: 'Valores descartados y avisos de la pasarela',
-  latestOfKind: (count, time) => `El último de ${count} de este tipo, ${time}`,
   signedBy: 'Firmado por la pasarela',
   sharedVote: (id, devices) =>
     `${devices} estaciones comparten la pasarela ${id}, que no es de confianza, y tienen un solo voto.`,

@@ -10,6 +10,7 @@ import { useApi } from '../../api/use-api.ts';
 import { Dialog } from '../../components/dialog.tsx';
 import { SelectField, TextField } from '../../components/form.tsx';
 import { Icon } from '../../components/icon.tsx';
+import { titleOf } from '../../components/metric/metric-actions.ts';
 import { getFormText } from '../../format/form-data.ts';
 import { formatDisplayValue, formatOffset, unitSymbol } from '../../format/measures.ts';
 import { formatDateTime } from '../../format/times.ts';
@@ -76,7 +77,7 @@ export function CalibrationDialog({ id, probes, onSaved, onClose }: CalibrationD
       <SelectField
         label={chartTexts.value.metric}
         value={metric}
-        options={probes.map(({ name, label }) => [name, label ?? name])}
+        options={probes.map(({ name, label }) => [name, titleOf(name, label)])}
         onValueChange={(name) => {
           setMetric(name);
           setTyped({});

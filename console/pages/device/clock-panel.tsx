@@ -25,11 +25,15 @@ export function ClockPanel({ id }: { readonly id: string }) {
   const { behind_ms: behindMs, samples, tolerance_ms: toleranceMs } = clock;
   return (
     <Panel id="clock" title={t.device.clock} aside={samples.length > 0 && t.device.lastMessages(samples.length)}>
-      <p class="description">
+      <p class="body">
         {behindMs === null ? t.device.clockUnknown : <b>{describeOffset(behindMs, t, locale)}</b>}{' '}
         {toleranceMs !== null && t.device.quorumTolerance(formatDuration(toleranceMs, t, locale))}
       </p>
-      <div class="clock-plot">{samples.length > 1 && <OffsetPlot clock={clock} />}</div>
+      {samples.length > 1 && (
+        <div class="body">
+          <OffsetPlot clock={clock} />
+        </div>
+      )}
     </Panel>
   );
 }

@@ -82,7 +82,7 @@ interface NoticeProps {
 
 function Notice({ icon, title, lines, children }: NoticeProps) {
   return (
-    <div class="panel device-notice">
+    <div class="panel row device-notice">
       <Icon name={icon} />
       <div role="status">
         <b>{title}</b>
@@ -90,7 +90,7 @@ function Notice({ icon, title, lines, children }: NoticeProps) {
           <p key={line}>{line}</p>
         ))}
       </div>
-      {Boolean(children) && <div class="toolbar">{children}</div>}
+      {Boolean(children) && <div class="toolbar act">{children}</div>}
     </div>
   );
 }

@@ -1,21 +1,22 @@
-import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import type { Device } from '../../../contracts/api/devices.ts';
 import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
 import { devicePathParam } from '../../../core/identity/derive-device-id.ts';
 import { gatewayOfOwner } from '../../../core/identity/gateway-owner.ts';
-import { callApi, callApiWithEtag } from '../../api/api.ts';
+import { callApiWithEtag } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { hasRole, mayCall } from '../../api/permissions.ts';
-import { useResource, type AsyncResource } from '../../api/use-resource.ts';
-import { showToast } from '../../app/toast.tsx';
+import { useResource } from '../../api/use-resource.ts';
+import { showToast, withErrorToast } from '../../app/toast.tsx';
 import { formatAreaNames } from '../../components/area-names.ts';
 import { pointToPosition } from '../../components/arrivals.ts';
 import { LoadingPage } from '../../components/async-content.tsx';
-import { Dialog } from '../../components/dialog.tsx';
+import { ConfirmButton } from '../../components/dialog.tsx';
+import { Facts, type Fact } from '../../components/facts.tsx';
 import { useDocumentTitle, Panel } from '../../components/layout.tsx';
 import { CorrectionsPanel } from '../../components/metric/corrections-panel.tsx';
 import { titleOf } from '../../components/metric/metric-actions.ts';
+import { ruleTitleOf } from '../../components/rule-title.ts';
 import { formatMetricNames, formatNumber, formatPosition, formatPercent } from '../../format/measures.ts';
 import { formatShortDate, roundDuration } from '../../format/times.ts';
 import { GatewayLink } from '../../components/gateway-link.tsx';
@@ -24,9 +25,9 @@ import { limitTexts } from '../../i18n/limits.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
 import { showsSeismic } from '../../live/overview.ts';
 import { isMotion } from '../gateways/gateway-status.tsx';
+import { applyDeviceAction, restoreDevice } from '../devices/device-actions.ts';
 import { DeviceStatus } from '../devices/device-status.tsx';
 import { MaintenanceDialog } from '../devices/maintenance-dialog.tsx';
-import { ApiKeysPanel } from './api-keys-panel.tsx';
 import { CalibrationPanel } from './calibration-panel.tsx';
 import { ClockPanel } from './clock-panel.tsx';
 import { CurrentValues } from './current-values.tsx';
@@ -35,12 +36,11 @@ import { EditDeviceDialog } from './edit-device-dialog.tsx';
 import { EraseButton } from './erase-button.tsx';
 import { FirmwarePanel } from './firmware-panel.tsx';
 import { SensorHealthPanel } from './health-panel.tsx';
+import { ApiKeysPanel, SigningKeysPanel } from './key-panels.tsx';
 import { ReadingsPanel } from './readings-panel.tsx';
 import { RejectionsPanel } from './rejections-panel.tsx';
 import { hasValidKey, ReplaceDialog } from './replace-dialog.tsx';
 import { ServiceHistoryPanel } from './service-history-panel.tsx';
-import { SigningKeysPanel } from './signing-keys-panel.tsx';
-import { updateDevice, type DeviceResponse } from './update-device.ts';
 import { useCalibrations } from './use-calibrations.ts';
 import './device.css';
 
@@ -48,17 +48,13 @@ import './device.css';
 const refreshIntervalMs = (loaded: { readonly data: Pick<Device, 'heard_at'> } | undefined): number =>
   loaded?.data.heard_at === null ? 1000 : 5000;
 
-const PHONE_WIDTH = '(max-width: 820px)';
-
-type DialogName = 'edit' | 'maintenance' | 'replace' | 'disable' | 'retire';
+type DialogName = 'edit' | 'maintenance' | 'replace';
 
 export function DevicePage({ id: segment }: { readonly id: string }) {
   const t = texts.value.device;
   const id = segment.replace(/^~/, '');
   const [dialog, open] = useState<DialogName>();
   const [revision, setRevision] = useState(0);
-  // Decided once: moving the buttons when the phone is turned would discard an open dialog.
-  const [isPhone] = useState(() => matchMedia(PHONE_WIDTH).matches);
   const loaded = useResource(
     id,
     (signal) => callApiWithEtag(devicesApi.get, { params: { id: devicePathParam(id) }, signal }),
@@ -81,23 +77,18 @@ export function DevicePage({ id: segment }: { readonly id: string }) {
     if (heardAt === null) return t.neverSeen;
     return t.lastSeen(texts.value.ago(roundDuration((now.value - Date.parse(heardAt)) / 1000)));
   };
-  const actions = mayCall(devicesApi.update) && (
-    <div class="device-actions">
-      <Actions current={current} loaded={loaded} dialog={dialog} open={open} />
-    </div>
-  );
+  const close = (): void => open(undefined);
   return (
     <main id="main" class="page device" tabIndex={-1}>
       <header class="page-head">
         <h1>{name}</h1>
         <DeviceStatus device={device} />
         <span class="soft">{describeLastContact()}</span>
-        {!isPhone && actions}
+        {mayCall(devicesApi.update) && <Actions {...{ device, open }} reload={loaded.reload} />}
       </header>
       <DeviceNotices device={device} mayChange={mayChange} open={open} reload={loaded.reload} />
       {device.retired_at === null && <CurrentValues {...{ device, mayChange, onChanged }} />}
       <ReadingsPanel {...{ device, revision, onChanged }} />
-      {isPhone && actions}
       <CorrectionsPanel {...{ device, revision, onChanged }} />
       <div class="columns">
         <div class="panel-stack">
@@ -109,7 +100,7 @@ export function DevicePage({ id: segment }: { readonly id: string }) {
         </div>
         <DeviceDetailsPanel device={device} />
       </div>
-      {mayCall(devicesApi.update) && <RareActions device={device} open={open} />}
+      {mayCall(devicesApi.update) && <RareActions {...{ device, open }} reload={loaded.reload} />}
       <details class="disclosure">
         <summary>{limitTexts.value.diagnostics}</summary>
         <div class="columns">
@@ -121,36 +112,47 @@ export function DevicePage({ id: segment }: { readonly id: string }) {
           </div>
         </div>
       </details>
+      {dialog === 'edit' && <EditDeviceDialog current={current} loaded={loaded} onClose={close} />}
+      {dialog === 'maintenance' && (
+        <MaintenanceDialog
+          devices={[id]}
+          subject={name}
+          current={device.maintenance}
+          onChanged={loaded.reload}
+          onClose={close}
+        />
+      )}
+      {dialog === 'replace' && <ReplaceDialog device={device} onChanged={loaded.reload} onClose={close} />}
     </main>
   );
 }
 
 interface ActionsProps {
-  readonly dialog: DialogName | undefined;
-  readonly open: (dialog: DialogName | undefined) => void;
-  readonly current: DeviceResponse;
-  readonly loaded: AsyncResource<DeviceResponse>;
+  readonly device: Device;
+  readonly reload: () => void;
+  readonly open: (dialog: DialogName) => void;
 }
 
-function Actions({ current, loaded, dialog, open }: ActionsProps) {
+async function changeService({ id, name }: Device, action: 'enable' | 'disable' | 'retire'): Promise<void> {
   const t = texts.value.device;
-  const close = (): void => open(undefined);
-  const { id, name: given, state, retired_at: retiredAt, maintenance } = current.data;
-  const name = given ?? id;
-  const retire = async (): Promise<void> => {
-    await callApi(devicesApi.retire, { params: { id: devicePathParam(id) } });
-    showToast(t.isRetired(name));
-    loaded.reload();
-  };
+  await applyDeviceAction([id], { action });
+  showToast({ enable: t.enabled, disable: t.disabled, retire: t.isRetired }[action](name ?? id));
+}
+
+function Actions({ device, reload, open }: ActionsProps) {
+  const t = texts.value.device;
+  const { state, retired_at: retiredAt, maintenance } = device;
+  const enable = withErrorToast(() => changeService(device, 'enable').then(reload));
+  const restore = withErrorToast(() => restoreDevice(device).then(reload));
   if (retiredAt !== null) {
     return (
-      <button class="btn" onClick={() => void updateDevice(current, { disabled: false, retired: false }, loaded)}>
+      <button class="btn end" onClick={() => void restore()}>
         {t.restore}
       </button>
     );
   }
   return (
-    <>
+    <div class="end">
       <button class="btn" onClick={() => open('edit')}>
         {t.edit}
       </button>
@@ -160,46 +162,18 @@ function Actions({ current, loaded, dialog, open }: ActionsProps) {
         </button>
       )}
       {state === 'disabled' && (
-        <button class="btn" onClick={() => void updateDevice(current, { disabled: false }, loaded)}>
+        <button class="btn" onClick={() => void enable()}>
           {t.enable}
         </button>
       )}
-      {dialog === 'edit' && <EditDeviceDialog current={current} loaded={loaded} onClose={close} />}
-      {dialog === 'maintenance' && (
-        <MaintenanceDialog
-          devices={[id]}
-          subject={name}
-          current={maintenance}
-          onChanged={loaded.reload}
-          onClose={close}
-        />
-      )}
-      {dialog === 'replace' && <ReplaceDialog device={current.data} onChanged={loaded.reload} onClose={close} />}
-      {dialog === 'disable' && (
-        <Dialog
-          title={t.disableTitle(name)}
-          hint={t.disableHint}
-          submitLabel={t.disableConfirm}
-          onSubmit={() => void updateDevice(current, { disabled: true }, loaded)}
-          onClose={close}
-        />
-      )}
-      {dialog === 'retire' && (
-        <Dialog
-          title={t.retireTitle(name)}
-          hint={t.retireHint}
-          submitLabel={t.retireConfirm}
-          onSubmit={retire}
-          onClose={close}
-        />
-      )}
-    </>
+    </div>
   );
 }
 
 /** These take the device out of service, so they are kept away from the everyday buttons. */
-function RareActions({ device, open }: { readonly device: Device } & Pick<ActionsProps, 'open'>) {
+function RareActions({ device, reload, open }: ActionsProps) {
   const t = texts.value.device;
+  const name = device.name ?? device.id;
   const isRetired = device.retired_at !== null;
   return (
     <div class="toolbar">
@@ -209,14 +183,22 @@ function RareActions({ device, open }: { readonly device: Device } & Pick<Action
         </button>
       )}
       {!isRetired && device.state !== 'disabled' && (
-        <button class="btn" onClick={() => open('disable')}>
-          {t.disable}
-        </button>
+        <ConfirmButton
+          label={t.disable}
+          title={t.disableTitle(name)}
+          hint={t.disableHint}
+          submitLabel={t.disableConfirm}
+          onSubmit={() => changeService(device, 'disable').then(reload)}
+        />
       )}
       {!isRetired && (
-        <button class="btn" onClick={() => open('retire')}>
-          {t.retire}
-        </button>
+        <ConfirmButton
+          label={t.retire}
+          title={t.retireTitle(name)}
+          hint={t.retireHint}
+          submitLabel={t.retireConfirm}
+          onSubmit={() => changeService(device, 'retire').then(reload)}
+        />
       )}
       {hasRole('admin') && <EraseButton device={device} />}
     </div>
@@ -233,7 +215,7 @@ function DeviceDetailsPanel({ device }: { readonly device: Device }) {
   const names = formatMetricNames(
     metrics.map(({ name, label }) => (isMotion(name) ? (label ?? name) : titleOf(name, label))),
   );
-  const facts: readonly (readonly [string, ComponentChildren])[] = [
+  const facts: readonly Fact[] = [
     [texts.value.devices.name, <code>{device.id}</code>],
     [t.site, device.site],
     [t.zone, formatAreaNames(device)],
@@ -251,7 +233,7 @@ function DeviceDetailsPanel({ device }: { readonly device: Device }) {
       rules.length > 0 &&
         rules.map(({ id, headline }) => (
           <span key={id} class="one">
-            <a href={`/rules/${encodeURIComponent(id)}`}>{headline}</a>
+            <a href={`/rules/${encodeURIComponent(id)}`}>{ruleTitleOf(headline)}</a>
           </span>
         )),
     ],
@@ -264,16 +246,7 @@ function DeviceDetailsPanel({ device }: { readonly device: Device }) {
   ];
   return (
     <Panel id="facts" title={t.details}>
-      <dl class="facts body">
-        {facts
-          .filter(([, value]) => value !== null && value !== '' && value !== false)
-          .map(([name, value]) => (
-            <>
-              <dt>{name}</dt>
-              <dd>{value}</dd>
-            </>
-          ))}
-      </dl>
+      <Facts class="body" items={facts} />
     </Panel>
   );
 }

@@ -1,9 +1,11 @@
 import { useState } from 'preact/hooks';
+import type { Device } from '../../../contracts/api/devices.ts';
 import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
 import { capStatusSchema } from '../../../core/alerts/alert.ts';
 import { devicePathParam } from '../../../core/identity/derive-device-id.ts';
 import { ApiError } from '../../api/api-error.ts';
 import { callApiWithEtag } from '../../api/api.ts';
+import type { ApiResponse } from '../../api/request.ts';
 import type { AsyncResource } from '../../api/use-resource.ts';
 import { showToast } from '../../app/toast.tsx';
 import { BehindMore } from '../../components/behind-more.tsx';
@@ -17,13 +19,12 @@ import { showsSeismic } from '../../live/overview.ts';
 import { MAX_TEXT_LENGTH, parseTags, TAGS_PATTERN, toPoint, toPositionText } from '../devices/device-form.ts';
 import { PositionField } from '../devices/position-field.tsx';
 import { isJsonEqual } from '../rule/definition.ts';
-import type { DeviceResponse } from './update-device.ts';
 
 const MAX_INTERVAL_S = 2_592_000;
 
 interface EditDialogProps {
-  readonly current: DeviceResponse;
-  readonly loaded: AsyncResource<DeviceResponse>;
+  readonly current: ApiResponse<Device>;
+  readonly loaded: AsyncResource<ApiResponse<Device>>;
   readonly onClose: () => void;
 }
 

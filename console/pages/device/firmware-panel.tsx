@@ -1,5 +1,6 @@
 import type { ReportedStatus } from '../../../contracts/api/reported-status.ts';
 import { now } from '../../api/clock.ts';
+import { Facts, type Fact } from '../../components/facts.tsx';
 import { Panel } from '../../components/layout.tsx';
 import { formatNumber } from '../../format/measures.ts';
 import { formatDateTime, roundDuration } from '../../format/times.ts';
@@ -15,11 +16,13 @@ export function FirmwarePanel({ status }: { readonly status: ReportedStatus }) {
   const receivedMs = Date.parse(status.received_at);
   const booted = formatDateTime(receivedMs - status.uptime_s * 1000, userLocale.value, now.value);
   const isLooping = problems.includes('reboot-loop');
-  const facts: readonly (readonly [name: string, value: string | undefined, isProblem?: boolean])[] = [
+  const mark = (text: string, isProblem: boolean) => <span class={isProblem ? 'bad' : undefined}>{text}</span>;
+  const boot = `${list(booted, status.reset_cause)}${isLooping ? `. ${t.problems['reboot-loop']}` : ''}`;
+  const facts: readonly Fact[] = [
     [t.version, `${status.firmware} (${status.board})`],
-    [t.update, update && list(update.version, update.state, update.reason), problems.includes('update-failed')],
-    [t.config, refused && list('failed', refused.reason), true],
-    [t.lastBoot, `${list(booted, status.reset_cause)}${isLooping ? `. ${t.problems['reboot-loop']}` : ''}`, isLooping],
+    [t.update, update && mark(list(update.version, update.state, update.reason), problems.includes('update-failed'))],
+    [t.config, refused && mark(list('failed', refused.reason), true)],
+    [t.lastBoot, mark(boot, isLooping)],
     [t.signal, rssi === undefined ? undefined : `${formatNumber(rssi, userLocale.value.locale)} dBm`],
     [t.clock, list(status.clock)],
     [t.dropped, dropped > 0 ? formatNumber(dropped, userLocale.value.locale) : undefined],
@@ -27,16 +30,7 @@ export function FirmwarePanel({ status }: { readonly status: ReportedStatus }) {
   const age = texts.value.ago(roundDuration(Math.max(0, now.value - receivedMs) / 1000));
   return (
     <Panel id="firmware" title={t.title} aside={t.reported(age)}>
-      <dl class="facts body">
-        {facts
-          .filter(([, value]) => Boolean(value))
-          .map(([name, value, isProblem]) => (
-            <>
-              <dt>{name}</dt>
-              <dd class={isProblem ? 'bad' : undefined}>{value}</dd>
-            </>
-          ))}
-      </dl>
+      <Facts class="body" items={facts} />
       <p class="soft body">
         {rolloutTexts.value.howToStart} <code>telltale rollouts start</code>.
       </p>

@@ -1,13 +1,13 @@
 import type { Device } from '../../../contracts/api/devices.ts';
 import { allSensorProblems, type SensorHealth, type SensorProblemView } from '../../../contracts/api/sensor-health.ts';
-import { now } from '../../api/clock.ts';
+import { Facts, type Fact } from '../../components/facts.tsx';
 import { Panel } from '../../components/layout.tsx';
 import { formatNumber } from '../../format/measures.ts';
-import { formatDateTime } from '../../format/times.ts';
 import { Icon } from '../../components/icon.tsx';
 import { labelOf } from '../../components/metric/metric-actions.ts';
 import { useRuleTitle } from '../../components/use-rule-title.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
+import { Occurrences } from './occurrences.tsx';
 
 type Skipped = SensorHealth['skipped'][number];
 
@@ -22,7 +22,7 @@ export function SensorHealthPanel({ device }: { readonly device: Device }) {
   const isCurrent = ({ rule, reason }: Skipped): boolean =>
     problems.some((problem) => problem.kind === 'skipped' && problem.rule === rule && problem.reason === reason);
   return (
-    <Panel id="sensor-health" class="health" title={t.title} aside={problems.length === 0 && t.healthy}>
+    <Panel id="sensor-health" title={t.title} aside={problems.length === 0 && t.healthy}>
       <ul>
         {problems.map(
           (problem) =>
@@ -67,7 +67,6 @@ function ProblemRow({ problem, device }: ProblemRowProps) {
 
 function SkippedRow({ skipped, isCurrent }: { readonly skipped: Skipped; readonly isCurrent: boolean }) {
   const t = texts.value;
-  const localeSettings = userLocale.value;
   const { rule, reason, metric, count, last_at: at } = skipped;
   const [cause, fix] = t.sensorHealth.skips[reason];
   const title = useRuleTitle(rule);
@@ -82,12 +81,7 @@ function SkippedRow({ skipped, isCurrent }: { readonly skipped: Skipped; readonl
         </p>
         <p class="fix">{fix}</p>
       </div>
-      <span class="aside">
-        {t.device.rejectionCountAndTime(
-          formatNumber(count, localeSettings.locale),
-          formatDateTime(Date.parse(at), localeSettings, now.value),
-        )}
-      </span>
+      <Occurrences count={count} at={at} />
     </li>
   );
 }
@@ -96,21 +90,12 @@ function Measurements({ sensor }: { readonly sensor: NonNullable<SensorHealth['a
   const t = texts.value.sensorHealth;
   const { locale } = userLocale.value;
   const { at_rest_m_s2: atRest, tilt_degrees: tilt } = sensor;
-  const facts = [
+  const facts: readonly Fact[] = [
     [t.noise, `${significant(sensor.noise_m_s2)} m/s²`],
     [t.rate, `${significant(sensor.sample_rate_hz)} Hz`],
-    ...(atRest === null ? [] : [[t.atRest, `${formatNumber(atRest, locale, 2)} m/s²`]]),
-    ...(tilt === null ? [] : [[t.tilt, `${formatNumber(tilt, locale, 1)}°`]]),
+    [t.atRest, atRest !== null && `${formatNumber(atRest, locale, 2)} m/s²`],
+    [t.tilt, tilt !== null && `${formatNumber(tilt, locale, 1)}°`],
     [t.gaps, formatNumber(sensor.gaps, locale)],
   ];
-  return (
-    <dl class="facts body">
-      {facts.map(([name, value]) => (
-        <>
-          <dt>{name}</dt>
-          <dd>{value}</dd>
-        </>
-      ))}
-    </dl>
-  );
+  return <Facts class="body" items={facts} />;
 }

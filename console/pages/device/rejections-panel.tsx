@@ -1,15 +1,14 @@
 import type { DeviceRejections } from '../../../contracts/api/devices.ts';
 import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
-import { now } from '../../api/clock.ts';
 import { useApi } from '../../api/use-api.ts';
 import { Panel } from '../../components/layout.tsx';
 import { formatNumber } from '../../format/measures.ts';
-import { formatDateTime } from '../../format/times.ts';
 import { Icon, type IconName } from '../../components/icon.tsx';
 import { AsyncList } from '../../components/async-content.tsx';
 import { gatewayTexts } from '../../i18n/gateways/texts.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
 import { formatRejectionDetail } from '../../format/rejection-detail.ts';
+import { Occurrences } from './occurrences.tsx';
 
 const REFRESH_INTERVAL_MS = 15_000;
 const ICONS: Readonly<Record<string, IconName>> = { 'timestamp-skew': 'clock', 'replay-detected': 'copy' };
@@ -50,9 +49,6 @@ export function RejectionsPanel({ id }: { readonly id: string }) {
 }
 
 function GatewayDropsPanel({ drops }: { readonly drops: NonNullable<DeviceRejections['gateway_drops']> }) {
-  const localeSettings = userLocale.value;
-  const describeCount = (count: number, time: string): string =>
-    count === 1 ? time : gatewayTexts.value.latestOfKind(formatNumber(count, localeSettings.locale), time);
   return (
     <Panel id="gateway-drops" title={gatewayTexts.value.drops}>
       <ul>
@@ -60,7 +56,7 @@ function GatewayDropsPanel({ drops }: { readonly drops: NonNullable<DeviceReject
           <li key={index} class="row">
             <Icon name="cross" />
             <p lang="en">{detail}</p>
-            <span class="aside">{describeCount(count, formatDateTime(Date.parse(at), localeSettings, now.value))}</span>
+            <Occurrences count={count} at={at} />
           </li>
         ))}
       </ul>
@@ -74,7 +70,6 @@ function RejectionRow({
   readonly refusal: DeviceRejections['items'][number];
 }) {
   const t = texts.value;
-  const localeSettings = userLocale.value;
   const [what, fix] = t.rejections[code] ?? [code, ''];
   return (
     <li class="row">
@@ -84,12 +79,7 @@ function RejectionRow({
         {detail !== '' && <p>{formatRejectionDetail(detail, t)}</p>}
         {fix !== '' && <p class="fix">{fix}</p>}
       </div>
-      <span class="aside">
-        {t.device.rejectionCountAndTime(
-          formatNumber(count, localeSettings.locale),
-          formatDateTime(Date.parse(at), localeSettings, now.value),
-        )}
-      </span>
+      <Occurrences count={count} at={at} />
     </li>
   );
 }

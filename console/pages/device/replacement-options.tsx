@@ -1,6 +1,6 @@
 import type { Device } from '../../../contracts/api/devices.ts';
 import type { ReplacementCheck } from '../../../contracts/api/replacements.ts';
-import { labelOf } from '../../components/metric/metric-actions.ts';
+import { labelOf, titleOf } from '../../components/metric/metric-actions.ts';
 import { formatValue } from '../../format/values.ts';
 import { texts } from '../../i18n/texts.ts';
 import { formatHeardValue } from '../gateways/gateway-status.tsx';
@@ -23,7 +23,10 @@ function describeValues({ values, fields = [], is_own: isOwn }: OfferedSensor, d
   if (values.length === 0) return fields.map(({ field, value }) => `${field} ${formatValue(value)}`).join(' · ');
   return values
     .map((each) => (each.unit_source === 'guess' ? { ...each, value: asSent(each).value, unit: null } : each))
-    .map((each) => `${each.label ?? (isOwn ? labelOf(device, each.metric) : each.metric)} ${formatHeardValue(each)}`)
+    .map(
+      (each) =>
+        `${each.label ?? (isOwn ? labelOf(device, each.metric) : titleOf(each.metric, undefined))} ${formatHeardValue(each)}`,
+    )
     .join(' · ');
 }
 

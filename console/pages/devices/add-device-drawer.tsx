@@ -110,7 +110,7 @@ export function AddDeviceDrawer({ onAdded }: { readonly onAdded: () => void }) {
         </button>
       </header>
       {added && (
-        <div class="steps">
+        <div class="steps panel-stack">
           <button class="btn add-another" onClick={addAnother}>
             <Icon name="plus" /> {lifeCycle.addAnother}
           </button>
@@ -119,7 +119,10 @@ export function AddDeviceDrawer({ onAdded }: { readonly onAdded: () => void }) {
       )}
       {/* Stays mounted, so that the map keeps its view for the next device. */}
       <div hidden={added !== undefined}>
-        <Form class="steps" onSubmit={() => void (method === 'here' && idError === undefined && !isBusy && run(add))}>
+        <Form
+          class="steps panel-stack"
+          onSubmit={() => void (method === 'here' && idError === undefined && !isBusy && run(add))}
+        >
           {hasGlobalRole('operator') && (
             <p class="small soft">
               {lifeCycle.gatewayQuestion} <a href="/gateways">{lifeCycle.useGateway}</a>
@@ -167,7 +170,7 @@ export function AddDeviceDrawer({ onAdded }: { readonly onAdded: () => void }) {
           )}
           <SiteField value={draft.site} onChange={(site) => edit({ site })} />
           <BehindMore unless={isMotion} label={lifeCycle.moreFields}>
-            <div class="more-fields">
+            <div class="panel-stack">
               <TextField
                 label={labels.owner}
                 maxLength={MAX_TEXT_LENGTH}

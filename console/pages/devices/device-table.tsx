@@ -8,6 +8,7 @@ import { Age } from '../../components/age.tsx';
 import { titleOf } from '../../components/metric/metric-actions.ts';
 import { formatAreaNames } from '../../components/area-names.ts';
 import { Table } from '../../components/layout.tsx';
+import { ruleTitleOf } from '../../components/rule-title.ts';
 import { formatBoolean } from '../../format/booleans.ts';
 import { formatNumber, formatQuantity } from '../../format/measures.ts';
 import { formatDateTime, roundDuration } from '../../format/times.ts';
@@ -186,7 +187,7 @@ export function ActiveAlertLink({ alert }: { readonly alert: NonNullable<DeviceO
       ) : (
         <span class={`status status-${status.toLowerCase()}`}>{t.status[status]}</span>
       )}{' '}
-      {headline}
+      {ruleTitleOf(headline)}
     </a>
   );
 }

@@ -1,11 +1,11 @@
 import type { DeviceOverview } from '../../../contracts/api/devices.ts';
-import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
-import { devicePathParam, devicePathSegment } from '../../../core/identity/derive-device-id.ts';
-import { callApi } from '../../api/api.ts';
+import { devicePathSegment } from '../../../core/identity/derive-device-id.ts';
 import { hasRole } from '../../api/permissions.ts';
-import { showToast, withErrorToast } from '../../app/toast.tsx';
+import { withErrorToast } from '../../app/toast.tsx';
+import { Table } from '../../components/layout.tsx';
 import { erasureTexts } from '../../i18n/erasure.ts';
 import { texts } from '../../i18n/texts.ts';
+import { restoreDevice } from './device-actions.ts';
 
 interface RetiredListProps {
   readonly devices: readonly DeviceOverview[];
@@ -14,30 +14,29 @@ interface RetiredListProps {
 
 export function RetiredList({ devices, onRestored }: RetiredListProps) {
   const t = erasureTexts.value;
-  const restore = withErrorToast(async ({ id, name }: DeviceOverview) => {
-    const body = { disabled: false, retired: false } as const;
-    await callApi(devicesApi.update, { params: { id: devicePathParam(id) }, body });
-    showToast(t.restored(name ?? id));
-    onRestored();
-  });
+  const restore = withErrorToast((device: DeviceOverview) => restoreDevice(device).then(onRestored));
   return (
-    <ul class="retired">
+    <Table class="retired" columns={[texts.value.devices.device, texts.value.device.site, null]}>
       {devices.map((device) => {
         const { id, name, site } = device;
         return (
-          <li key={id}>
-            <span>
-              <a href={`/devices/${devicePathSegment(id)}`}>{name ?? id}</a>{' '}
-              {name !== null && <span class="mono soft">{id}</span>} <span class="soft">{site}</span>
-            </span>
-            {hasRole('operator') && (
-              <button class="btn" aria-label={t.restoreDevice(name ?? id)} onClick={() => void restore(device)}>
-                {texts.value.device.restore}
-              </button>
-            )}
-          </li>
+          <tr key={id}>
+            <td>
+              <a class="name" href={`/devices/${devicePathSegment(id)}`} title={id}>
+                {name ?? id}
+              </a>
+            </td>
+            <td class="soft">{site}</td>
+            <td class="num">
+              {hasRole('operator') && (
+                <button class="btn" aria-label={t.restoreDevice(name ?? id)} onClick={() => void restore(device)}>
+                  {texts.value.device.restore}
+                </button>
+              )}
+            </td>
+          </tr>
         );
       })}
-    </ul>
+    </Table>
   );
 }

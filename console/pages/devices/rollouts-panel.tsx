@@ -64,7 +64,7 @@ function RolloutRow({ rollout, onChanged }: { readonly rollout: Rollout; readonl
         <progress value={counts.done} max={Math.max(1, total)} /> {t.progress(counts.done, total)}
         {counts.failed > 0 && `, ${t.failed(counts.failed)}`}
       </label>
-      <div class="controls">
+      <div class="toolbar">
         <button class="btn" aria-expanded={isExpanded} onClick={() => setExpanded(!isExpanded)}>
           {t.devices}
         </button>

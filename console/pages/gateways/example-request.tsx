@@ -17,7 +17,7 @@ export function ExampleRequest({ gateways, isOpen }: ExampleRequestProps) {
   return (
     <details class="disclosure" open={isOpen}>
       <summary>{t.title}</summary>
-      <div class="gateway-command example">
+      <div class="example">
         {shown.map(({ id, status }) => {
           const requests = exampleRequests(status?.inputs ?? []);
           return (

@@ -1,4 +1,3 @@
-import { Fragment } from 'preact';
 import { useState } from 'preact/hooks';
 import { gatewaysApi } from '../../../contracts/api/endpoints/gateways.ts';
 import type { AddedGateway, GatewayDetails } from '../../../contracts/api/gateways.ts';
@@ -7,15 +6,17 @@ import { callApi } from '../../api/api.ts';
 import { hasGlobalRole } from '../../api/permissions.ts';
 import { useApi } from '../../api/use-api.ts';
 import { withErrorToast } from '../../app/toast.tsx';
+import { Age } from '../../components/age.tsx';
 import { EmptyState, LoadingPage } from '../../components/async-content.tsx';
 import { ConfirmButton } from '../../components/dialog.tsx';
+import { Facts, type Fact } from '../../components/facts.tsx';
 import { PageLayout, Panel } from '../../components/layout.tsx';
 import { SearchFilter } from '../../components/search.tsx';
 import { formatNumber } from '../../format/measures.ts';
 import { gatewayTexts } from '../../i18n/gateways/texts.ts';
 import { userLocale } from '../../i18n/texts.ts';
 import { ExampleRequest } from './example-request.tsx';
-import { formatQueue, GatewayStateBadge, hasOnlyFeeds, isMotion, TimeAgo } from './gateway-status.tsx';
+import { formatQueue, GatewayStateBadge, hasOnlyFeeds, isMotion } from './gateway-status.tsx';
 import { countWaiting, useNewSensors } from './inbox/inbox.tsx';
 import { SensorsPanel } from './sensors-panel.tsx';
 import { requestGatewayToken, SetupDialog } from './setup-dialog.tsx';
@@ -136,8 +137,8 @@ function StatusPanel({ gateway }: { readonly gateway: GatewayDetails }) {
   const t = gatewayTexts.value;
   const { status, trusted, last_seen_at: lastSeenAt } = gateway;
   const dropped = status?.queue.dropped ?? 0;
-  const facts = [
-    [t.lastSeen, lastSeenAt !== null && <TimeAgo key="seen" ms={Date.parse(lastSeenAt)} />],
+  const facts: readonly Fact[] = [
+    [t.lastSeen, lastSeenAt !== null && <Age key="seen" at={lastSeenAt} />],
     ...(status?.inputs ?? []).map(({ address, kind, connected, error }) => {
       const state = connected ? t.connected : [t.disconnected, ...(error === null ? [] : [error])].join(': ');
       return [kind.toUpperCase(), `${address} · ${state}`] as const;
@@ -147,20 +148,11 @@ function StatusPanel({ gateway }: { readonly gateway: GatewayDetails }) {
     [t.discarded, dropped > 0 && formatNumber(dropped, userLocale.value.locale)],
     [t.votes, showsVotes(gateway) && (trusted ? `${t.trusted}. ${t.trustedHint}` : t.votesHint)],
     [t.version, status?.version],
-  ] as const;
+  ];
   return (
     <Panel title={t.status}>
       <div class="body">
-        <dl class="facts">
-          {facts
-            .filter(([, value]) => Boolean(value))
-            .map(([name, value], index) => (
-              <Fragment key={index}>
-                <dt>{name}</dt>
-                <dd>{value}</dd>
-              </Fragment>
-            ))}
-        </dl>
+        <Facts items={facts} />
         {!trusted && gateway.sensors.some(({ station }) => station) && (
           <p class="note">
             <b>{t.feedVote}</b>

@@ -2,6 +2,7 @@ import type { Gateway } from '../../../contracts/api/gateways.ts';
 import type { HeardSensor } from '../../../contracts/protocol/gateway.ts';
 import { now } from '../../api/clock.ts';
 import { Icon } from '../../components/icon.tsx';
+import { titleOf } from '../../components/metric/metric-actions.ts';
 import { formatNumber } from '../../format/measures.ts';
 import { roundDuration } from '../../format/times.ts';
 import { formatValue } from '../../format/values.ts';
@@ -71,7 +72,7 @@ export function ValueList({ values }: { readonly values: readonly ListedValue[] 
     <>
       {values.map((heard, index) => (
         <span key={index} class="value">
-          <bdi class="soft">{heard.label ?? heard.metric}</bdi> {formatHeardValue(heard)}
+          <bdi class="soft">{titleOf(heard.metric, heard.label)}</bdi> {formatHeardValue(heard)}
         </span>
       ))}
     </>

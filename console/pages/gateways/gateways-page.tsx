@@ -58,7 +58,10 @@ export function GatewaysPage() {
       <section class="panel" aria-label={t.title}>
         <AsyncList from={gateways} empty={<EmptyState title={t.none} hint={t.noneHint} />}>
           {(found) => (
-            <Table class="cards" columns={[t.name, t.status, t.devices, ...(showsVotes ? [t.votes] : []), t.queue]}>
+            <Table
+              class="cards inline labelled"
+              columns={[t.name, t.status, t.devices, ...(showsVotes ? [t.votes] : []), t.queue]}
+            >
               {found.map((gateway) => (
                 <tr key={gateway.id}>
                   <td>{mayChange ? <a href={`/gateways/${gateway.id}`}>{gateway.id}</a> : gateway.id}</td>
@@ -68,11 +71,11 @@ export function GatewaysPage() {
                   </td>
                   <td>{t.deviceCount(gateway.devices)}</td>
                   {showsVotes && (
-                    <td data-label={t.votes}>
+                    <td data-label={gateway.state === 'revoked' ? undefined : t.votes}>
                       {gateway.state !== 'revoked' && (gateway.trusted ? t.trusted : t.oneVote)}
                     </td>
                   )}
-                  <td data-label={t.queue}>{formatQueue(gateway) || null}</td>
+                  <td data-label={formatQueue(gateway) ? t.queue : undefined}>{formatQueue(gateway)}</td>
                 </tr>
               ))}
             </Table>

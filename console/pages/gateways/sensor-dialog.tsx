@@ -10,6 +10,8 @@ import { getFormText } from '../../format/form-data.ts';
 import { formatValue } from '../../format/values.ts';
 import { gatewayTexts } from '../../i18n/gateways/texts.ts';
 import { texts } from '../../i18n/texts.ts';
+import { toPoint, toPositionText } from '../devices/device-form.ts';
+import { PositionField } from '../devices/position-field.tsx';
 import { formatHeardValue } from './gateway-status.tsx';
 import type { SensorSettings } from './inbox/drafts.ts';
 import { isRenameOnly, metricOfField } from './inbox/sent-values.ts';
@@ -45,6 +47,7 @@ export const COMMON_UNITS = (
 export function SensorDialog({ title, heard, initial, isNew, onSubmit, onClose }: SensorDialogProps) {
   const t = gatewayTexts.value;
   const [site, setSite] = useState(initial.site);
+  const [position, setPosition] = useState({ lat: initial.lat, lon: initial.lon });
   const [resume, setResume] = useState(initial.resume);
   const mapped = new Map(Object.entries(initial.fields));
   const canRename = heard?.suggested_names !== undefined;
@@ -75,8 +78,7 @@ export function SensorDialog({ title, heard, initial, isNew, onSubmit, onClose }
       resume,
       model: text('model'),
       fields: mapping,
-      lat: text('lat'),
-      lon: text('lon'),
+      ...toPositionText(toPoint(position)),
     });
   };
   return (
@@ -150,13 +152,12 @@ export function SensorDialog({ title, heard, initial, isNew, onSubmit, onClose }
         </>
       )}
       {isNew && !heard?.station && (
-        <>
-          <div class="position">
-            <TextField label={t.latitude} name="lat" defaultValue={initial.lat} />
-            <TextField label={t.longitude} name="lon" defaultValue={initial.lon} />
-          </div>
-          <p class="small">{heard?.models === undefined ? t.positionHint : texts.value.lifeCycle.needsPosition}</p>
-        </>
+        <PositionField
+          device={initial.device}
+          hint={heard?.models === undefined ? t.positionHint : texts.value.lifeCycle.needsPosition}
+          value={position}
+          onChange={setPosition}
+        />
       )}
     </Dialog>
   );

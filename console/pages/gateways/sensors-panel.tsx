@@ -11,7 +11,6 @@ import { callApi } from '../../api/api.ts';
 import { showToast, withErrorToast } from '../../app/toast.tsx';
 import { EmptyState } from '../../components/async-content.tsx';
 import { Panel, Table } from '../../components/layout.tsx';
-import { titleOf } from '../../components/metric/metric-actions.ts';
 import { formatValue } from '../../format/values.ts';
 import { gatewayTexts } from '../../i18n/gateways/texts.ts';
 import { hasOnlyFeeds, TimeAgo, ValueList } from './gateway-status.tsx';
@@ -78,11 +77,11 @@ export function SensorsPanel({ gateway, changed }: SensorsPanelProps) {
         <EmptyState title={t.noSensors} hint={gateway.state === 'revoked' ? undefined : emptyHint} />
       )}
       {rows.length > 0 && (
-        <Table class="cards sensors" columns={[t.sensor, t.values, [t.lastSeen, 'num'], null]}>
+        <Table class="cards inline sensors" columns={[t.sensor, t.values, [t.lastSeen, 'num'], null]}>
           {rows.slice(0, MAX_ROWS).map((row) => (
             <tr key={row.sensor}>
               <SensorCells {...row} onChange={(fields) => saveFields(row, fields)} onOptions={() => setEditing(row)} />
-              <td class="buttons">
+              <td class="num">
                 {gateway.state !== 'revoked' && (
                   <button class="btn" aria-label={t.editTitle(row.name)} onClick={() => setEditing(row)}>
                     {t.edit}
@@ -116,7 +115,7 @@ interface SensorCellsProps extends SensorRow {
 function SensorCells({ sensor, name, heard, adoption, ...actions }: SensorCellsProps) {
   const t = gatewayTexts.value;
   const lastSeen = heard?.last_seen ?? null;
-  const values = (heard?.values ?? []).map((each) => ({ ...each, label: titleOf(each.metric, each.label) }));
+  const values = heard?.values ?? [];
   const mapping = adoption.fields ?? {};
   const needsMapping = (field: string): boolean =>
     heard && isPlainSender(heard) ? isUnreadText(heard, field, mapping) : !Object.hasOwn(mapping, field);
@@ -132,7 +131,9 @@ function SensorCells({ sensor, name, heard, adoption, ...actions }: SensorCellsP
   return (
     <>
       <td>
-        <a href={`/devices/${encodeURIComponent(adoption.device)}`}>{name}</a>
+        <a class="name" href={`/devices/${encodeURIComponent(adoption.device)}`}>
+          {name}
+        </a>
         <p class="small soft">{details.filter(Boolean).join(' · ')}</p>
       </td>
       <td>

@@ -36,9 +36,7 @@ export function SetupDialog({ added, onClose }: { readonly added: AddedGateway; 
         <Checkbox label={t.hasShake} checked={hasShake} onToggle={setShake} />
       </BehindMore>
       <p>{t.runCommand(formatDateTime(Date.parse(added.token_expires_at), userLocale.value, now.value))}</p>
-      <div class="gateway-command">
-        <CopyableCode text={gatewayCommand({ url: location.origin, token: added.token, broker, hasShake })} />
-      </div>
+      <CopyableCode text={gatewayCommand({ url: location.origin, token: added.token, broker, hasShake })} />
       {broker.trim() !== '' && <p class="small">{t.brokerLogin}</p>}
       {showsSeismic.value && <p class="small">{t.feedHint}</p>}
       {isLoopback(location.hostname) && <p class="small">{t.localOnly}</p>}

@@ -34,7 +34,7 @@ export function TopicsPanel({ topics }: { readonly topics: readonly HeardTopic[]
         {shown.length === 0 ? (
           <EmptyState title={t.noTopics} />
         ) : (
-          <Table class="cards topics" columns={[t.topic, t.outcome, [t.lastSeen, 'num']]}>
+          <Table class="cards inline topics" columns={[t.topic, t.outcome, [t.lastSeen, 'num']]}>
             {shown.map(({ topic, at, payload, readings, dropped }) => (
               <tr key={topic}>
                 <td>

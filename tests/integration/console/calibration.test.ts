@@ -83,7 +83,7 @@ test('a calibration is recorded on the device page, whose chart then shows corre
     input.dispatchEvent(new Event('input', { bubbles: true }));
   })`);
   await press(page, 'Save');
-  await shows(page, /temperature \+0\.5 °C · Overdue.*Certificate <b>C-1<\/b>/);
+  await shows(page, /Temperature \+0\.5 °C · Overdue.*Certificate <b>C-1<\/b>/);
 
   await api.stores.database.query(`UPDATE calibrations SET in_force_from = in_force_from - interval '1 hour'`);
   await browser.load(page, '/devices/north-1');

@@ -106,9 +106,9 @@ test('choosing a boolean metric turns the condition into "is true"', async () =>
   }`);
   await browser.go(page, '/rules#new=cold-chain');
   await fill(page, 'Metrics', 'doo');
-  await shows(page, /^door/, '[role=option]');
+  await shows(page, /^Door/, '[role=option]');
   await page.evaluate('heldUrls = /scope/');
-  await clickOn(page, '[aria-label="Remove temperature"]');
+  await clickOn(page, '[aria-label="Remove Temperature"]');
   await pick('Metrics', 'door');
   await page.evaluate('releaseRequests()');
   await says(page, 'Watches 1 device.');
@@ -229,7 +229,7 @@ test('another metric needs its own limits, the id comes from the title, and unma
   await query(`INSERT INTO metrics (device_id, metric_id, name, unit, is_number)
     VALUES ('f1', 3, 'battery', '%', true), ('f2', 3, 'battery', 'V', true), ('oven', 3, 'battery', '%', true)`);
   await browser.go(page, '/rules#new=threshold');
-  await clickOn(page, '[aria-label="Remove temperature"]');
+  await clickOn(page, '[aria-label="Remove Temperature"]');
   await pick('Metrics', 'battery');
   await says(page, 'The limits for temperature do not suit battery.');
   await type(page, 'Lower limit', '10');

@@ -63,9 +63,9 @@ test('a mistyped metric and a test reading are corrected on the device page', as
   const page = await browser.open(`${DEVICE_PAGE}#welcome=${await api.createLink('ana')}`);
   await browser.go(page, `${DEVICE_PAGE}?range=hour`);
 
-  await shows(page, /Humidty 61.3 % 5\d min ago/, '.current-values [data-stale]');
+  await shows(page, /Humidty 61.3 % .*5\d min ago/, '.current-values [data-stale]');
   await chooseAction(page, 'Humidty', 'Merge into');
-  await shows(page, 'will appear in the charts of humidity', 'dialog');
+  await shows(page, 'will appear in the charts of Humidity', 'dialog');
   await press(page, 'Merge');
   await chartShows(page, /^(?!.*Humidty).*Humidity\D+61\.3/);
   await page.waitForSelector('.value-panel', { hidden: true });
@@ -86,11 +86,11 @@ test('a mistyped metric and a test reading are corrected on the device page', as
   await shows(page, /1 reading \(999 °C\) will disappear.*Alerts and exports keep/, 'dialog');
   await fill(page, 'Reason', '<b>Probe test');
   await press(page, 'Delete readings');
-  await shows(page, /Shelf.* <b>Probe test · .*humidty is merged into humidity/, '.corrections');
+  await shows(page, /Shelf.* <b>Probe test · .*Humidty is merged into Humidity/, '.corrections');
   await chartShows(page, /^(?!.*999).*Shelf/);
 
   await chooseAction(page, 'Humidity', 'Delete metric');
-  await shows(page, /5 readings .* merged from humidty\. To delete those/, 'dialog');
+  await shows(page, /5 readings .* merged from Humidty\. To delete those/, 'dialog');
   await fill(page, 'Reason', 'Unused');
   await press(page, 'Delete metric');
   await chartShows(page, /^(?!.*81\.9).*Shelf/);

@@ -88,7 +88,7 @@ test('a template warns of the freezer, and a save finishes after leaving the pag
 
 test('the device page leads with the value and sets limits, and the rules state their conditions', async () => {
   await browser.go(page, '/devices/south-1');
-  await shows(page, /−19.5 °C Allowed 2 °C to 8 °C Below the limit .* 87 %.* No rule raises/, '.current-values');
+  await shows(page, /^Temperature −19.5 °C below 2 °C .*87 %.* No rule raises/, '.current-values');
   await shows(page, /A 1 V B 1 V C 1 V State <i>defrost/, '.current-values');
   await shows(page, /^State .*<i>defrost/, '.text-history');
   assert.doesNotMatch(await visibleText(page), /Station code|Signing keys|Clock offset/);
@@ -106,7 +106,7 @@ test('the device page leads with the value and sets limits, and the rules state 
   await type(page, 'What to do', 'Call Ana.');
   await assertForEverybody(page);
   await press(page, 'Save limit');
-  await shows(page, 'Allowed −25 °C to −15 °C');
+  await page.waitForSelector('.chip[title*="Allowed −25"]:not([data-beyond])');
   const { rows } = await api.stores.database.query(
     `SELECT stored_definition->'cap'->>'instruction' AS instruction FROM current_rules WHERE stored_definition ? 'limit_for'`,
   );

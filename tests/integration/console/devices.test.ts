@@ -134,6 +134,23 @@ test('a device page in the browser cache shows a key that was added since', asyn
   assert.match(await textOf(page, '[aria-labelledby=keys]'), /second-key/);
 });
 
+test('an API key is rotated and revoked, and the device is disabled and enabled, on its page', async () => {
+  await browser.go(page, '/devices/north-1');
+  await click(page, 'Diagnostics and keys');
+  await press(page, 'Rotate');
+  await submitDialog();
+  await shows(page, /Copy the API key to the device now.* \S{20,}/, '[aria-labelledby=api-keys]');
+  await clickOn(page, '[aria-labelledby=api-keys] .act');
+  await submitDialog();
+  await shows(page, /revoked/i, '[aria-labelledby=api-keys]');
+  await assertForEverybody(page);
+  await press(page, 'Disable');
+  await submitDialog();
+  await shows(page, 'Disabled', '.page-head');
+  await press(page, 'Enable');
+  await shows(page, 'Online', '.page-head');
+});
+
 const query = async (sql: string): Promise<unknown[]> => (await api.stores.database.query<object>(sql)).rows;
 const submitDialog = () => clickOn(page, 'dialog[open] .btn.main');
 

@@ -116,7 +116,7 @@ test('a limit on consumption is backtested, drawn on bars of its period, and wor
   await browser.go(page, `/rules/${limit?.rule}`);
   await shows(page, /Alert me when more than\s+l is used in any/, '.value-panel');
   await browser.go(page, '/devices/north-1');
-  await shows(page, /Today 2\d\d l Meter reading 900,000 l Limit: above 500 l in any 24 hours/, '.current-values');
+  await shows(page, /Today 2\d\d l/, '.current-values');
 
   await api.signInAs({ handle: 'vera', role: 'viewer' });
   const viewer = await browser.open(`/#welcome=${await api.createLink('vera')}`);

@@ -40,12 +40,12 @@ test('Replace hardware offers a sensor once it reports, and saves the fields and
 
   const values = [{ metric: 'temp', field: 'temp', value: 39, unit: 'Cel', unit_source: 'guess' as const }];
   await gateway.announce(heardSensor('fridge'), heardSensor('esp32', { source: 'flat-json', values }));
-  await shows(page, /esp32 \(gateway home\)\s*temp 39 New/, 'dialog[open]');
+  await shows(page, /esp32 \(gateway home\)\s*Temp 39 New/, 'dialog[open]');
   await clickOn(page, 'dialog[open] [type=radio]');
   await shows(page, /Guessed.*Choose its field, or leave it out/s, 'dialog[open]');
   await assertForEverybody(page);
-  await choose(page, 'Unit of temperature', '°F');
-  await choose(page, 'door', 'Leave out');
+  await choose(page, 'Unit of Temperature', '°F');
+  await choose(page, 'Door', 'Leave out');
   await shows(page, 'Its limits and rules get no more readings', 'dialog[open]');
   await clickOn(page, 'dialog[open] .btn.main:enabled');
   await shows(page, 'Hardware replaced');

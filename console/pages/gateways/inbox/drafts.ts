@@ -2,7 +2,6 @@
 import { isUnheard, type NewSensor } from '../../../../contracts/api/gateways.ts';
 import type { FieldMapping } from '../../../../contracts/protocol/gateway.ts';
 import { proposeFields } from '../../../../contracts/api/proposed-fields.ts';
-import { degreesOf } from '../../../format/form-data.ts';
 
 /** Texts as typed. An empty one leaves the choice to the platform. */
 export interface SensorSettings {
@@ -85,8 +84,6 @@ export function rowsFollowing(rows: readonly InboxRow[], index: number): readonl
 
 /** The body of the request that adopts a sensor. It leaves out what is empty. */
 export function adoptionOf(sensor: string, { name, site, device, resume, model, fields, lat, lon }: SensorSettings) {
-  // A text that is no number is sent as typed, so that the API's error quotes it.
-  const position = { lat: degreesOf(lat) as number, lon: degreesOf(lon) as number };
   return {
     sensor,
     ...(name.trim() !== '' && { name: name.trim() }),
@@ -95,6 +92,6 @@ export function adoptionOf(sensor: string, { name, site, device, resume, model, 
     ...(resume && { resume }),
     ...(model !== '' && { model }),
     ...(Object.keys(fields).length > 0 && { fields }),
-    ...(lat + lon !== '' && position),
+    ...(lat !== '' && { lat: Number(lat), lon: Number(lon) }),
   };
 }

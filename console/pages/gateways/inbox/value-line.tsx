@@ -2,6 +2,7 @@ import type { Limit } from '../../../../contracts/api/limits.ts';
 import { KEEP_AS_TEXT } from '../../../../core/telemetry/state-texts.ts';
 import { Select, type SelectOption } from '../../../components/form.tsx';
 import { Icon } from '../../../components/icon.tsx';
+import { titleOf } from '../../../components/metric/metric-actions.ts';
 import { formatSignificant, unitSymbol } from '../../../format/measures.ts';
 import { formatValue } from '../../../format/values.ts';
 import { gatewayTexts } from '../../../i18n/gateways/texts.ts';
@@ -44,7 +45,7 @@ export function ValueLine({ sensor, sent, limits, missed, shared, onOptions }: V
   return (
     <div class={`metric${isGuessed ? ' guess' : ''}`}>
       <span>
-        <bdi>{label}</bdi> {alias !== label && <code>{alias}</code>}
+        <bdi>{titleOf(metric, sent.label)}</bdi> {alias !== label && <code>{alias}</code>}
       </span>
       <b class={isNumber ? 'number' : undefined}>{isReworded ? word : stored}</b>
       {sent.unmapped === undefined ? (

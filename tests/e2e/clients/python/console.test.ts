@@ -38,7 +38,7 @@ test('one paste from the console leads to an alert, and works again for replaced
   const folder = join(devices, 'shelf+1');
   {
     await using _script = paste(commands, home);
-    await shows(page, 'First reading received temperature 21.5 °C To try an alert', '.wait');
+    await shows(page, 'First reading received Temperature 21.5 °C To try an alert', '.wait');
   }
   await click(page, 'Set a limit');
   await press(page, 'Freezer');
@@ -61,8 +61,8 @@ test('one paste from the console leads to an alert, and works again for replaced
   await click(page, 'Start again from example code');
   await using script = paste((await copy()).replace(', 21.5,', ', 7.5,'), home);
   assert.equal(
-    await shows(page, /First reading received temperature [\d.]+/, '.wait'),
-    'First reading received temperature 7.5',
+    await shows(page, /First reading received Temperature [\d.]+/, '.wait'),
+    'First reading received Temperature 7.5',
   );
   assert.match(script.output(), /Moved your earlier .*shelf\+1 to .*shelf\+1\.old-/);
   assert.equal((await readdir(devices)).length, 2, 'the old folder is kept');

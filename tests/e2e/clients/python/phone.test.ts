@@ -69,7 +69,7 @@ test(
     await click(page, 'Or do it all with one paste');
     await clickOn(page, '.one-paste .command button');
     await using _script = paste(await textOf(page, '.one-paste code'), folder);
-    await shows(page, /First reading received humidity 55/, '.wait');
+    await shows(page, /First reading received Humidity 55/, '.wait');
 
     await click(page, 'Set a limit');
     await page.waitForSelector('.value-condition input:focus');
