@@ -61,23 +61,20 @@ export function RuleWarnings({ checks = [] }: { readonly checks: readonly RuleCh
 export function QuorumStatus({ check }: { readonly check: RuleCheck | undefined }) {
   const t = ruleFormTexts.value.quorum;
   const quorum = check?.quorum;
+  if (quorum === undefined) {
+    return (
+      <p class="notice quorum" role="status">
+        {check === undefined ? t.checking : t.unknown}
+      </p>
+    );
+  }
   return (
-    <p class={quorum?.reachable === false ? 'notice warning quorum' : 'notice quorum'} role="status">
-      {quorum === undefined ? (
-        check === undefined ? (
-          t.checking
-        ) : (
-          t.unknown
-        )
-      ) : (
-        <>
-          <Icon name={quorum.reachable ? 'check' : 'moderate'} />
-          <span>
-            <b>{quorum.reachable ? t.reachable(quorum.stations, quorum.required) : t.unreachable}</b>{' '}
-            {quorum.obstacle !== null && asSentence(quorum.obstacle)}
-          </span>
-        </>
-      )}
+    <p class={quorum.reachable ? 'notice quorum' : 'notice warning quorum'} role="status">
+      <Icon name={quorum.reachable ? 'check' : 'moderate'} />
+      <span>
+        <b>{quorum.reachable ? t.reachable(quorum.stations, quorum.required) : t.unreachable}</b>{' '}
+        {quorum.obstacle !== null && asSentence(quorum.obstacle)}
+      </span>
     </p>
   );
 }

@@ -5,6 +5,7 @@ import { useApi } from '../../api/use-api.ts';
 import { navigate } from '../../app/router.ts';
 import { showToast, withErrorToast } from '../../app/toast.tsx';
 import { ConfirmButton } from '../../components/dialog.tsx';
+import { Facts, type Fact } from '../../components/facts.tsx';
 import { PageLayout } from '../../components/layout.tsx';
 import { ruleTitleOf } from '../../components/rule-title.ts';
 import { useUnsavedWarning } from '../../components/use-unsaved-warning.ts';
@@ -19,26 +20,15 @@ import { RuleForm } from './rule-form.tsx';
 import { RulePreview } from './rule-preview.tsx';
 import { useRuleDraft, type RuleResponse } from './use-rule-draft.ts';
 
-/** Shows each changed field with its old value struck out, followed by the new value. */
-function FieldDifferences({ differences }: { readonly differences: readonly FieldDifference[] }) {
-  const t = texts.value.rule;
-  return (
-    <dl class="facts differences">
-      {differences.map(({ path, before, after }) => (
-        <div key={path}>
-          <dt class="mono">{path.replaceAll('/', '.')}</dt>
-          <dd>
-            {before !== undefined && before !== null && <del>{formatValue(before)}</del>}{' '}
-            {after === undefined || after === null ? (
-              <span class="quiet">{t.notSet}</span>
-            ) : (
-              <ins>{formatValue(after)}</ins>
-            )}
-          </dd>
-        </div>
-      ))}
-    </dl>
-  );
+/** A changed field with its old value struck out, followed by the new value. */
+function toFact({ path, before = null, after = null }: FieldDifference): Fact {
+  return [
+    <code>{path.replaceAll('/', '.')}</code>,
+    <>
+      {before !== null && <del>{formatValue(before)}</del>}{' '}
+      {after === null ? <span class="quiet">{texts.value.rule.notSet}</span> : <ins>{formatValue(after)}</ins>}
+    </>,
+  ];
 }
 
 const formatValue = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value));
@@ -129,11 +119,11 @@ export function RuleEditor({ current: loaded }: { readonly current: RuleResponse
           <header>
             <h2>{t.conflict(conflict.version)}</h2>
           </header>
-          <FieldDifferences differences={conflict.differences} />
+          <Facts class="body differences" items={conflict.differences.map(toFact)} />
         </section>
       )}
-      <div class="cols">
-        <div class="stack">
+      <div class="columns">
+        <div class="panel-stack">
           <RuleForm
             draft={definition}
             stored={current.definition}
@@ -141,15 +131,15 @@ export function RuleEditor({ current: loaded }: { readonly current: RuleResponse
             watched={check?.watched}
             change={draft.change}
           />
-          <details class="panel as-text">
+          <details class="disclosure">
             <summary>{t.editAsJson}</summary>
             <JsonEditor definition={definition} change={draft.change} />
           </details>
         </div>
         {mayChange && (
-          <div class="stack">
+          <div class="panel-stack">
             {current.kind === 'quorum' && !current.read_only && (
-              <div class="panel summary">
+              <div class="panel panel-stack form">
                 <QuorumStatus check={check} />
                 {disabledTriggers.length > 0 && (
                   <p class="notice">

@@ -106,7 +106,7 @@ export function RuleForm({ title, draft, stored, errors, watched, change }: Rule
       <header>
         <h2>{title ?? t.condition}</h2>
       </header>
-      <div class="form">
+      <div class="panel-stack form">
         <FormRow field={{ path: 'headline', label: 'headline', input: 'text' }} form={form} />
         {kind === 'quorum' && <TriggerPicker form={form} />}
         {kind === 'formula' && (

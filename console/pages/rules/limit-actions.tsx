@@ -45,7 +45,7 @@ export function LimitActions({ rule, limit, siteName, preview, onChange, close }
   });
   return (
     <>
-      <div class="limit-actions">
+      <div class="toolbar">
         {mayMuteRule(rule) && <MuteButtons rule={rule} onChanged={onChange} />}
         <button class="btn" onClick={() => void toggle()}>
           {rule.enabled ? t.disable : t.enable}
@@ -80,10 +80,8 @@ function LimitBacktest({ rule: { definition: stored }, preview }: Pick<LimitActi
   const draft = preview ? { ...preview.backtest_rule, id, limit_for: level, scope, overrides } : stored;
   const check = useRuleChecks([draft])?.[0];
   return (
-    <div class="rule">
-      <div class="stack">
-        <RulePreview {...{ draft, stored, check }} />
-      </div>
+    <div class="rule panel-stack">
+      <RulePreview {...{ draft, stored, check }} />
     </div>
   );
 }

@@ -91,7 +91,7 @@ export function NewRulePage(props: NewRulePageProps) {
   });
   const changeAt = (index: number) => (draft: RuleDraft) => setDrafts((all) => all.with(index, draft));
   const forms = drafts.map((draft, index) => (
-    <div key={String(draft['id'])} class="stack">
+    <div key={String(draft['id'])} class="panel-stack">
       {hasOptionalParts(drafts) && (
         <Checkbox
           label={t.include(String(initial[index]?.['headline']))}
@@ -152,16 +152,16 @@ export function NewRulePage(props: NewRulePageProps) {
       )}
       {only?.['kind'] === 'formula' && <p class="soft">{about}</p>}
       {only !== undefined ? (
-        <div class="cols">
+        <div class="columns">
           {forms}
-          <div class="stack">
+          <div class="panel-stack">
             <RulePreview draft={only} stored={{}} check={checks?.[0]} change={changeAt(0)} />
           </div>
         </div>
       ) : (
-        <div class="stack">
+        <div class="panel-stack">
           {quorum !== undefined && (
-            <section class="panel summary" aria-label={name}>
+            <section class="panel panel-stack form" aria-label={name}>
               <p>
                 {about} {t.createsRules(drafts.length)}
               </p>
@@ -182,6 +182,7 @@ export function NewRulePage(props: NewRulePageProps) {
             <div class="side-by-side">{forms}</div>
           ) : (
             <details
+              class="disclosure"
               ref={(details) => {
                 if (hasErrors) details?.setAttribute('open', '');
               }}

@@ -36,7 +36,7 @@ export function RuleRow({ rule, title, path, condition, reload }: RuleRowProps) 
         {details.filter(Boolean).join(' · ')} {rule && <MuteStatus rule={rule} />}
       </p>
       <div>{rule && <RuleState rule={rule} />}</div>
-      <div class="row-actions">
+      <div class="toolbar row-actions">
         {rule && mayMuteRule(rule) && (
           <MuteButtons rule={rule} target={isLimitDraft(rule.definition) ? title : undefined} onChanged={reload} />
         )}

@@ -8,6 +8,7 @@ import { programOf } from '../../../../core/detection/formula/program.ts';
 import { now } from '../../../api/clock.ts';
 import { useApi } from '../../../api/use-api.ts';
 import { describeError } from '../../../app/toast.tsx';
+import { Facts, type Fact } from '../../../components/facts.tsx';
 import { DevicePicker } from '../../../components/fleet-pickers.tsx';
 import { formatSignificant, unitSymbol, withUnit } from '../../../format/measures.ts';
 import { formatValue } from '../../../format/values.ts';
@@ -68,27 +69,24 @@ function Outcome({ draft, metrics }: { readonly draft: RuleDraft; readonly metri
   const program = programOf({ formula: formulaOf(draft), inputs: parseInputs(draft) });
   const { result, inputs } = formulaOutcomeAt(program, (metric) => toReading(latestOf(metric)), now.value * 1000);
   const isUndefined = result === undefined && inputs.every(({ status }) => status === 'known');
+  const toFact = (outcome: InputOutcome): Fact => [
+    <code>{outcome.input.name}</code>,
+    <span class={outcome.status === 'known' ? undefined : 'field-error'}>
+      {describeInput(outcome, latestOf(outcome.input.metric)?.value)}
+      {outcome.reading && (
+        <span class="soft">
+          {' · '}
+          <TimeAgo ms={outcome.reading.timeUs / 1000} />
+        </span>
+      )}
+    </span>,
+  ];
   return (
     <>
       <p role="status">
         <b>{formatResult(draft, result)}</b> {isUndefined && t.notANumber}
       </p>
-      <dl class="facts">
-        {inputs.map((outcome) => (
-          <div key={outcome.input.name}>
-            <dt class="mono">{outcome.input.name}</dt>
-            <dd class={outcome.status === 'known' ? undefined : 'field-error'}>
-              {describeInput(outcome, latestOf(outcome.input.metric)?.value)}
-              {outcome.reading && (
-                <span class="soft">
-                  {' · '}
-                  <TimeAgo ms={outcome.reading.timeUs / 1000} />
-                </span>
-              )}
-            </dd>
-          </div>
-        ))}
-      </dl>
+      <Facts items={inputs.map(toFact)} />
     </>
   );
 }

@@ -1,6 +1,7 @@
 import { useId } from 'preact/hooks';
 import type { FormulaMistake } from '../../../../core/detection/formula/mistakes.ts';
 import { FORMULA_FUNCTIONS, signatureOf } from '../../../../core/detection/formula/operations.ts';
+import { Facts, type Fact } from '../../../components/facts.tsx';
 import { Field } from '../../../components/form.tsx';
 import { formulaTexts } from '../../../i18n/formula.ts';
 import { capitalise } from '../../../live/health.ts';
@@ -14,6 +15,10 @@ export function FormulaField({ form: { draft, change } }: { readonly form: RuleF
   const id = useId();
   const formula = formulaOf(draft);
   const compiled = compileDraft(draft);
+  const help = [...t.operators, [t.functions, SIGNATURES]].map(([meaning, written]): Fact => [
+    meaning,
+    <code>{written}</code>,
+  ]);
   return (
     <div class="field formula">
       <Field label={t.formula}>
@@ -33,16 +38,9 @@ export function FormulaField({ form: { draft, change } }: { readonly form: RuleF
           <Mistake formula={formula} mistake={compiled.mistake} hasInputs={inputNamesOf(draft).length > 0} />
         )}
       </div>
-      <details>
+      <details class="disclosure">
         <summary>{t.help}</summary>
-        <dl class="facts">
-          {[...t.operators, [t.functions, SIGNATURES]].map(([meaning, written]) => (
-            <div key={meaning}>
-              <dt>{meaning}</dt>
-              <dd class="mono">{written}</dd>
-            </div>
-          ))}
-        </dl>
+        <Facts items={help} />
         <p class="notice">{t.helpNotes}</p>
       </details>
     </div>
