@@ -128,7 +128,7 @@ test('a town without a sensor plans and connects public stations, warns its resi
 });
 
 async function planTown(page: Page, { fdsn, seedlink }: Centre): Promise<void> {
-  await click(page, 'Earthquakes');
+  await clickOn(page, '.monitors-choice [value=earthquakes]');
   await click(page, 'Alert when any device goes offline');
   await click(page, 'Continue');
   await shows(page, '0 of 6 done');
@@ -248,7 +248,7 @@ async function subscribe(origin: string, pushService: string): Promise<PushBrows
 
 async function followCatalogue(browser: ConsoleBrowser, page: Page, url: string): Promise<void> {
   await browser.load(page, '/alerts');
-  await click(page, 'Track record');
+  await click(page, 'Earthquakes');
   await shows(page, 'No official catalogue has been read');
   await choose(page, 'Official catalogue', 'Another');
   await fill(page, 'Its address', url);
