@@ -256,8 +256,8 @@ test('a cold store is set up and run from the browser', async (t) => {
   await click(page, 'List');
   await shows(page, `at Fridge 2 Peak: 12.5 °C (limit: above 8 °C). Lasted ${duration}. ben, after`, 'tr');
   await click(page, HEADLINE);
-  await shows(page, `Limit above 8 °C Peak 12.5 °C ${clockOf(peakMs)}`);
-  await shows(page, `Started ${clockOf(startMs)} Ended ${clockOf(endMs)} Duration ${duration}`);
+  await shows(page, `Resolved after ${duration}`);
+  await shows(page, `${clockOf(peakMs).slice(0, 5)} Peak: 12.5 °C 4.5 °C above the limit.`);
   await shows(page, 'Door was ajar');
 
   // Add a freezer, which has not cooled down yet. With its own limits, the fridges' rule no longer applies to it.
@@ -385,7 +385,7 @@ test('a cold store is set up and run from the browser', async (t) => {
     const due = fridge === calibrated ? `due ${dueOn}` : 'No calibration was recorded';
     // The days before the fridges were added are neither days without data nor a gap, except after older readings.
     const [gaps, emptyDays] = fridge === oldest ? ['Data gaps (1)', '(.+ No data )?'] : ['No data gaps', ''];
-    assertContains(recordOf(fridge), `${fridge.name}: temperature (°C)`, `Excursions (${excursions})`, gaps, due);
+    assertContains(recordOf(fridge), `${fridge.name}: Temperature (°C)`, `Excursions (${excursions})`, gaps, due);
     assert.match(recordOf(fridge).join(), new RegExp(`Whole period ${statistics} \\S+ ${outside} ${values.length} `));
     assert.match(
       recordOf(fridge).join(),

@@ -149,7 +149,7 @@ test('a zone is drawn on the map, and another one comes from a file', async () =
   await says(ana, '1 zone imported');
   await eventually(async () => {
     const rows = await textsOf(ana, 'tbody tr');
-    assert.deepEqual([...rows].sort(), ['Kitchen kitchen 1', 'North north 0']);
+    assert.deepEqual([...rows].sort(), ['Kitchen 1', 'North 0']);
   });
 });
 
