@@ -20,6 +20,7 @@ const awake = new Activity();
 awake.hold();
 let watcher: FSWatcher | undefined;
 let lingering: NodeJS.Timeout | undefined;
+let rewatching: NodeJS.Timeout | undefined;
 
 /**
  * The `idle` or `doze` of a poll that finds nothing new without a commit. As `idle`, its pass must not return `true`. The
@@ -45,17 +46,23 @@ export function stayAwake(): void {
   lingering?.refresh();
 }
 
-/** Call once in a process. Where writes cannot be watched, it stays awake. */
+function stopWatching(): void {
+  watcher?.close();
+  clearTimeout(rewatching);
+  clearTimeout(lingering);
+  lingering = undefined;
+  awake.hold();
+}
+
+/** Replaces an earlier watch of this process. Where writes cannot be watched, it stays awake. */
 export function dozeBetweenCommits(databaseFolder = process.env[VARIABLE] ?? ''): void {
   // Other systems may report a write only when the file is closed.
   if (databaseFolder === '' || process.platform !== 'linux') return;
   const wake = (): void => {
-    watcher?.close();
-    clearTimeout(lingering);
-    lingering = undefined;
-    awake.hold();
-    setTimeout(dozeBetweenCommits, UNWATCHED_MS, databaseFolder).unref();
+    stopWatching();
+    rewatching = setTimeout(dozeBetweenCommits, UNWATCHED_MS, databaseFolder).unref();
   };
+  stopWatching();
   try {
     watcher = watch(join(databaseFolder, 'pg_wal'), { persistent: false }, wake).on('error', wake);
     lingering = setTimeout(awake.note, LINGER_MS).unref();

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { createHook } from 'node:async_hooks';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -141,6 +142,14 @@ test('polls doze while the embedded database is only read, and a commit wakes th
   await using database = await openPgliteFolder(join(folder, 'pglite'));
   dozeBetweenCommits(join(folder, 'missing'));
   assert.equal(isDozing(), false, 'without a watch, polls go on');
+  const watchers = new Set<number>();
+  const hook = createHook({
+    init: (id, type) => void (type === 'FSEVENTWRAP' && watchers.add(id)),
+    destroy: (id) => void watchers.delete(id),
+  }).enable();
+  context.after(() => hook.disable());
+  // The supervisor calls it again after a restart. A watch that stayed open would start another one with every commit.
+  dozeBetweenCommits(join(folder, 'pglite'));
   dozeBetweenCommits(join(folder, 'pglite'));
   const untilDozing = () =>
     eventually(async () => {
@@ -157,6 +166,7 @@ test('polls doze while the embedded database is only read, and a commit wakes th
   await eventually(() => assert.ok(polls > 0, 'the poll sleeps on'));
 
   await untilDozing();
+  assert.equal(watchers.size, 1);
   stayAwake();
   assert.equal(isDozing(), false);
 });
