@@ -3,6 +3,7 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { ProjectionFailure } from '../cli/stores/with-stores.ts';
+import { ALL_INTERFACES } from '../contracts/api/network-access.ts';
 import { hasSealedSecrets } from '../control/security/secrets/reseal.ts';
 import { explainTimeout } from '../platform/lifecycle/explain-timeout.ts';
 import { signalBrokerReload } from '../services/broker-logins/signal-broker.ts';
@@ -13,11 +14,10 @@ import { startOrphanProcessGuard, type OrphanProcessGuard } from './process/guar
 import { runProcess, startProcess, type ProcessSpec, type RunningProcess } from './process/running-process.ts';
 import { lowerPriority } from './process/lower-priority.ts';
 import { startBroker } from './servers/broker.ts';
-import { requireFreePorts } from './servers/check-ports.ts';
+import { listOwnPorts, requireFreePorts } from './servers/check-ports.ts';
 import { compiledProgramPath } from './settings/compiled.ts';
 import { StartMigration } from './database/start-migration.ts';
 import { withoutTelltaleSettings, type IngestBrokerConfig, type StackConnections } from './settings/environment.ts';
-import { ALL_INTERFACES } from './settings/lan-access.ts';
 import { lockFolder } from './settings/lock-folder.ts';
 import { BrokerLoginSync } from '../services/broker-logins/broker-login-sync.ts';
 import { loadOrCreateKeyRing, loadOrCreateSecret } from './settings/secrets.ts';
@@ -38,10 +38,16 @@ import { dozeBetweenCommits } from '../platform/lifecycle/solo.ts';
 const STOP_DEADLINE_MS = 10_000;
 const STEP_RETRY_MS = 1000;
 
+interface StackOptions {
+  readonly isSmall?: boolean;
+  readonly lanOverride?: string | undefined;
+}
+
 export class LocalStack {
   readonly settings: StackSettings;
   readonly #print: (line: string) => void;
   readonly #isSmall: boolean;
+  readonly #lanOverride: string | undefined;
   readonly #closers: (() => Promise<void>)[] = [];
   readonly #uncleanStops: string[] = [];
   #guard: OrphanProcessGuard | undefined;
@@ -54,9 +60,14 @@ export class LocalStack {
   /** Resolves when a supervised process exits unexpectedly. */
   readonly failed: Promise<CommandFailure>;
 
-  constructor(settings: StackSettings, print: (line: string) => void, { isSmall = false } = {}) {
+  constructor(
+    settings: StackSettings,
+    print: (line: string) => void,
+    { isSmall = false, lanOverride }: StackOptions = {},
+  ) {
     this.settings = settings;
     this.#isSmall = isSmall;
+    this.#lanOverride = lanOverride;
     this.#print = print;
     this.failed = new Promise((resolve) => (this.#fail = resolve));
     void this.failed.then(() => (this.#hasFailed = true));
@@ -105,7 +116,14 @@ export class LocalStack {
     const broker = await this.#findBroker(redisUrl, databaseUrl, isMigrationDeferred);
     const databaseFolder = people.hasOwnDatabase ? undefined : join(folder, 'pglite');
     const ownsRedis = this.settings.REDIS_URL === undefined;
-    const stores = { redisUrl, ownsRedis, databaseUrl, databaseFolder, people, broker };
+    const supervisor = {
+      pid: process.pid,
+      dataFolder: folder,
+      lanHost: this.settings.TELLTALE_DEV_LAN_HOST,
+      lanOverride: this.#lanOverride,
+      ...listOwnPorts(this.settings, broker?.url),
+    };
+    const stores = { redisUrl, ownsRedis, databaseUrl, databaseFolder, people, broker, supervisor };
     await this.#startServices(stores, isMigrationDeferred);
     if (ownsRedis) dozeBetweenCommits(databaseFolder);
     return stores;

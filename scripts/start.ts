@@ -1,18 +1,17 @@
 import { once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import { findRunProblems, type RunSummary } from '../runtime/audit/run-summary.ts';
-import { withLanDefaults } from '../runtime/settings/lan-access.ts';
+import { runWithRestarts, type RunControl } from '../runtime/restarts.ts';
 import { assertDataNotMoved } from '../runtime/settings/moved-marker.ts';
 import { LocalStackRun, type StartedRun } from '../runtime/platform-run.ts';
 import { formatReadyMessage } from '../runtime/terminal/ready-message.ts';
-import { parseStackSettings, type StackSettings } from '../runtime/settings/settings.ts';
+import { parseStackSettings } from '../runtime/settings/settings.ts';
 import { explainFullDisk, releaseReserve } from '../runtime/process/full-disk.ts';
 import { readFreeBytes } from '../platform/files/free-space.ts';
 import { LocalStack } from '../runtime/stack.ts';
 import { parseStartOptions, type StartOptions } from '../runtime/settings/start-options.ts';
 import { StatusLine } from '../runtime/terminal/status-line.ts';
 import { runMain } from '../runtime/process/failure.ts';
-import { mergeSettingsFile } from '../platform/config/settings-file.ts';
 import { readSettingValues } from '../platform/config/read-values.ts';
 import { explainIgnoredDotenv } from '../platform/config/dotenv-warning.ts';
 import { loadUwsBinding } from '../platform/http/load-binding.ts';
@@ -22,7 +21,7 @@ import { createShutdownSignal } from '../platform/lifecycle/shutdown-signal.ts';
 const ALERT_EXPECTED_AFTER_MS = 30_000;
 
 interface Outcome {
-  readonly exitCode: number;
+  readonly exitCode: number | 'restart';
   readonly summary?: RunSummary;
 }
 
@@ -40,7 +39,12 @@ async function countRun(
   return { summary, exitCode: problems.length === 0 ? 0 : 1 };
 }
 
-async function runPlatform(options: StartOptions, stack: LocalStack, stop: AbortSignal): Promise<Outcome> {
+async function runPlatform(
+  options: StartOptions,
+  stack: LocalStack,
+  stop: AbortSignal,
+  control: RunControl,
+): Promise<Outcome> {
   const print = options.json ? console.error : console.log;
   const isCounted = options.json || options.exitAfter !== undefined;
   const demo = options.demo ? 'on' : options.sim ? 'auto' : 'off';
@@ -57,9 +61,13 @@ async function runPlatform(options: StartOptions, stack: LocalStack, stop: Abort
   status.start();
 
   const exitTimer = options.exitAfter === undefined ? [] : [delay(options.exitAfter * 1000, undefined, { ref: false })];
-  await Promise.race([stopped, failed, ...exitTimer]);
+  const reason = await Promise.race([stopped, failed, ...exitTimer, control.untilRestart()]);
   const ranMs = performance.now() - run.readyAtMs;
   await status[Symbol.asyncDispose]();
+  if (reason === 'restart') {
+    print('Restarting, because LAN access was changed in the console...');
+    return { exitCode: reason };
+  }
   print('Stopping...');
   return isCounted ? countRun(platform, run, options, ranMs) : { exitCode: 0 };
 }
@@ -71,14 +79,23 @@ function explainHttpFallback(): string | undefined {
   return hasUpstreamFailed === true ? `using ${description}` : undefined;
 }
 
-async function runStack(options: StartOptions, settings: StackSettings, stop: AbortSignal): Promise<number> {
+async function runStack(options: StartOptions, stop: AbortSignal, control: RunControl): Promise<Outcome['exitCode']> {
+  const settings = parseStackSettings(process.env);
+  assertDataNotMoved(settings);
+  for (const note of [explainIgnoredDotenv(), explainHttpFallback()]) {
+    if (note !== undefined) console.error(`Note: ${note}.`);
+  }
   const folder = settings.TELLTALE_DEV_DIR;
-  const stack = new LocalStack(settings, options.json ? console.error : console.log, { isSmall: options.small });
+  const stack = new LocalStack(settings, options.json ? console.error : console.log, {
+    isSmall: options.small,
+    lanOverride: control.lanOverride,
+  });
   try {
-    const { exitCode, summary } = await runPlatform(options, stack, stop);
+    const { exitCode, summary } = await runPlatform(options, stack, stop, control);
     const unclean = await stack.close();
     for (const problem of unclean) console.error(`Problem: ${problem}.`);
     if (summary !== undefined) process.stdout.write(`${JSON.stringify(summary)}\n`);
+    if (exitCode === 'restart') return stop.aborted ? 0 : exitCode;
     return unclean.length === 0 ? exitCode : 1;
   } catch (error) {
     const freeBytes = await readFreeBytes(folder);
@@ -90,17 +107,11 @@ async function runStack(options: StartOptions, settings: StackSettings, stop: Ab
   console.error(
     `The disk of ${folder} is full. Telltale has released its reserve and starts again: free some space soon.`,
   );
-  return await runStack(options, settings, stop);
+  return await runStack(options, stop, control);
 }
 
 await runMain(async () => {
   const options = parseStartOptions(process.argv);
-  Object.assign(process.env, withLanDefaults(mergeSettingsFile(process.env)));
-  const settings = parseStackSettings(process.env);
-  assertDataNotMoved(settings);
   const stop = createShutdownSignal();
-  for (const note of [explainIgnoredDotenv(), explainHttpFallback()]) {
-    if (note !== undefined) console.error(`Note: ${note}.`);
-  }
-  return await runStack(options, settings, stop);
+  return await runWithRestarts((control) => runStack(options, stop, control));
 });

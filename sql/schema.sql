@@ -908,6 +908,16 @@ UNION ALL
      CROSS JOIN LATERAL public.packed_samples(p.first_at, p.step_ms, (p.samples)::integer, p.data, p.timing, metric_index.metric_index) s("time", value, received_at, late, held));
 
 --
+-- Name: allowed_addresses; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.allowed_addresses (
+    address inet NOT NULL,
+    port integer NOT NULL,
+    CONSTRAINT allowed_addresses_port_check CHECK (((port >= 1) AND (port <= 65535)))
+);
+
+--
 -- Name: api_blocks; Type: TABLE; Schema: public; Owner: -
 --
 
@@ -1107,6 +1117,8 @@ CREATE TABLE public.channels (
     created_at timestamp with time zone DEFAULT now() NOT NULL,
     zones text[],
     needs_review boolean DEFAULT false NOT NULL,
+    owner text,
+    suspended boolean DEFAULT false NOT NULL,
     CONSTRAINT channels_id_check CHECK ((id ~ '^[a-z0-9][a-z0-9-]{0,63}$'::text)),
     CONSTRAINT channels_name_check CHECK (((name <> ''::text) AND (length(name) <= 100))),
     CONSTRAINT channels_zones_check CHECK ((cardinality(zones) > 0))
@@ -1962,6 +1974,7 @@ CREATE TABLE public.routes (
     acknowledge_by_link boolean DEFAULT false NOT NULL,
     language text,
     drills boolean,
+    owner text,
     CONSTRAINT routes_id_check CHECK ((id ~ '^[a-z0-9][a-z0-9-]{0,63}$'::text)),
     CONSTRAINT routes_min_intensity_check CHECK (((min_intensity >= (3)::double precision) AND (min_intensity <= (10)::double precision)))
 );
@@ -2270,6 +2283,13 @@ ALTER TABLE ONLY public.alert_witnesses
 
 ALTER TABLE ONLY public.alerts
     ADD CONSTRAINT alerts_pkey PRIMARY KEY (id);
+
+--
+-- Name: allowed_addresses allowed_addresses_pkey; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.allowed_addresses
+    ADD CONSTRAINT allowed_addresses_pkey PRIMARY KEY (address, port);
 
 --
 -- Name: api_blocks api_blocks_pkey; Type: CONSTRAINT; Schema: public; Owner: -
@@ -3448,6 +3468,13 @@ ALTER TABLE ONLY public.calibrations
     ADD CONSTRAINT calibrations_device_id_fkey FOREIGN KEY (device_id) REFERENCES public.devices(id) ON DELETE CASCADE;
 
 --
+-- Name: channels channels_owner_fkey; Type: FK CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.channels
+    ADD CONSTRAINT channels_owner_fkey FOREIGN KEY (owner) REFERENCES public.accounts(handle);
+
+--
 -- Name: counter_restarts counter_restarts_device_id_metric_id_fkey; Type: FK CONSTRAINT; Schema: public; Owner: -
 --
 
@@ -3628,6 +3655,13 @@ ALTER TABLE ONLY public.rollout_devices
 
 ALTER TABLE ONLY public.rollout_devices
     ADD CONSTRAINT rollout_devices_rollout_id_fkey FOREIGN KEY (rollout_id) REFERENCES public.rollouts(id) ON DELETE CASCADE;
+
+--
+-- Name: routes routes_owner_fkey; Type: FK CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.routes
+    ADD CONSTRAINT routes_owner_fkey FOREIGN KEY (owner) REFERENCES public.accounts(handle);
 
 --
 -- Name: sample_rates sample_rates_device_id_metric_id_fkey; Type: FK CONSTRAINT; Schema: public; Owner: -

@@ -1,7 +1,8 @@
-import { channelsApi } from '../../contracts/api/endpoints/channels.ts';
+import { channelsApi, phonesApi } from '../../contracts/api/endpoints/channels.ts';
 import { deliveriesApi } from '../../contracts/api/endpoints/deliveries.ts';
 import type { Channel } from '../../contracts/api/notifications.ts';
 import { callApi } from '../api/api.ts';
+import { mayCall } from '../api/permissions.ts';
 import { texts } from '../i18n/texts.ts';
 
 const POLL_INTERVAL_MS = 500;
@@ -18,10 +19,10 @@ export interface TestOutcome {
 /** Sends a test message through a channel, and waits for the outcome. */
 export async function sendChannelTest(channel: Channel, isEarthquake = false): Promise<TestOutcome> {
   const t = texts.value.channels;
-  const { delivery, sent_to: sentTo } = await callApi(channelsApi.test, {
-    params: { id: channel.id },
-    query: isEarthquake ? { earthquake: true } : {},
-  });
+  const params = { id: channel.id };
+  const { delivery, sent_to: sentTo } = mayCall(channelsApi.test)
+    ? await callApi(channelsApi.test, { params, query: isEarthquake ? { earthquake: true } : {} })
+    : await callApi(phonesApi.test, { params });
   for (let poll = 0; poll < MAX_POLLS; poll += 1) {
     const { state, reason } = await callApi(deliveriesApi.get, { params: { id: delivery } });
     if (state === 'delivered') return { isSent: true, text: describeDelivered(channel, sentTo) };

@@ -18,7 +18,7 @@ const en = {
   copyToBoard: 'and copy it to the board. Enter your Wi-Fi name and password, and save this there as main.py.',
   copyCertificate: 'Also copy the certificate of your server’s certificate authority, as ca.pem.',
   loopback: (host: string) =>
-    `A board cannot reach ${host}. Enter this computer’s network address above and copy the code, then turn on LAN access. That needs a restart, after which the token still works.`,
+    `A board cannot reach ${host}. Enter this computer’s network address above and copy the code, then turn on LAN access. Telltale then restarts, and the token still works.`,
   lanAccess: 'How to turn on LAN access',
   seismicNode: 'For an accelerometer, build the seismic node',
   tryAlert: {
@@ -57,7 +57,7 @@ const es: typeof en = {
     'y cópielo a la placa. Escriba el nombre y la contraseña de su wifi, y guarde esto en ella como main.py.',
   copyCertificate: 'Copie también el certificado de la autoridad de certificación de su servidor, como ca.pem.',
   loopback: (host) =>
-    `Una placa no puede conectarse a ${host}. Escriba arriba la dirección de red de este equipo, copie el código y active el acceso por LAN. Hace falta reiniciar, pero el token sigue valiendo.`,
+    `Una placa no puede conectarse a ${host}. Escriba arriba la dirección de red de este equipo, copie el código y active el acceso por LAN. Telltale se reinicia y el token sigue valiendo.`,
   lanAccess: 'Cómo activar el acceso por LAN',
   seismicNode: 'Para un acelerómetro, construya el nodo sísmico',
   tryAlert: {

@@ -28,6 +28,7 @@ const englishSynonyms = {
   '/settings/zones': 'buildings rooms areas locations geofence',
   '/settings/places': 'towns cities',
   '/settings/public-page': 'residents poster subscribers',
+  '/settings/setup': 'lan wifi network other devices qr private servers allowed addresses',
   '/settings/map': 'tiles',
   '/settings/jobs': 'queues tasks',
   '/security': 'blocked addresses anomalies requests traffic sessions signed in logins audit log changes history',
@@ -56,6 +57,7 @@ const spanishSynonyms: typeof englishSynonyms = {
   '/settings/zones': 'edificios salas áreas ubicaciones geocerca',
   '/settings/places': 'localidades pueblos ciudades',
   '/settings/public-page': 'residentes cartel suscriptores',
+  '/settings/setup': 'lan wifi red local otros dispositivos qr servidores privados direcciones permitidas',
   '/settings/map': 'teselas',
   '/settings/jobs': 'colas trabajos',
   '/security':

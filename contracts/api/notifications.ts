@@ -43,6 +43,8 @@ export const channelSchema = z.object({
    * True if a zone admin chose the destination. The channel sends no sign-in links until a global admin sets `zones`.
    */
   needs_review: z.boolean(),
+  /** Present for an operator's own phone: their username. Its zones are those of that account. */
+  owner: z.string().optional(),
   /** Present if the channel is shared with zones outside the caller's. */
   read_only: z.literal(true).optional(),
   /** Present when the receiver also reports success for messages that it drops, so a person must confirm a test. */

@@ -14,6 +14,8 @@ export const OPERATION_ERROR_STATUS = {
   'rule-exists': 409,
   /** A process of an older release still runs, and would misread the change. */
   'upgrade-unfinished': 409,
+  /** A setting of the installation takes precedence over this change. */
+  'decided-by-setting': 409,
   /** A rule refers to the zone. */
   'zone-in-use': 409,
   /** The resource changed since the caller read it. */

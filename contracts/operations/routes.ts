@@ -23,6 +23,11 @@ export type RouteRecipients = z.output<typeof routeRecipientsSchema>;
 
 export const routeChannelsSchema = z.array(slugSchema).min(1, 'must name at least one channel').max(10);
 
+export const MAX_ROUTE_ZONES = 100;
+
+/** For the route of a new phone. `Severe` is the default severity of a limit, and of the offline switch. */
+export const PHONE_REMINDERS = { remind_every_s: 1800, remind_min_severity: 'Severe' } as const;
+
 const FORMULA_KIND_HINT =
   'the alerts of formulas match the kind threshold: write "threshold", or name the formula rules in "rules"';
 
@@ -40,7 +45,7 @@ export const notificationRouteSchema = z.strictObject({
    */
   min_intensity: minIntensitySchema.optional(),
   /** Matches alerts in any of these zones; omit to match all. */
-  zones: z.array(z.string().max(64)).min(1).max(100).optional(),
+  zones: z.array(z.string().max(64)).min(1).max(MAX_ROUTE_ZONES).optional(),
   /** Rule ids to match; omit to match all. */
   rules: z.array(z.string().max(64)).min(1).max(100).optional(),
   /** Matches alerts about a device with any of these tags; omit to match all. Quorum alerts have no such device. */

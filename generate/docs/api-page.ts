@@ -42,6 +42,7 @@ const MEANINGS: Readonly<Record<OperationErrorCode, string>> = {
   forbidden: 'your role or zones do not allow it',
   'not-found': 'it does not exist, or lies outside your zones',
   'schema-invalid': '`errors` says which field is invalid and why',
+  'decided-by-setting': 'a setting of the installation takes precedence',
   'zone-in-use': 'rules use the zone, or something names the site',
   'payload-too-large': 'the body is too large, or the request exceeds the limit that `detail` states',
   'version-mismatch': 'it was changed concurrently: fetch it again',

@@ -1,11 +1,13 @@
 import { createHash } from 'node:crypto';
-import { existsSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { parseEnv } from 'node:util';
+import { writeFileAtomically } from '../files/durable-files.ts';
 import { readTextFile } from '../files/read-text-file.ts';
 import { CommandFailure } from '../lifecycle/command-failure.ts';
 import { readSettingValues, type EnvironmentVariables } from './read-values.ts';
 
+const LINE_END = /\r\n?|\n/;
 const ASSIGNMENT = /^(?:export\s+)?([A-Za-z_]\w*)\s*=\s*(.*)$/;
 /** Quoted or unquoted, with an optional comment after a space. */
 const VALUE = /^(?:"[^"]*"|'[^']*'|[^"'`#][^#]*|)(?:\s+#.*)?$/;
@@ -34,7 +36,7 @@ export function readSettingsFile(folder: string): EnvironmentVariables {
   if (!existsSync(path)) return {};
   const settings = {};
   // `parseEnv` reports no errors: validate and parse each line.
-  const lines = readTextFile(path).split(/\r\n?|\n/);
+  const lines = readTextFile(path).split(LINE_END);
   for (const [index, text] of lines.entries()) {
     const line = text.trim();
     if (line === '' || line.startsWith('#')) continue;
@@ -44,6 +46,17 @@ export function readSettingsFile(folder: string): EnvironmentVariables {
     Object.assign(settings, parseEnv(`${name}=${value}\n`));
   }
   return settings;
+}
+
+/** Sets or removes one setting, and keeps the file's other lines. */
+export async function saveSetting(folder: string, name: string, value: string | undefined): Promise<void> {
+  const path = settingsFilePath(folder);
+  const exists = existsSync(path);
+  const lines = exists ? readTextFile(path).trimEnd().split(LINE_END) : [];
+  const kept = lines.filter((line) => ASSIGNMENT.exec(line.trim())?.[1]?.replace(/_FILE$/, '') !== name);
+  const added = value === undefined ? [] : [`${name}=${value}`];
+  // The file may be a link to one that the user keeps elsewhere.
+  await writeFileAtomically(exists ? realpathSync(path) : path, `${[...kept, ...added].join('\n')}\n`);
 }
 
 /** Changes when a setting in the file does; comments do not count. */

@@ -6,7 +6,7 @@ import type { OutboundProxy } from '../sending/outbound-proxy.ts';
 import { redactServerReply } from '../sending/redact-server-reply.ts';
 import { ConnectError, createGuardedConnector, explainConnectError } from '../sending/web/guarded-connector.ts';
 import { loadUndici } from '../sending/web/load-undici.ts';
-import { ForbiddenAddressError, type SsrfGuard } from '../sending/web/ssrf-guard.ts';
+import { ForbiddenAddressError, portOf, type SsrfGuard } from '../sending/web/ssrf-guard.ts';
 import { VERSION } from '../version.ts';
 
 type FdsnService = 'station' | 'event' | 'dataselect';
@@ -80,7 +80,7 @@ export class FdsnClient implements AsyncDisposable {
   async #get(url: URL, { maxBytes, signal, emptyStatuses }: FdsnQueryOptions): Promise<Buffer | Failure> {
     const { host, hostname, pathname } = url;
     try {
-      this.#guard?.checkHost(hostname);
+      this.#guard?.checkHost(hostname, portOf(url));
       const { statusCode, headers, body } = await loadUndici().request(url, {
         dispatcher: this.#agent,
         headers: { 'user-agent': `Telltale/${VERSION}` },

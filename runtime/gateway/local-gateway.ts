@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { ALL_INTERFACES } from '../../contracts/api/network-access.ts';
 import { GATEWAY_EXIT_CODES } from '../../services/gateway/config.ts';
 import { withStartPool } from '../database/with-start-pool.ts';
 import { describeExit } from '../process/exit-status.ts';
@@ -7,7 +8,6 @@ import type { RunningProcess } from '../process/running-process.ts';
 import { waitUntilReady } from '../process/wait-until-ready.ts';
 import { compiledProgramPath } from '../settings/compiled.ts';
 import { withoutTelltaleSettings } from '../settings/environment.ts';
-import { ALL_INTERFACES } from '../settings/lan-access.ts';
 import { loadOrCreateSecret } from '../settings/secrets.ts';
 import type { StackSettings } from '../settings/settings.ts';
 import type { LocalStack } from '../stack.ts';

@@ -1,10 +1,13 @@
 import { SERVICES, type ServiceDescriptor } from '../../contracts/services.ts';
+import type { Supervisor } from '../../platform/lifecycle/supervisor.ts';
 import { CommandFailure } from '../process/failure.ts';
 import { isPortFree } from '../process/free-port.ts';
 import type { StackSettings } from '../settings/settings.ts';
 import { shouldStartBroker } from './starts-broker.ts';
 
 const LOOPBACK = '127.0.0.1';
+const POSTGRES_PORT = 5432;
+const REDIS_PORT = 6379;
 
 interface RequiredPort {
   readonly variable: string;
@@ -29,6 +32,25 @@ function listPorts(settings: StackSettings): readonly RequiredPort[] {
     ...(settings.DATABASE_URL === undefined ? [own('TELLTALE_DEV_POSTGRES_PORT')] : []),
     ...(shouldStartBroker(settings) ? [own('TELLTALE_DEV_MQTT_PORT')] : []),
   ];
+}
+
+const PORT_IN_URL = /:(\d+)(?=[,/?]|$)/g;
+const portsIn = (url: string): number[] => [...url.matchAll(PORT_IN_URL)].map(([, port]) => Number(port));
+
+/** @param brokerUrl where ingest connects to the broker, which the embedded one serves on a port of its own */
+export function listOwnPorts(settings: StackSettings, brokerUrl = ''): Pick<Supervisor, 'localPorts' | 'storePorts'> {
+  const { DATABASE_URL: databaseUrl, REDIS_URL: redisUrl } = settings;
+  return {
+    localPorts: [
+      ...listPorts(settings).map(({ port }) => port),
+      settings.TELLTALE_DEV_GATEWAY_PORT,
+      ...(settings.MQTT_URL === undefined ? portsIn(brokerUrl) : []),
+    ],
+    storePorts: [
+      ...(databaseUrl === undefined ? [] : [POSTGRES_PORT, ...portsIn(databaseUrl)]),
+      ...(redisUrl === undefined ? [] : [REDIS_PORT, ...portsIn(redisUrl)]),
+    ],
+  };
 }
 
 /** Checks ports up front, because uWebSockets.js would silently share a port with another process. */

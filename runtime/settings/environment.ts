@@ -4,6 +4,7 @@ import { SERVICES, type ServiceDescriptor, type ServiceName } from '../../contra
 import { readSettingValues } from '../../platform/config/read-values.ts';
 import { DEADLINE_FACTOR_VARIABLES } from '../../platform/lifecycle/deadlines.ts';
 import { soloEnvironment } from '../../platform/lifecycle/solo.ts';
+import { supervisorEnvironment, type Supervisor } from '../../platform/lifecycle/supervisor.ts';
 
 export interface StackConnections {
   readonly databaseUrl: string;
@@ -16,6 +17,7 @@ export interface StackConnections {
   readonly databaseFolder?: string | undefined;
   /** Keys for the services that handle accounts and secrets. */
   readonly people?: StackAuthConfig | undefined;
+  readonly supervisor?: Supervisor;
 }
 
 export interface StackAuthConfig {
@@ -46,7 +48,8 @@ export function serviceEnvironment(
   stores: StackConnections,
 ): NodeJS.ProcessEnv {
   const solo = soloEnvironment(stores.ownsRedis === true, stores.databaseFolder);
-  return { ...withoutTelltaleSettings(env), ...solo, ...serviceSettings(service, env, stores) };
+  const supervisor = supervisorEnvironment(stores.supervisor);
+  return { ...withoutTelltaleSettings(env), ...solo, ...supervisor, ...serviceSettings(service, env, stores) };
 }
 
 /** Settings that have one service's prefix but are read by several. */

@@ -1,11 +1,11 @@
 import { resolve } from 'node:path';
 import { z } from 'zod';
+import { lanHostSchema } from '../../contracts/api/network-access.ts';
 import { mapServices, SERVICE_PORTS, SERVICES, type ServiceName } from '../../contracts/services.ts';
 import { hostListSetting, redisUrlSetting } from '../../platform/config/fragments.ts';
 import { explainSettingIssue } from '../../platform/config/explain-issue.ts';
 import { readSettingValues } from '../../platform/config/read-values.ts';
 import { CommandFailure } from '../process/failure.ts';
-import { lanHostSchema } from './lan-access.ts';
 
 const port = (defaultPort: number) => z.coerce.number().int().min(1).max(65535).default(defaultPort);
 

@@ -60,6 +60,13 @@ export const TEST_GROUPS: readonly TestGroup[] = [
     paths: /^e2e\/systemd\./,
     watches: /^(deploy\/systemd\/|docs\/install)/,
   },
+  {
+    name: 'LAN access',
+    suite: 'release',
+    load: 'platform',
+    paths: /^e2e\/lan-access\./,
+    watches: /network-access|lan-(access|journey)|^(runtime\/restarts|scripts\/start|console\/pages\/setup)/,
+  },
   { name: 'ObsPy', suite: 'release', load: 'platform', paths: /^e2e\/obspy\./, watches: /fdsn|seismic-|seedlink/ },
   { name: 'plain senders', suite: 'release', load: 'platform', paths: /^e2e\/plain-senders\./, watches: GATEWAY },
   {

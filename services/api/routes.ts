@@ -58,6 +58,7 @@ import { addTrafficRoutes } from './security/traffic/traffic-routes.ts';
 import type { BroadcasterAuthModeDetector } from './system/alert-access.ts';
 import { addDemoRoutes } from './system/demo-routes.ts';
 import { addJobRoutes } from './system/jobs/job-routes.ts';
+import { addNetworkAccessRoutes } from './system/network-access-routes.ts';
 import { addPlatformRoutes } from './system/platform-routes.ts';
 import { addStatisticsRoutes } from './system/statistics-routes.ts';
 
@@ -133,6 +134,7 @@ export async function addApiRoutes(server: FastifyInstance, parts: ApiParts): Pr
   addPlatformRoutes(operations, fleet, parts.broadcasterAccess);
   addDemoRoutes(operations, fleet);
   addStreetMapRoutes(operations, stores, parts.streetMap);
+  addNetworkAccessRoutes(operations, stores, config);
   addJobRoutes(operations, fleet, parts);
   addStatisticsRoutes(operations, { ...fleet, zoneMembership: new ZoneMembershipCache(database), coverage });
 

@@ -11,6 +11,8 @@ import { isSolo, stayAwake, UNTIL_COMMIT } from '../../platform/lifecycle/solo.t
 import { LoopMetrics } from '../../platform/lifecycle/loop-metrics.ts';
 import { RunLoop, type LoopOptions } from '../../platform/lifecycle/run-loop.ts';
 import type { ServiceContext } from '../../platform/lifecycle/run-service.ts';
+import { readSupervisor } from '../../platform/lifecycle/supervisor.ts';
+import { AllowedAddresses } from '../../platform/sending/web/allowed-addresses.ts';
 import { createMetricsRegistry } from '../../platform/metrics/registry.ts';
 import { closePostgresPool, openPostgresPool } from '../../platform/postgres/open-postgres.ts';
 import { DatabaseChangeListener } from '../../platform/redis/database-changes.ts';
@@ -115,16 +117,24 @@ export async function startNotifier({
 
   const stores = { database, keyRing };
   const preloader = new Preloader(publicUrl, log);
+  const allowedAddresses = new AllowedAddresses(readSupervisor(), config.TELLTALE_NOTIFIER_ALLOWED_NETWORKS.length > 0);
   const shared = {
     log,
     store: new NotifierStore(redis, randomUUID()),
-    directory: new RoutingDirectory(redis, keyRing, log, (channels) => preloader.loadForChannels(channels)),
+    directory: new RoutingDirectory(
+      redis,
+      keyRing,
+      log,
+      (channels) => preloader.loadForChannels(channels),
+      allowedAddresses,
+    ),
     registry: new NotifierRegistryCache(redis, log, (rules) => preloader.loadForRules(rules)),
   };
   const sender = createChannelSenders({
     config,
     resources,
     publicUrl,
+    allowedAddresses,
     topicLedger: createTopicLedger(redis),
     alertAllowance: createAlertAllowance(redis, shared.registry),
     limitCall: createCallLimiter(redis),

@@ -37,13 +37,20 @@ const SAVINGS = [
   '--js-flags=--no-turbofan',
 ];
 
-/** @param kind `full` shows notifications, and has no WebGL, to save CPU time */
-export async function openChromium(kind: 'any' | 'full' = 'any', more: readonly string[] = []): Promise<Browser> {
+/**
+ * @param kind `full` shows notifications, and has no WebGL, to save CPU time
+ * @param wrap returns a program that starts the given one
+ */
+export async function openChromium(
+  kind: 'any' | 'full' = 'any',
+  more: readonly string[] = [],
+  wrap = (program: string) => Promise.resolve(program),
+): Promise<Browser> {
   const executablePath = findChromium(NAMES.filter((name) => kind === 'any' || name !== SHELL));
   const args = [...ARGUMENTS, ...(process.env['NODE_TEST_CONTEXT'] === undefined ? [] : SAVINGS)];
   if (kind === 'full') args.push('--disable-software-rasterizer');
   return await launch({
-    executablePath,
+    executablePath: await wrap(executablePath),
     headless: executablePath.endsWith(SHELL) ? 'shell' : true,
     args: [...args, ...more],
   });

@@ -176,7 +176,7 @@ async function emailWardens(page: Page, mailServer: MailServer): Promise<void> {
     await click(page, `Use “${warden}@example.org”`);
   }
   await click(page, 'Save');
-  await shows(page, '0 alerts in 30 days', '.route:not(.changed)');
+  await shows(page, 'Would have matched 0 alerts in 30 days', '.route:not(.changed)');
 }
 
 async function findFaultyStations(page: Page): Promise<void> {

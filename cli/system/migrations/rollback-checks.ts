@@ -90,6 +90,12 @@ const BLOCKERS_OF_0_7: readonly RollbackBlocker[] = [
           WHERE d.retired_at IS NULL AND (entry.value->>1 = '${KEEP_AS_TEXT}' OR entry.value->>1 ~* '(^|,)\\s*ignore\\s*=') ORDER BY 1`,
     remedy: 'adopt its sensor again with a mapping that neither keeps a text nor has "ignore="',
   },
+  {
+    migration: '0103_own_phones_and_addresses',
+    sql: `SELECT 'the allowed address ' || host(address) || ', port ' || port AS object FROM allowed_addresses ORDER BY 1`,
+    remedy:
+      'name it in TELLTALE_NOTIFIER_ALLOWED_NETWORKS, so that its channels keep working, and remove it under Settings > Setup',
+  },
 ];
 
 const LOSSES_OF_0_7: readonly RollbackLoss[] = [
@@ -110,6 +116,11 @@ const LOSSES_OF_0_7: readonly RollbackLoss[] = [
     migration: '0102_meters',
     sql: `SELECT 'which values were marked as counters, and the times of new meters' AS object
           WHERE EXISTS (SELECT FROM metrics WHERE counter IS NOT NULL) OR EXISTS (SELECT FROM counter_restarts WHERE NOT is_replacement)`,
+  },
+  {
+    migration: '0103_own_phones_and_addresses',
+    sql: `SELECT 'that the channel ' || id || ' is the phone of ' || owner || ', so it no longer changes or stops with that account' AS object
+          FROM channels WHERE owner IS NOT NULL ORDER BY id`,
   },
 ];
 

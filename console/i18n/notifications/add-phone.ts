@@ -3,6 +3,7 @@ import { language } from '../texts.ts';
 
 const en = {
   title: 'Add a phone',
+  ownTitle: 'Add your phone',
   other: 'Webhook and other channels',
   chooseApp: 'Choose an app',
   connect: {
@@ -40,6 +41,11 @@ const en = {
   reason: (text: string) => `The test said: ${text}. That setting has now been turned off.`,
   save: 'Save and test',
   myPhone: 'My phone',
+  phoneOf: (person: string) => `${person}’s phone`,
+  followsAccount: 'It gets all alerts of your sites, at any hour, for as long as you are an operator of them.',
+  ownedBy: (username: string) => `Belongs to ${username}`,
+  turnOff: 'Turn off',
+  turnOn: 'Turn on',
   useForAll: 'Use for all alerts and health notices',
   useForAlerts: 'Use for all alerts of your sites',
   addAndTest: 'Add and send a test',
@@ -49,6 +55,7 @@ const en = {
 
 const es: typeof en = {
   title: 'Añadir un teléfono',
+  ownTitle: 'Añada su teléfono',
   other: 'Webhook y otros canales',
   chooseApp: 'Elija una app',
   connect: {
@@ -87,6 +94,12 @@ const es: typeof en = {
   reason: (text) => `La prueba indicó: ${text}. Ese ajuste ya se ha desactivado.`,
   save: 'Guarde y pruebe',
   myPhone: 'Mi teléfono',
+  phoneOf: (person) => `Teléfono de ${person}`,
+  followsAccount:
+    'Recibe todas las alertas de sus sitios, a cualquier hora, mientras usted tenga el rol de operador en ellos.',
+  ownedBy: (username) => `Pertenece a ${username}`,
+  turnOff: 'Desactivar',
+  turnOn: 'Activar',
   useForAll: 'Usar para todas las alertas y los avisos de estado',
   useForAlerts: 'Usar para todas las alertas de sus sitios',
   addAndTest: 'Añadir y enviar una prueba',

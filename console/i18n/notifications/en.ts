@@ -46,7 +46,6 @@ export const notifications = {
       `Test delivered via ${name} to ${person}, because your account has no email address`,
     testFailed: (reason: string) => `Test failed: ${reason}`,
     empty: 'No channels yet',
-    askAdmin: 'Ask an admin to add one.',
     secretAgain: 'Enter it again if you change the destination.',
     shared: 'Shared with other zones',
     onlyZones: (zones: string) => `Only for ${zones}`,
@@ -115,8 +114,6 @@ export const notifications = {
     allClear: 'Send resolved notifications to people',
     none: 'No routes yet, so nobody is notified',
     noneHint: 'A route defines who is notified of which alerts.',
-    alerts: (count: number) => `${count} ${plural(count, 'alert', 'alerts')}`,
-    matchPeriodSuffix: 'in 30 days',
     wouldMatch: (count: number) => `Would have matched ${count} ${plural(count, 'alert', 'alerts')} in 30 days`,
     matchCountChange: (more: number) => {
       if (more === 0) return 'no change';

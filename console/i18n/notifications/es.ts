@@ -45,7 +45,6 @@ export const notifications: typeof english = {
       `Prueba entregada por ${name} a ${person}, porque su cuenta no tiene dirección de correo`,
     testFailed: (reason) => `La prueba falló: ${reason}`,
     empty: 'Todavía no hay canales',
-    askAdmin: 'Pida a un administrador que añada uno.',
     secretAgain: 'Hay que repetir este dato si cambia el destino.',
     shared: 'Se comparte con otras zonas',
     onlyZones: (zones: string) => `Solo para ${zones}`,
@@ -114,8 +113,6 @@ export const notifications: typeof english = {
     allClear: 'Notificar también a las personas cuando se resuelva una alerta',
     none: 'Todavía no hay rutas, así que no se notifica a nadie',
     noneHint: 'Una ruta define a quién se notifica de qué alertas.',
-    alerts: (count) => `${count} ${plural(count, 'alerta', 'alertas')}`,
-    matchPeriodSuffix: 'en 30 días',
     wouldMatch: (count) => `Habría coincidido con ${count} ${plural(count, 'alerta', 'alertas')} en 30 días`,
     matchCountChange: (more) => {
       if (more === 0) return 'sin cambios';

@@ -137,6 +137,8 @@ export const security = {
     rollout: 'Rollout',
     firmware: 'Firmware',
     network: 'Network',
+    address: 'Private server',
+    'lan-access': 'LAN access at',
     visitor: 'Client',
     alert: 'Alert',
   } as Readonly<Record<string, string | undefined>>,

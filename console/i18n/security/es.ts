@@ -132,6 +132,8 @@ export const security: typeof english = {
     'report-schedule': 'Informe programado',
     drill: 'Simulacro',
     rollout: 'Despliegue',
+    address: 'Servidor privado',
+    'lan-access': 'Acceso por la red local en',
     firmware: 'Firmware',
     network: 'Red',
     visitor: 'Cliente',

@@ -1,16 +1,28 @@
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { hasGlobalRole } from '../../api/permissions.ts';
+import { currentUser } from '../../api/session.ts';
 import { Checkbox, Form, TextField } from '../../components/form.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { Panel } from '../../components/layout.tsx';
+import { networkTexts } from '../../i18n/network-access.ts';
 import { addPhoneTexts } from '../../i18n/notifications/add-phone.ts';
 import { texts } from '../../i18n/texts.ts';
+import { AllowAddress } from './allow-address.tsx';
 import { ChannelFields } from './channel-fields.tsx';
 import { channelLookOf } from './channel-look.ts';
 import { NtfySetup } from './ntfy-setup.tsx';
-import { PHONE_APPS, usePhoneSetup, type PhoneApp, type PhoneSetupContext } from './use-phone-setup.ts';
+import {
+  addsOwnPhone,
+  OWN_PHONE_APPS,
+  PHONE_APPS,
+  usePhoneSetup,
+  type PhoneApp,
+  type PhoneSetupContext,
+} from './use-phone-setup.ts';
 import './add-phone.css';
+
+const LOOPBACK_HOSTS = ['127.0.0.1', 'localhost', '[::1]'];
 
 interface AddPhoneProps extends PhoneSetupContext {
   /** Opens the form for every kind of channel. */
@@ -35,16 +47,18 @@ export function AddPhone({ addOther, ...context }: AddPhoneProps) {
   };
   return (
     <Panel
-      title={t.title}
+      title={addsOwnPhone() ? t.ownTitle : t.title}
       aside={
-        <button class="link" onClick={addOther}>
-          {t.other}
-        </button>
+        !addsOwnPhone() && (
+          <button class="link" onClick={addOther}>
+            {t.other}
+          </button>
+        )
       }
     >
       <div class={chosen ? 'add-phone is-open' : 'add-phone'}>
         <Step number={1} title={t.chooseApp}>
-          <div class="apps">{PHONE_APPS.map(renderApp)}</div>
+          <div class="apps">{(addsOwnPhone() ? OWN_PHONE_APPS : PHONE_APPS).map(renderApp)}</div>
           {(chosen === undefined || chosen.id === 'ntfy') && <p class="small soft">{t.ntfy.about}</p>}
         </Step>
         {chosen && <AppSteps key={chosen.id} app={chosen} context={context} close={() => choose(undefined)} />}
@@ -61,9 +75,13 @@ interface StepsProps {
 
 function AppSteps({ app, context, close }: StepsProps) {
   const t = addPhoneTexts.value;
-  const { submit, isBusy, isSaved, outcome, error, fieldErrors, extras, unavailable } = usePhoneSetup(app, context);
+  const { submit, testAgain, isBusy, isSaved, outcome, error, fieldErrors, extras, unavailable } = usePhoneSetup(
+    app,
+    context,
+  );
   const [defaultName] = useState(() => {
-    const name = app.id === 'ntfy' ? t.myPhone : channelLookOf(app).name;
+    const general = app.id === 'ntfy' ? t.myPhone : channelLookOf(app).name;
+    const name = addsOwnPhone() ? t.phoneOf(currentUser.value?.name ?? '') : general;
     const count = context.channels.filter((channel) => channel.name.startsWith(name)).length;
     return count === 0 ? name : `${name} ${count + 1}`;
   });
@@ -89,12 +107,16 @@ function AppSteps({ app, context, close }: StepsProps) {
           defaultValue={defaultName}
           error={fieldErrors.get('name')}
         />
-        <Checkbox
-          label={hasGlobalRole('admin') ? t.useForAll : t.useForAlerts}
-          name="use_for_all"
-          defaultChecked
-          disabled={isSaved}
-        />
+        {addsOwnPhone() ? (
+          <p class="small soft">{t.followsAccount}</p>
+        ) : (
+          <Checkbox
+            label={hasGlobalRole('admin') ? t.useForAll : t.useForAlerts}
+            name="use_for_all"
+            defaultChecked
+            disabled={isSaved}
+          />
+        )}
         {extras.includes('dead_man_switch') && !unavailable.dead_man_switch && (
           <p class="small soft">{t.ntfy.warnsIfStopped}</p>
         )}
@@ -104,6 +126,7 @@ function AppSteps({ app, context, close }: StepsProps) {
         <p role="status" class={error === undefined && outcome?.isSent !== false ? undefined : 'field-error'}>
           {isBusy ? texts.value.channels.sendingTest : (error ?? outcome?.text)}
         </p>
+        {!isBusy && <AllowAddress failure={outcome?.reason} onAllowed={testAgain} />}
         {unavailable.replies && (
           <Unavailable what={app.id === 'ntfy' ? t.ntfy.localOnly : t.noButton} why={unavailable.replies} />
         )}
@@ -111,6 +134,11 @@ function AppSteps({ app, context, close }: StepsProps) {
         {isSaved && (
           <>
             {app.id === 'ntfy' && <p class="small soft">{`${t.ntfy.testLocked} ${t.ntfy.shownOnce}`}</p>}
+            {hasGlobalRole('admin') && LOOPBACK_HOSTS.includes(location.hostname) && (
+              <p class="small soft">
+                {networkTexts.value.lan.fromPhone} <a href="/settings/setup">{networkTexts.value.lan.title}</a>
+              </p>
+            )}
             <button type="button" class={outcome?.isSent ? 'btn main' : 'btn'} onClick={close}>
               {texts.value.channels.done}
             </button>

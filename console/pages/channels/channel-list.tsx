@@ -1,10 +1,18 @@
 import type { Channel, NotificationRouteListItem } from '../../../contracts/api/notifications.ts';
 import { CALL_MUST_WAIT } from '../../../contracts/operations/channel-types/twilio.ts';
+import { phonesApi } from '../../../contracts/api/endpoints/channels.ts';
+import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
+import { currentUser } from '../../api/session.ts';
+import { showToast, withErrorToast } from '../../app/toast.tsx';
 import { Icon } from '../../components/icon.tsx';
+import { useZones } from '../../components/use-zones.ts';
 import { formatNumber } from '../../format/measures.ts';
 import { formatDateTime } from '../../format/times.ts';
+import { sendChannelTest } from '../../components/send-channel-test.ts';
+import { addPhoneTexts } from '../../i18n/notifications/add-phone.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
+import { AllowAddress } from './allow-address.tsx';
 import { channelLookOf } from './channel-look.ts';
 import { hasFixedRecipients, isFailingChannel } from './channel-traits.ts';
 import { SendTestButton } from './send-test-button.tsx';
@@ -21,10 +29,22 @@ interface ListProps {
 export function ChannelList({ channels, routes, edit, reload }: ListProps) {
   const t = texts.value.channels;
   const used = routes?.flatMap((route) => [route, ...route.escalation]).flatMap(({ channels: ids = [] }) => ids);
+  const zones = useZones().all;
+  const nameOfZone = (id: string): string => zones.find((zone) => zone.id === id)?.name ?? id;
+  const test = async (channel: Channel): Promise<void> => {
+    showToast((await sendChannelTest(channel)).text);
+    reload();
+  };
+  const toggle = withErrorToast(async ({ id, disabled }: Channel) => {
+    await callApi(phonesApi.update, { params: { id }, body: { disabled: !disabled } });
+    reload();
+  });
   const renderChannel = (channel: Channel) => {
     const { name, icon } = channelLookOf(channel);
     const mayEdit = edit !== undefined && !channel.read_only;
-    const scope = channel.read_only ? t.shared : channel.zones && t.onlyZones(channel.zones.join(', '));
+    const isOwn = channel.owner !== undefined && channel.owner === currentUser.value?.handle;
+    const owner = channel.owner && addPhoneTexts.value.ownedBy(channel.owner);
+    const scope = channel.read_only ? t.shared : channel.zones && t.onlyZones(channel.zones.map(nameOfZone).join(', '));
     // Other channels also carry the emails of accounts, and the residents' pushes.
     const isIdle = used?.includes(channel.id) === false && hasFixedRecipients(channel) && !channel.read_only;
     return (
@@ -38,13 +58,21 @@ export function ChannelList({ channels, routes, edit, reload }: ListProps) {
           ) : (
             <span class="name">{channel.name}</span>
           )}
-          <small>{[name, channel.where, scope].filter(Boolean).join(' · ')}</small>
+          <small>{[name, channel.where, owner, scope].filter(Boolean).join(' · ')}</small>
           <LastDelivery channel={channel} />
+          {isFailingChannel(channel) && (
+            <AllowAddress failure={channel.failure ?? channel.last?.failure} onAllowed={() => test(channel)} />
+          )}
           {channel.needs_review && <small class="bad">{t.needsReview}</small>}
           {isIdle && <small class="bad">{t.withoutRoute}</small>}
           {channel.recent.length > 1 && <RecentDeliveries channel={channel} />}
+          {isOwn && (
+            <button class="link small" onClick={() => void toggle(channel)}>
+              {channel.disabled ? addPhoneTexts.value.turnOn : addPhoneTexts.value.turnOff}
+            </button>
+          )}
         </div>
-        {mayEdit && <SendTestButton channel={channel} routes={routes ?? []} reload={reload} />}
+        {(mayEdit || isOwn) && <SendTestButton channel={channel} routes={routes ?? []} reload={reload} />}
       </li>
     );
   };

@@ -7,7 +7,7 @@ import type { Channel } from '../../../contracts/api/notifications.ts';
 import { mayCall } from '../../api/permissions.ts';
 import { showSaved } from '../../api/show-saved.ts';
 import { useApi } from '../../api/use-api.ts';
-import { AsyncContent, EmptyState } from '../../components/async-content.tsx';
+import { AsyncContent } from '../../components/async-content.tsx';
 import { CopyableCode } from '../../components/copyable-code.tsx';
 import { Dialog } from '../../components/dialog.tsx';
 import { PageLayout, Panel } from '../../components/layout.tsx';
@@ -46,8 +46,7 @@ export function ChannelsPage() {
   const renderPanels = (all: readonly Channel[]) => (
     <div class="split">
       <div>
-        {isAdmin && <AddPhone channels={all} routes={allRoutes ?? []} reload={reload} addOther={() => edit(null)} />}
-        {!isAdmin && all.length === 0 && <EmptyState title={t.empty} hint={t.askAdmin} />}
+        <AddPhone channels={all} routes={allRoutes ?? []} reload={reload} addOther={() => edit(null)} />
         {all.length > 0 && (
           <AsyncContent from={routes}>
             {({ items }) => (

@@ -91,10 +91,7 @@ export function RouteRow({ route: listed, choices, coverage, reload }: RowProps)
   const findings = health.value?.findings.filter(({ subject }) => subject?.type === 'route' && subject.id === id) ?? [];
   const isMeantToNotify = !isDisabled && saved.summary_at === undefined && saved.status.includes('Actual');
   const isSilent = isMeantToNotify && coverage?.routes.get(id)?.length === 0;
-  const details = [
-    `${t.alerts(alerts)} ${t.matchPeriodSuffix}`,
-    saved.schedule && coverage && describeDuty(coverage, id),
-  ];
+  const details = [t.wouldMatch(alerts), saved.schedule && coverage && describeDuty(coverage, id)];
   return (
     <div class={`route${isEditing ? ' changed' : ''}`}>
       <Icon name={channel === undefined ? 'bell' : channelLookOf(channel).icon} />

@@ -1,9 +1,10 @@
 import { useRef, useState } from 'preact/hooks';
-import { channelsApi } from '../../../contracts/api/endpoints/channels.ts';
+import { channelsApi, phonesApi } from '../../../contracts/api/endpoints/channels.ts';
 import { routesApi } from '../../../contracts/api/endpoints/routes.ts';
 import type { Channel, NotificationRouteListItem } from '../../../contracts/api/notifications.ts';
+import { PHONE_REMINDERS } from '../../../contracts/operations/routes.ts';
 import { callApi } from '../../api/api.ts';
-import { hasGlobalRole } from '../../api/permissions.ts';
+import { hasGlobalRole, mayCall } from '../../api/permissions.ts';
 import type { BodyOf } from '../../api/request.ts';
 import { sendChannelTest, type TestOutcome } from '../../components/send-channel-test.ts';
 import { useAction } from '../../components/use-action.ts';
@@ -26,13 +27,18 @@ export const PHONE_APPS: readonly PhoneApp[] = [
   { id: 'slack', kind: 'webhook', settings: { preset: 'slack' }, fields: ['url'] },
 ];
 
+/** Whoever may not add channels adds an own phone instead, whose route the API creates. */
+export const addsOwnPhone = (): boolean => !mayCall(channelsApi.add);
+export const OWN_PHONE_APPS = PHONE_APPS.filter(({ id }) => id === 'ntfy' || id === 'telegram');
+
+const updateChannel = (id: string, body: object): Promise<Channel> =>
+  callApi(addsOwnPhone() ? phonesApi.update : channelsApi.update, { params: { id }, body });
+
 export interface PhoneSetupContext {
   readonly channels: readonly Channel[];
   readonly routes: readonly NotificationRouteListItem[];
   readonly reload: () => void;
 }
-
-const REMIND_EVERY_S = 1800;
 
 /** Settings that a server or a bot may not support. A test that fails because of one names it. */
 type Extra = 'replies' | 'dead_man_switch';
@@ -58,7 +64,8 @@ export function usePhoneSetup(app: PhoneApp, { channels, routes, reload }: Phone
     // A corrected server or bot may support what the last one did not.
     const turnedOn = Object.fromEntries(extras.map((extra) => [extra, true]));
     const fields = { ...parseChannelForm(form, app.kind, saved.current?.settings), ...turnedOn };
-    if (saved.current) return await callApi(channelsApi.update, { params: { id: saved.current.id }, body: fields });
+    if (addsOwnPhone()) return await saveOwnPhone(app, fields, saved.current);
+    if (saved.current) return await updateChannel(saved.current.id, fields);
     needsRoute.current = form.has('use_for_all');
     const body = {
       ...fields,
@@ -75,7 +82,7 @@ export function usePhoneSetup(app: PhoneApp, { channels, routes, reload }: Phone
     const result = await sendChannelTest(channel);
     const failed = extras.find((extra) => channel.settings[extra] === true && result.reason?.includes(extra));
     if (failed === undefined) return result;
-    saved.current = await callApi(channelsApi.update, { params: { id: channel.id }, body: { [failed]: false } });
+    saved.current = await updateChannel(channel.id, { [failed]: false });
     setUnavailable((before) => ({ ...before, [failed]: result.reason }));
     return await test(saved.current);
   };
@@ -96,7 +103,32 @@ export function usePhoneSetup(app: PhoneApp, { channels, routes, reload }: Phone
     await run(() => setUp(form));
     reload();
   };
-  return { submit, isBusy, isSaved: saved.current !== undefined, outcome, error, fieldErrors, extras, unavailable };
+  const testAgain = async (): Promise<void> => {
+    await run(async () => setOutcome(saved.current && (await test(saved.current))));
+    reload();
+  };
+  return {
+    submit,
+    testAgain,
+    isBusy,
+    isSaved: saved.current !== undefined,
+    outcome,
+    error,
+    fieldErrors,
+    extras,
+    unavailable,
+  };
+}
+
+async function saveOwnPhone(
+  app: PhoneApp,
+  form: Record<string, unknown>,
+  saved: Channel | undefined,
+): Promise<Channel> {
+  const fields = Object.fromEntries(['name', 'replies', ...app.fields].map((name) => [name, form[name]]));
+  if (saved) return await updateChannel(saved.id, fields);
+  const body = { ...fields, app: app.id, language: language.value, time_zone: userLocale.value.timeZone };
+  return await callApi(phonesApi.add, { body: body as BodyOf<typeof phonesApi.add> });
 }
 
 async function addRouteFor(channel: Channel, routes: PhoneSetupContext['routes']): Promise<void> {
@@ -108,9 +140,7 @@ async function addRouteFor(channel: Channel, routes: PhoneSetupContext['routes']
     time_zone: userLocale.value.timeZone,
     ...(channel.zones && { zones: channel.zones }),
     ...(hasAcknowledgeButton(channel) && { acknowledge_by_link: true }),
-    remind_every_s: REMIND_EVERY_S,
-    // The default severity of a limit, and of the offline switch.
-    remind_min_severity: 'Severe' as const,
+    ...PHONE_REMINDERS,
   };
   await callApi(routesApi.add, { body });
 }

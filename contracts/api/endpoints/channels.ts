@@ -1,4 +1,5 @@
 import { channelUpdateSchema } from '../../operations/channels.ts';
+import { newPhoneSchema, phoneUpdateSchema } from '../../operations/own-phone.ts';
 import { channelPreviewQuerySchema, channelPreviewSchema } from '../channel-preview.ts';
 import { pageQuerySchema } from '../common.ts';
 import { declareEndpoints } from '../endpoint.ts';
@@ -49,5 +50,25 @@ export const channelsApi = {
     query: channelPreviewQuerySchema,
     reply: channelPreviewSchema,
     shared: true,
+  }),
+};
+
+const self = declareEndpoints('Notifications', 'self');
+
+export const phonesApi = {
+  add: self.operator('POST /v1/me/phones', 'Add your own phone, which gets the alerts of your zones', {
+    body: newPhoneSchema,
+    reply: channelSchema,
+    status: 201,
+  }),
+  update: self.operator('PATCH /v1/me/phones/:id', 'Update, disable or enable your own phone', {
+    params,
+    body: phoneUpdateSchema,
+    reply: channelSchema,
+  }),
+  test: self.operator('POST /v1/me/phones/:id/test', 'Send a test message to your own phone', {
+    params,
+    reply: channelTestResponseSchema,
+    status: 202,
   }),
 };

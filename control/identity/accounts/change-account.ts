@@ -4,6 +4,7 @@ import { hasRole, type Actor } from '../../actor.ts';
 import { diffFields } from '../../security/audit/audit-entry.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { revokeOverprivilegedInvitations } from '../invitations/invitations.ts';
+import { followOwner } from '../../notifications/channels/own-phones.ts';
 import { errorOutcome, type Outcome } from '../../outcome.ts';
 import { removeSecondFactor } from '../second-factor/change-second-factor.ts';
 import { unlinkSsoIdentities } from '../sso/stored-identity.ts';
@@ -90,9 +91,10 @@ export async function changeAccount(
     const areRightsChanged = diffFields(permissionsOf(before), permissionsOf(result)) !== undefined;
     const withdrawn =
       areRightsChanged && hasRole(before, 'admin') ? await revokeOverprivilegedInvitations(client, before.id) : [];
+    const phones = areRightsChanged ? await followOwner(client, { handle, ...permissionsOf(result) }) : [];
     return successResult({
       result,
-      audit: [{ action: 'account.change', subject: accountAuditSubject(handle), ...compared }, ...withdrawn],
+      audit: [{ action: 'account.change', subject: accountAuditSubject(handle), ...compared }, ...withdrawn, ...phones],
     });
   });
 }

@@ -11,10 +11,10 @@ import { successResult } from '../../../core/result.ts';
 import { slugifyName } from '../../../core/text/slugify-name.ts';
 import { createVapidKeys } from '../../../platform/crypto/vapid-keys.ts';
 import type { Actor } from '../../actor.ts';
-import { changeWithAudit } from '../../change-with-audit.ts';
+import { changeWithAudit, type AuditedChange } from '../../change-with-audit.ts';
 import { parseInput, errorOutcome, type Outcome } from '../../outcome.ts';
 import { diffFields, type AuditedFields } from '../../security/audit/audit-entry.ts';
-import { lockAndAuthorizeChannel, authorizeChannelZones } from './channel-scope.ts';
+import { lockAndAuthorizeChannel, authorizeChannelZones, rejectOwnerConflict } from './channel-scope.ts';
 import { isSealedField, type ChannelConfiguration } from './configuration.ts';
 import { rejectHealthNotices } from './health-notices.ts';
 import { rejectNewSettings } from './reject-settings.ts';
@@ -36,34 +36,43 @@ export interface SavedChannel {
 const newSecret = (): WebhookSecret => ({ secret: `whsec_${randomBytes(32).toString('base64')}`, until_ms: null });
 
 export async function addChannel(
-  { database, keyRing, redis }: ChannelStores,
+  stores: ChannelStores,
   actor: Actor,
   channel: NewChannel,
 ): Promise<Outcome<SavedChannel>> {
+  return await changeWithAudit(stores.database, actor, 'admin', (client) =>
+    insertChannel(client, stores, actor, channel),
+  );
+}
+
+export async function insertChannel(
+  client: PoolClient,
+  { keyRing, redis }: ChannelStores,
+  actor: Actor,
+  channel: NewChannel,
+): Promise<Outcome<AuditedChange<SavedChannel>>> {
   const { name } = channel;
   const configuration = configure(channel);
-  return await changeWithAudit(database, actor, 'admin', async (client) => {
-    const { zones } = actor;
-    const allowed = await authorizeChannelZones(client, actor, { kind: channel.kind, zones });
-    if (!allowed.ok) return allowed;
-    const scoped = { configuration, zones };
-    const unfit = rejectHealthNotices(scoped) ?? (await rejectNewSettings(client, redis, scoped));
-    if (unfit !== undefined) return unfit;
-    const id = channel.id ?? (await deriveId(client, channel));
-    const { kind, settings, sealed } = encryptChannelConfiguration(keyRing, id, configuration);
-    const { rowCount } = await client.query(
-      `INSERT INTO channels (id, kind, name, settings, sealed, zones) VALUES ($1, $2, $3, $4, $5, $6) ON CONFLICT DO NOTHING`,
-      [id, kind, name, settings, sealed, zones],
-    );
-    if (rowCount === 0) {
-      const error = { pointer: channel.id === undefined ? '/name' : '/id', detail: 'is taken by another channel' };
-      return errorOutcome('channel-exists', `the channel ${id} already exists: choose another id`, [error]);
-    }
-    const after = { name, zones, ...auditedFields(configuration) };
-    return successResult({
-      result: { id, secret: configuration.kind === 'webhook' ? (configuration.secrets[0]?.secret ?? null) : null },
-      audit: [{ action: 'channel.add', subject: channelAuditSubject(id), before: null, after }],
-    });
+  const { zones } = actor;
+  const allowed = await authorizeChannelZones(client, actor, { kind: channel.kind, zones });
+  if (!allowed.ok) return allowed;
+  const scoped = { configuration, zones };
+  const unfit = rejectHealthNotices(scoped) ?? (await rejectNewSettings(client, redis, scoped));
+  if (unfit !== undefined) return unfit;
+  const id = channel.id ?? (await deriveId(client, channel));
+  const { kind, settings, sealed } = encryptChannelConfiguration(keyRing, id, configuration);
+  const { rowCount } = await client.query(
+    `INSERT INTO channels (id, kind, name, settings, sealed, zones) VALUES ($1, $2, $3, $4, $5, $6) ON CONFLICT DO NOTHING`,
+    [id, kind, name, settings, sealed, zones],
+  );
+  if (rowCount === 0) {
+    const error = { pointer: channel.id === undefined ? '/name' : '/id', detail: 'is taken by another channel' };
+    return errorOutcome('channel-exists', `the channel ${id} already exists: choose another id`, [error]);
+  }
+  const after = { name, zones, ...auditedFields(configuration) };
+  return successResult({
+    result: { id, secret: configuration.kind === 'webhook' ? (configuration.secrets[0]?.secret ?? null) : null },
+    audit: [{ action: 'channel.add', subject: channelAuditSubject(id), before: null, after }],
   });
 }
 
@@ -98,6 +107,8 @@ export async function changeChannel(
       const detail = `${id} was changed by someone else: expected version ${expectedVersion}, found ${before.version}`;
       return errorOutcome('version-mismatch', detail);
     }
+    const overruled = await rejectOwnerConflict(client, before, { disabled, zones });
+    if (overruled !== undefined) return overruled;
     const { configuration: old } = before;
     const merged = applyChange(before, change);
     if (!merged.ok) return merged;

@@ -1,8 +1,9 @@
 import type { PoolClient } from 'pg';
+import type { ChannelUpdate } from '../../../contracts/operations/channels.ts';
 import { successResult } from '../../../core/result.ts';
 import { checkZonesExist, checkZonesGrantable } from '../../identity/accounts/account-permissions.ts';
-import type { Actor } from '../../actor.ts';
-import { errorOutcome, type Outcome } from '../../outcome.ts';
+import { hasRole, type Actor } from '../../actor.ts';
+import { errorOutcome, fieldErrorOutcome, type Outcome } from '../../outcome.ts';
 import { channelsUsedBy, routeVisibleSql, zonesOfRoute } from '../routes/route-scope.ts';
 import { loadRoutes } from '../routes/stored-route.ts';
 import { coversZones, type ZoneScope } from '../../zone-scope.ts';
@@ -46,6 +47,30 @@ export async function lockAndAuthorizeChannel(
   if (channel === undefined) return channelNotFound(id);
   if (coversZones(actor.zones, channel.zones)) return successResult(undefined);
   return errorOutcome('forbidden', `the channel ${id} is shared with other zones: ask a global admin`);
+}
+
+export interface PhoneOwner extends Pick<Actor, 'role' | 'zones'> {
+  readonly disabled: boolean;
+}
+
+export const mayHavePhone = (owner: PhoneOwner): boolean =>
+  !owner.disabled && hasRole(owner, 'operator') && owner.zones?.length !== 0;
+
+/** An operator's own phone has the zones of their account, and is off while that account may not have one. */
+export async function rejectOwnerConflict(
+  client: PoolClient,
+  { id, owner }: StoredChannel,
+  { disabled, zones }: Pick<ChannelUpdate, 'disabled' | 'zones'>,
+): Promise<Outcome<never> | undefined> {
+  if (owner === null) return undefined;
+  if (zones !== undefined)
+    return fieldErrorOutcome('zones', `follow the account ${owner}: change that account instead`);
+  if (disabled !== false) return undefined;
+  const { rows } = await client.query<PhoneOwner>('SELECT role, zones, disabled FROM accounts WHERE handle = $1', [
+    owner,
+  ]);
+  if (rows.every(mayHavePhone)) return undefined;
+  return errorOutcome('account-disabled', `${id} stays off until ${owner} is an enabled operator of a site again`);
 }
 
 /** Whether the actor may assign a channel to these zones. `id` is undefined for a new channel. */

@@ -92,6 +92,7 @@ function describe(
     version: channel.version,
     zones: channel.zones && [...(intersectZones(channel.zones, actor.zones) ?? [])],
     needs_review: channel.needs_review,
+    ...(channel.owner !== null && { owner: channel.owner }),
     ...(!coversZones(actor.zones, channel.zones) && { read_only: true }),
     disabled: channel.disabled,
     state: stateOf(channel, last !== undefined),

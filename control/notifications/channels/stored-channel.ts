@@ -18,6 +18,8 @@ export interface StoredChannel {
   /** Zones whose admins manage the channel; null for a shared channel. */
   readonly zones: readonly string[] | null;
   readonly needs_review: boolean;
+  /** Username of the operator whose own phone it is. */
+  readonly owner: string | null;
   readonly failing_since: Date | null;
   readonly failure: string | null;
   readonly configuration: ChannelConfiguration;
@@ -30,7 +32,7 @@ export type ChannelRow = Omit<StoredChannel, 'configuration'> & {
 };
 
 export const CHANNEL_COLUMNS =
-  'id, kind, name, disabled, version, zones, needs_review, failing_since, failure, settings, sealed';
+  'id, kind, name, disabled, version, zones, needs_review, owner, failing_since, failure, settings, sealed';
 const sealContextOf = (id: string) => ({ table: 'channels', column: 'sealed', row: id });
 
 export async function loadChannels(

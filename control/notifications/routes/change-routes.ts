@@ -4,7 +4,7 @@ import { successResult } from '../../../core/result.ts';
 import { slugifyName } from '../../../core/text/slugify-name.ts';
 import type { Actor } from '../../actor.ts';
 import { diffFields, type AuditedFields } from '../../security/audit/audit-entry.ts';
-import { changeWithAudit } from '../../change-with-audit.ts';
+import { changeWithAudit, type AuditedChange } from '../../change-with-audit.ts';
 import { errorOutcome, type FieldError, type Outcome, fieldErrorOutcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import {
@@ -23,24 +23,30 @@ import { channelsUsedBy, zonesOfRoute } from './route-scope.ts';
 export async function addRoute(
   { database }: DatabaseStore,
   actor: Actor,
-  { id: given, ...fields }: NewNotificationRoute,
+  route: NewNotificationRoute,
 ): Promise<Outcome<StoredRoute>> {
+  return await changeWithAudit(database, actor, 'admin', (client) => insertRoute(client, actor, route));
+}
+
+export async function insertRoute(
+  client: PoolClient,
+  actor: Actor,
+  { id: given, ...fields }: NewNotificationRoute,
+): Promise<Outcome<AuditedChange<StoredRoute>>> {
   const route = { ...fields, all_clear: fields.all_clear ?? true };
   const id = given ?? slugifyName(route.name);
-  return await changeWithAudit(database, actor, 'admin', async (client) => {
-    if (actor.zones?.length === 0)
-      return errorOutcome('forbidden', `${actor.name} has no zone: ask a global admin for one`);
-    const validated = await validateReferences(client, actor, route);
-    if (!validated.ok) return validated;
-    const { rowCount } = await client.query(
-      `INSERT INTO routes (id, reach, ${ROUTE_VALUE_COLUMNS}) VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9) ON CONFLICT DO NOTHING`,
-      [id, actor.zones, ...serialiseRoute(route)],
-    );
-    if (rowCount === 0) return errorOutcome('route-exists', `the route ${id} already exists: choose another id`);
-    return successResult({
-      result: { id, route, reach: actor.zones, disabled: false, version: 1 },
-      audit: [{ action: 'route.add', subject: routeAuditSubject(id), before: null, after: { ...route } }],
-    });
+  if (actor.zones?.length === 0)
+    return errorOutcome('forbidden', `${actor.name} has no zone: ask a global admin for one`);
+  const validated = await validateReferences(client, actor, route);
+  if (!validated.ok) return validated;
+  const { rowCount } = await client.query(
+    `INSERT INTO routes (id, reach, ${ROUTE_VALUE_COLUMNS}) VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9) ON CONFLICT DO NOTHING`,
+    [id, actor.zones, ...serialiseRoute(route)],
+  );
+  if (rowCount === 0) return errorOutcome('route-exists', `the route ${id} already exists: choose another id`);
+  return successResult({
+    result: { id, route, reach: actor.zones, disabled: false, version: 1 },
+    audit: [{ action: 'route.add', subject: routeAuditSubject(id), before: null, after: { ...route } }],
   });
 }
 

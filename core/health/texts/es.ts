@@ -1,7 +1,7 @@
 import type { FormulaInput } from '../../detection/formula/program.ts';
 import { DEFECT_WORDS } from '../../seismic-formats/unusable-entry.ts';
 import { CLOCK_SKEW_WARNING_MS } from '../../telemetry/clock-offset.ts';
-import { isPrivateAddressFailure } from '../address-failure.ts';
+import { allowableAddressOf, isPrivateAddressFailure } from '../address-failure.ts';
 import { isClockFailure } from '../clock-failure.ts';
 import type {
   FeedOutage,
@@ -32,10 +32,12 @@ const list = (items: readonly (string | number)[], total?: number, limit?: numbe
 const names = ({ names: some, total }: TruncatedDeviceList): string => list(some, total);
 const inputOf = ({ name, metric }: FormulaInput): string => `${metric} (entrada ${name})`;
 const count = (total: number, one: string, many = `${one}s`): string => `${total} ${total === 1 ? one : many}`;
-const repair = (failure: string): string =>
-  isPrivateAddressFailure(failure)
+function repair(failure: string): string {
+  if (allowableAddressOf(failure) !== undefined) return 'permita la dirección';
+  return isPrivateAddressFailure(failure)
     ? 'permita la dirección en TELLTALE_NOTIFIER_ALLOWED_NETWORKS, reinicie Telltale'
     : 'repare el receptor';
+}
 const stationCount = ({ votes, needed }: QuorumVoteCount): string =>
   `${count(votes, 'estación apta', 'estaciones aptas')}${votes < needed ? ' de' : ','} ${needed} necesarias`;
 function where(zones: readonly string[] | null): string {

@@ -3,7 +3,7 @@ import type { buildConnector } from 'undici';
 import { ProxyError, type OutboundProxy } from '../outbound-proxy.ts';
 import { loadUndici } from './load-undici.ts';
 import { buildPinningConnector, CertificatePinError } from './pinning-connector.ts';
-import { ForbiddenAddressError, type SsrfGuard } from './ssrf-guard.ts';
+import { ForbiddenAddressError, portOf, type SsrfGuard } from './ssrf-guard.ts';
 
 const CONNECT_TIMEOUT_MS = 5000;
 
@@ -21,16 +21,24 @@ export function createGuardedConnector(
   ca: string | undefined,
   { allowH2 = false, pin }: { readonly allowH2?: boolean; readonly pin?: string | null | undefined } = {},
 ): buildConnector.connector {
-  const settings = { lookup: guard.lookup, timeout: CONNECT_TIMEOUT_MS, allowH2, ...(ca !== undefined && { ca }) };
-  const connect = pin === undefined ? loadUndici().buildConnector(settings) : buildPinningConnector(settings, pin);
+  const build = (port: number): buildConnector.connector => {
+    const lookup = guard.lookupFor(port);
+    const settings = { lookup, timeout: CONNECT_TIMEOUT_MS, allowH2, ...(ca !== undefined && { ca }) };
+    return pin === undefined ? loadUndici().buildConnector(settings) : buildPinningConnector(settings, pin);
+  };
+  // A lookup is not told the port. Connectors are reused, because each has a cache of TLS sessions.
+  const connectors = new Map<number, buildConnector.connector>();
   return (options, callback) => {
     const fail = (error: unknown): void => callback(new ConnectError(error), null);
-    const { hostname, port, protocol } = options;
+    const { hostname, protocol } = options;
+    const port = portOf(options);
+    const connect = connectors.get(port) ?? build(port);
+    connectors.set(port, connect);
     if (proxy?.appliesTo(hostname) === true) {
       const isTls = protocol === 'https:';
       guard
-        .checkProxiedHost(hostname)
-        .then(() => proxy.tunnel(hostname, Number(port) || (isTls ? 443 : 80)))
+        .checkProxiedHost(hostname, port)
+        .then(() => proxy.tunnel(hostname, port))
         .then((httpSocket) => {
           if (!isTls) return callback(null, httpSocket);
           connect({ ...options, httpSocket }, (...[error, socket]) =>
@@ -42,10 +50,9 @@ export function createGuardedConnector(
     }
     connect(options, (...[error, socket]) => {
       if (error !== null) return fail(error);
-      const peer = socket.remoteAddress ?? 'an unknown address';
-      if (guard.isAllowed(peer)) return callback(null, socket);
-      socket.destroy();
-      fail(new ForbiddenAddressError(peer));
+      const refusal = guard.checkPeer(socket);
+      if (refusal === undefined) callback(null, socket);
+      else fail(refusal);
     });
   };
 }

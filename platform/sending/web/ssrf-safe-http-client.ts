@@ -5,7 +5,7 @@ import { ConnectError, createGuardedConnector, explainConnectError, openSocket }
 import { classifyHttpReply, type HttpReply } from './http-reply.ts';
 import { Http2Connections, type RawResponse } from './http2-connections.ts';
 import { loadUndici } from './load-undici.ts';
-import { ForbiddenAddressError, type SsrfGuard } from './ssrf-guard.ts';
+import { ForbiddenAddressError, portOf, type SsrfGuard } from './ssrf-guard.ts';
 
 export interface HttpPostRequest {
   readonly url: string;
@@ -68,7 +68,7 @@ export class SsrfSafeHttpClient {
     const { signal } = timeout;
     const timer = setTimeout(() => timeout.abort(), REPLY_TIMEOUT_MS);
     try {
-      this.#guard.checkHost(hostname);
+      this.#guard.checkHost(hostname, portOf(target));
       const multiplexed =
         body !== null &&
         (await this.#http2For(ca ?? undefined)?.post(target, {
@@ -113,7 +113,7 @@ export class SsrfSafeHttpClient {
     const { host, hostname } = target;
     const connect = createGuardedConnector(this.#guard, this.#proxy, ca ?? undefined);
     try {
-      this.#guard.checkHost(hostname);
+      this.#guard.checkHost(hostname, portOf(target));
       (await openSocket(connect, target)).destroy();
       return { ok: true };
     } catch (error) {

@@ -1,5 +1,5 @@
 import type { FastifyReply } from 'fastify';
-import { channelsApi } from '../../../contracts/api/endpoints/channels.ts';
+import { channelsApi, phonesApi } from '../../../contracts/api/endpoints/channels.ts';
 import type { Actor } from '../../../control/actor.ts';
 import {
   addChannel,
@@ -9,6 +9,7 @@ import {
   type SavedChannel,
 } from '../../../control/notifications/channels/change-channels.ts';
 import { findChannel, listChannels } from '../../../control/notifications/channels/list-channels.ts';
+import { actAsPhoneOwner, addOwnPhone } from '../../../control/notifications/channels/own-phones.ts';
 import { previewMessages, type PreviewStores } from '../../../control/notifications/channels/preview-messages.ts';
 import { sendTestNotification } from '../../../control/notifications/channels/send-test.ts';
 import type { ChannelStores } from '../../../control/notifications/channels/stored-channel.ts';
@@ -42,5 +43,15 @@ export function addChannelRoutes(operations: OperationRouter, stores: ChannelSto
       ),
     test: ({ actor, params, query }) => sendTestNotification(stores, actor, params.id, undefined, query.earthquake),
     preview: ({ actor, query }) => previewMessages(stores, actor, query),
+  });
+  operations.bind(phonesApi, {
+    add: ({ actor, body, once }) =>
+      once(() => andThen(addOwnPhone(stores, actor, body), (id) => findChannel(stores, actor, id))),
+    update: ({ actor, params: { id }, body }) =>
+      andThen(actAsPhoneOwner(stores, actor, id), (owner) =>
+        andThen(changeChannel(stores, owner, id, body), () => findChannel(stores, actor, id)),
+      ),
+    test: ({ actor, params: { id } }) =>
+      andThen(actAsPhoneOwner(stores, actor, id), (owner) => sendTestNotification(stores, owner, id)),
   });
 }

@@ -3,6 +3,7 @@ import { channelUrlOf } from '../../../control/notifications/channels/configurat
 import type { StoredChannel } from '../../../control/notifications/channels/stored-channel.ts';
 import type { ResourceStack } from '../../../platform/lifecycle/resource-stack.ts';
 import { OutboundProxy } from '../../../platform/sending/outbound-proxy.ts';
+import type { AllowedAddresses } from '../../../platform/sending/web/allowed-addresses.ts';
 import { HostAddresses, type HostResolver } from '../../../platform/sending/web/host-addresses.ts';
 import { SsrfGuard } from '../../../platform/sending/web/ssrf-guard.ts';
 import { SsrfSafeHttpClient } from '../../../platform/sending/web/ssrf-safe-http-client.ts';
@@ -33,6 +34,7 @@ export interface SenderOptions {
   readonly onPushTargetGone: (id: string) => void;
   /** Replaces DNS for HTTP requests. */
   readonly resolve?: HostResolver;
+  readonly allowedAddresses?: AllowedAddresses;
 }
 
 function hostOf({ disabled, configuration }: StoredChannel): string[] {
@@ -50,6 +52,7 @@ export function createChannelSenders({
   tallies,
   onPushTargetGone,
   resolve,
+  allowedAddresses,
 }: SenderOptions): Required<ChannelSender> & {
   readonly sirens: Sirens;
   readonly poster: SsrfSafeHttpClient;
@@ -63,7 +66,7 @@ export function createChannelSenders({
   const proxyAt = (url: string | undefined) =>
     url === undefined ? undefined : new OutboundProxy(url, config.TELLTALE_NOTIFIER_NO_PROXY);
   const addresses = new HostAddresses(resolve);
-  const guard = new SsrfGuard(config.TELLTALE_NOTIFIER_ALLOWED_NETWORKS, addresses.resolve);
+  const guard = new SsrfGuard(config.TELLTALE_NOTIFIER_ALLOWED_NETWORKS, addresses.resolve, allowedAddresses);
   const poster = new SsrfSafeHttpClient(guard, proxyAt(config.TELLTALE_NOTIFIER_HTTP_PROXY));
   resources.defer('receivers', () => poster.close());
   const sirens = new Sirens(({ id, version, configuration }) => {

@@ -5,6 +5,7 @@ import { parseRouteRow, type StoredRoute } from '../../../control/notifications/
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
+import type { AllowedAddresses } from '../../../platform/sending/web/allowed-addresses.ts';
 import {
   subscriberPartitionOf,
   DIRECTORY_REVISION_FIELD,
@@ -37,11 +38,19 @@ export class RoutingDirectory {
   readonly #keyRing: KeyRing;
   readonly #log: Logger;
   readonly #onChannels: (channels: Iterable<StoredChannel>) => void;
+  readonly #allowedAddresses: AllowedAddresses | undefined;
   #fingerprints: Readonly<Record<string, string>> = {};
   #refreshed: Promise<unknown> = Promise.resolve();
 
   /** @param onChannels receives all channels whenever one has changed */
-  constructor(redis: Redis, keyRing: KeyRing, log: Logger, onChannels: (channels: Iterable<StoredChannel>) => void) {
+  constructor(
+    redis: Redis,
+    keyRing: KeyRing,
+    log: Logger,
+    onChannels: (channels: Iterable<StoredChannel>) => void,
+    allowedAddresses?: AllowedAddresses,
+  ) {
+    this.#allowedAddresses = allowedAddresses;
     this.#redis = redis;
     this.#keyRing = keyRing;
     this.#log = log;
@@ -74,9 +83,10 @@ export class RoutingDirectory {
   #apply(part: string, rows: unknown): void {
     if (part.startsWith(SUBSCRIBER_PARTITION_PREFIX))
       this.subscribers.set(part, rows as readonly DirectorySubscriber[]);
-    const { routes, channels, accounts, stoppedMails, deviceTags, deviceGateways, causes } = {
+    const { routes, channels, accounts, stoppedMails, deviceTags, deviceGateways, causes, allowedAddresses } = {
       [part]: rows,
     } as Partial<DirectoryRows>;
+    if (allowedAddresses) this.#allowedAddresses?.replace(allowedAddresses);
     if (routes) this.routes = this.#openEach(routes, parseRouteRow);
     if (channels) {
       this.channels = this.#openEach(channels, ({ failing_since: since, ...row }) =>

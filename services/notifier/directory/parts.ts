@@ -2,6 +2,8 @@ import type { Alert } from '../../../contracts/api/alerts.ts';
 import { CHANNEL_COLUMNS, type ChannelRow } from '../../../control/notifications/channels/stored-channel.ts';
 import { MAX_PUSH_SUBSCRIPTIONS } from '../../../control/notifications/channels/push-subscriptions.ts';
 import { ROUTE_COLUMNS, type RouteRow } from '../../../control/notifications/routes/stored-route.ts';
+import { ALLOWED_ADDRESSES_SQL } from '../../../control/system/network-access/allowed-addresses.ts';
+import type { ServerAddress } from '../../../core/health/address-failure.ts';
 import type { RoutingAccount, PublicSubscriber } from '../../../core/notifications/routing.ts';
 import type { Language } from '../messages/texts.ts';
 
@@ -26,6 +28,7 @@ export interface DirectoryRows {
   readonly stoppedMails: readonly { readonly route: string; readonly account: string }[];
   readonly deviceTags: readonly { readonly device: string; readonly tags: readonly string[] }[];
   readonly deviceGateways: readonly { readonly device: string; readonly gateway: string }[];
+  readonly allowedAddresses: readonly ServerAddress[];
   readonly causes: readonly { readonly alert: string; readonly cause: Alert['cause'] }[];
 }
 
@@ -42,6 +45,7 @@ export const DIRECTORY_QUERIES: Readonly<Record<keyof DirectoryRows, string>> = 
     WITH routed AS (SELECT jsonb_array_elements_text(coalesce(definition->'tags', tag_filter->'tags')) FROM routes)
     SELECT id AS device, tags FROM devices WHERE EXISTS (TABLE routed) AND tags && ARRAY(TABLE routed) ORDER BY id`,
   deviceGateways: 'SELECT device_id AS device, gateway_id AS gateway FROM gateway_devices ORDER BY 1',
+  allowedAddresses: ALLOWED_ADDRESSES_SQL,
   causes: `
     SELECT id AS alert, json_build_object('text', cause, 'by', cause_by, 'at', cause_at) AS cause
     FROM alerts WHERE cause IS NOT NULL

@@ -34,6 +34,7 @@ const PHONE: StoredChannel = {
   zones: null,
   disabled: false,
   needs_review: false,
+  owner: null,
   failing_since: null,
   failure: null,
   configuration: { kind: 'webhook', preset: 'ntfy', url: TOPIC_URL, token: null, secrets: [] },

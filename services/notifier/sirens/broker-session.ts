@@ -30,12 +30,13 @@ export class BrokerSession {
   constructor({ broker: { url, user, password, ca }, guard, clientId, will }: BrokerSessionOptions) {
     const { MqttClient } = loadMqtt();
     const { host = '', protocol, port = protocol === 'mqtts' ? 8883 : 1883 } = parseBrokerUrl(url);
-    guard.checkHost(host);
-    const target = { host, port, lookup: guard.lookup };
+    guard.checkHost(host, port);
+    const target = { host, port, lookup: guard.lookupFor(port) };
     const socket =
       protocol === 'mqtts'
         ? connectTls({ ...target, ...(isIP(host) === 0 && { servername: host }), ...(ca && { ca }) })
         : connectTcp(target);
+    socket.once('connect', () => guard.checkPeer(socket));
     const { topic, payload, delayS } = will;
     const client = new MqttClient(() => socket.setNoDelay(), {
       ...MQTT_CLIENT_DEFAULTS,

@@ -230,6 +230,36 @@ export const NOTIFICATION_CASES: Readonly<Record<string, RouteCases>> = {
     needs: 'viewer',
     right: { path: '/v1/proof', check: (body) => assert.deepEqual(body, { proved_at: null, broken: null }) },
   },
+  'POST /v1/me/phones': {
+    needs: 'operator',
+    right: {
+      path: '/v1/me/phones',
+      body: { app: 'ntfy', name: 'Phone', url: 'https://ntfy.example.org/topic' },
+      status: 201,
+      makes: 'phone',
+      check: ({ owner, zones }: { owner: string; zones: string[] }) =>
+        assert.deepEqual([owner, zones], ['operator', ['north']]),
+    },
+    bad: {
+      path: '/v1/me/phones',
+      body: { app: 'ntfy', name: 'Phone', url: 'https://ntfy.example.org/a/b' },
+      pointer: '/url',
+    },
+  },
+  'PATCH /v1/me/phones/{id}': {
+    needs: 'operator',
+    right: { path: '/v1/me/phones/{phone}', body: { name: 'Work phone' } },
+    elsewhere: {
+      theirs: { path: '/v1/me/phones/mail', body: { disabled: true } },
+      missing: { path: '/v1/me/phones/no-such', body: { disabled: true } },
+    },
+    bad: { path: '/v1/me/phones/{phone}', body: { name: '' }, pointer: '/name' },
+  },
+  'POST /v1/me/phones/{id}/test': {
+    needs: 'operator',
+    right: { path: '/v1/me/phones/{phone}/test', status: 202 },
+    bad: { path: '/v1/me/phones/No%20id/test', pointer: '/id' },
+  },
   'GET /v1/me/push': {
     needs: 'viewer',
     right: {

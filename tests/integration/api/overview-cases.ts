@@ -93,6 +93,31 @@ export const OVERVIEW_CASES: Readonly<Record<string, RouteCases>> = {
     right: { path: '/v1/street-map', body: RASTER },
     bad: { path: '/v1/street-map', body: { ...RASTER, url: 'https://tiles.example.org/' }, pointer: '/url' },
   },
+  // This API has no supervisor: see network-access.test.ts.
+  'GET /v1/network-access': { needs: 'admin', isGlobal: true, right: { path: '/v1/network-access' } },
+  'PUT /v1/network-access/lan': {
+    needs: 'admin',
+    isGlobal: true,
+    right: { path: '/v1/network-access/lan', body: { host: 'telltale.lan' }, status: 409 },
+    bad: { path: '/v1/network-access/lan', body: { host: 'telltale.lan:8082' }, pointer: '/host' },
+  },
+  'DELETE /v1/network-access/lan': {
+    needs: 'admin',
+    isGlobal: true,
+    right: { path: '/v1/network-access/lan', status: 409 },
+  },
+  'POST /v1/network-access/addresses': {
+    needs: 'admin',
+    isGlobal: true,
+    right: { path: '/v1/network-access/addresses', body: { address: '192.168.1.30', port: 80 }, status: 409 },
+    bad: { path: '/v1/network-access/addresses', body: { address: '192.168.1.30', port: 0 }, pointer: '/port' },
+  },
+  'DELETE /v1/network-access/addresses/{address}/{port}': {
+    needs: 'admin',
+    isGlobal: true,
+    right: { path: '/v1/network-access/addresses/192.168.1.30/80', status: 404 },
+    bad: { path: '/v1/network-access/addresses/ntfy.lan/80', pointer: '/address' },
+  },
   'GET /v1/street-map': { needs: 'viewer', right: { path: '/v1/street-map' } },
   'DELETE /v1/street-map': {
     needs: 'admin',

@@ -19,7 +19,13 @@ export interface RouteCases {
   /** Requested by a global admin, after checking that the admin of `north` is refused. */
   readonly isGlobal?: true;
   /** Right use, and what it answers. `by` somebody who may do more than is needed. */
-  readonly right: AskedFor & { readonly by?: Role; readonly status?: number; readonly check?: (body: never) => void };
+  readonly right: AskedFor & {
+    readonly by?: Role;
+    readonly status?: number;
+    /** The name by which later cases refer to the id in the response. */
+    readonly makes?: string;
+    readonly check?: (body: never) => void;
+  };
   /** The same of something in another zone, and of something that there is not: one answer for both. */
   readonly elsewhere?: { readonly theirs: AskedFor; readonly missing: AskedFor };
   /** Input that is refused with its member; left out where a route takes none. */

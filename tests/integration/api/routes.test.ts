@@ -191,6 +191,7 @@ for (const [route, cases] of Object.entries(CASES)) {
     assert.equal(status, cases.right.status ?? 200, JSON.stringify(body));
     assert.ok(headers.has('cache-control'), 'caches would guess how long the response is fresh');
     assert.doesNotMatch(headers.get('etag') ?? '', /"\d+"/, 'a version alone does not identify the content');
+    if (cases.right.makes !== undefined) made.set(cases.right.makes, (body as { id: string }).id);
     (cases.right.check as ((given: unknown) => void) | undefined)?.(body);
   });
 }

@@ -36,6 +36,7 @@ export async function seedTargets(
       keys: PUSH_KEYS,
       label: `${name}-phone`,
     });
+    await succeed(token, 'POST /v1/me/phones', { app: 'ntfy', name: `${name}-phone`, url: `${hooks.url}/${name}` });
     await succeed(token, 'POST /v1/report-schedules', {
       period: 'weekly',
       channel: 'mail',
@@ -112,6 +113,9 @@ export async function seedTargets(
     tokens: await split('machine_tokens', ofNorth),
     sessions: await split('sessions', ofNorth),
     push: await split('push_subscriptions', ofNorth),
+    phones: await split('(SELECT * FROM channels WHERE owner IS NOT NULL) phones', `owner = 'north-admin'`),
+    addresses: { shared: ['192.168.1.30'] },
+    '192.168.1.30': { own: ['2586'] },
     'report-schedules': await split('report_schedules', `zones = '{north}'`),
     invitations: await split('invitations', `zones = '{north}'`),
     drills: {

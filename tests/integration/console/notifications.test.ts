@@ -6,9 +6,18 @@ import { createSignInLink } from '../../../control/identity/accounts/create-sign
 import { ruleSchema } from '../../../core/detection/rules/rule.ts';
 import { PasswordHasher } from '../../../platform/crypto/password-hashes.ts';
 import { says, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
-import { choose, clickOn, fill, openConsoleBrowser, press, shows } from '../../support/console-browser.ts';
+import {
+  assertForEverybody,
+  choose,
+  clickOn,
+  fill,
+  openConsoleBrowser,
+  press,
+  shows,
+} from '../../support/console-browser.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { eventually } from '../../support/eventually.ts';
+import { HookReceiver } from '../../support/hook-receiver.ts';
 import { MailServer } from '../../../testbed/stack/mail-server.ts';
 import { partOf } from '../../support/mail-parts.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';
@@ -126,6 +135,23 @@ test('the acknowledge link of an alert that another one continues asks about tha
     assert.deepEqual(rows, [{ acknowledged_by: 'ana' }]);
   });
   await platform.untilStored(await platform.tell('cleared', { ...reading(-20), rule: 'own-limit' }));
+});
+
+test('an operator adds a phone, and turns it off', async () => {
+  await using ntfy = await new HookReceiver().start();
+  await platform.addPerson('nora', { name: 'Nora' });
+  const { code } = valueOf(await createSignInLink(platform.accounts, ADMIN, 'nora'));
+  const operator = await browser.open(`/settings/channels#welcome=${code}`);
+  await press(operator, 'ntfy');
+  await fill(operator, 'ntfy server', ntfy.url);
+  await press(operator, 'Add and send a test');
+  await shows(operator, 'Test delivered via Nora’s phone', '.add-phone');
+  await says(operator, 'Belongs to nora');
+  await assertForEverybody(operator);
+  await press(operator, 'Turn off');
+  await says(operator, 'Turn on');
+  assert.deepEqual(await query(`SELECT disabled FROM channels WHERE owner = 'nora'`), [{ disabled: true }]);
+  await operator.close();
 });
 
 test('the push permission is requested within the click, before any request', async () => {

@@ -47,7 +47,7 @@ const query = async (sql: string): Promise<unknown[]> => (await platform.stores.
 test('a new route is a draft until it is saved', async () => {
   await press(page, 'Add a route');
   await says(page, 'Not saved yet. Once saved, it also applies to active alerts.');
-  await says(page, '0 alerts in 30 days.');
+  await says(page, 'Would have matched 0 alerts in 30 days.');
   await press(page, 'Discard');
   await page.waitForSelector('.route', { hidden: true });
   assert.deepEqual(await query('SELECT id FROM routes'), []);

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { after, before, test } from 'node:test';
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { parseRegistryRequest } from '../../../contracts/redis/registry-request.ts';
@@ -127,6 +128,10 @@ import { setPremises } from '../../../control/fleet/records/premises.ts';
 import { reviewReport } from '../../../control/fleet/records/reviews.ts';
 import { setDataCentres } from '../../../control/seismic/data-centres/data-centres.ts';
 import { changeTrackRecordSettings } from '../../../control/seismic/track-record/settings.ts';
+import { addOwnPhone } from '../../../control/notifications/channels/own-phones.ts';
+import { allowAddress, withdrawAddress } from '../../../control/system/network-access/allowed-addresses.ts';
+import { setLanHost } from '../../../control/system/network-access/lan-access.ts';
+import { openScratchFolder } from '../../../testbed/stack/scratch-folder.ts';
 import { setStreetMap } from '../../../control/system/street-map/street-map.ts';
 import { setRuleEnabled } from '../../../control/alerting/rules/save-rule.ts';
 import { endSessions } from '../../../control/identity/sessions/manage-sessions.ts';
@@ -158,6 +163,9 @@ import { startRegistryWorker } from '../../support/registry-worker.ts';
 import { seededBytes } from '../../support/seeded.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 import { unheardObservers } from '../../support/worker-observers.ts';
+
+const NTFY = { address: '192.168.1.30', port: 80 };
+const SUPERVISOR = { pid: 1, dataFolder: '', localPorts: [], storePorts: [] };
 
 let stores: WorkerStores;
 let people: PasswordStores;
@@ -585,6 +593,22 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
     const target = { endpoint: 'https://push.example.org/1', keys, label: 'Phone' };
     pushId = valueOf(await addPushTarget(people, MARIA, target)).id;
   },
+  addOwnPhone: async () => {
+    valueOf(
+      await addOwnPhone(people, MARIA, {
+        app: 'ntfy',
+        name: 'Phone',
+        url: 'https://ntfy.example.org/maria',
+        time_zone: 'UTC',
+      }),
+    );
+  },
+  allowAddress: async () => valueOf(await allowAddress(stores, ADMIN, NTFY, { supervisor: SUPERVISOR, networks: [] })),
+  withdrawAddress: async () => valueOf(await withdrawAddress(stores, ADMIN, NTFY)),
+  setLanHost: async () => {
+    await using folder = await openScratchFolder(tmpdir(), 'lan-');
+    valueOf(await setLanHost(stores, ADMIN, null, { ...SUPERVISOR, dataFolder: folder.path, lanHost: 'pi' }));
+  },
   removePushTarget: async () => valueOf(await removePushTarget(people, MARIA, pushId)),
   openProbeIdentity: async () => {
     await openProbeIdentity(people);
@@ -612,6 +636,7 @@ const OTHER_ACTORS: Readonly<Record<string, readonly [name: string, via: string]
   setRouteEmailsEnabled: ['operator:maria', 'api'],
   openProbeIdentity: ['system', 'worker'],
   addPushTarget: ['operator:maria', 'api'],
+  addOwnPhone: ['operator:maria', 'api'],
   removePushTarget: ['operator:maria', 'api'],
   beginTwoFactorSetup: ['operator:maria', 'api'],
   enableSecondFactor: ['operator:maria', 'api'],
@@ -649,6 +674,8 @@ const ONLY_READ = [
   'countPushSubscribers',
   'listFirmwareImages',
   'loadStreetMap',
+  'loadAllowedAddresses',
+  'actAsPhoneOwner',
   'loadCatalogueEvents',
   'loadDataCentres',
   'hasSealedSecrets',

@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
+import { isIP } from 'node:net';
 import { after, before, test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
+import { allowableAddressOf } from '../../../core/health/address-failure.ts';
 import { parseCidr } from '../../../platform/http/client-address.ts';
+import { AllowedAddresses } from '../../../platform/sending/web/allowed-addresses.ts';
 import { SsrfGuard } from '../../../platform/sending/web/ssrf-guard.ts';
 import { SsrfSafeHttpClient } from '../../../platform/sending/web/ssrf-safe-http-client.ts';
 import { HookReceiver } from '../../support/hook-receiver.ts';
@@ -59,4 +63,36 @@ test('one address among several that is refused refuses the name', async () => {
   const sent = await post(new SsrfGuard(allowed('127.0.0.1'), () => Promise.resolve(addresses)), 'both.example.org');
   assert.ok(!sent.ok && sent.failure.includes('private network'));
   assert.deepEqual([receiver.posts.length, forbidden.posts.length], [0, 0]);
+});
+
+test('an allowed server is reached at exactly its address and port, until the permission is withdrawn', async () => {
+  await using otherPort = await new HookReceiver().start();
+  await using otherAddress = await new HookReceiver().start('127.0.0.2', receiver.port);
+  const servers = new AllowedAddresses({ pid: 1, dataFolder: '', localPorts: [], storePorts: [] }, false);
+  const addresses = ['::1', '127.0.0.1', '127.0.0.2'].map((address) => ({ address, family: isIP(address) }));
+  const poster = new SsrfSafeHttpClient(new SsrfGuard([], () => Promise.resolve(addresses), servers));
+  const refusalOf = async (host: string, port: number) => {
+    const sent = await poster.post({ url: `http://${host}:${port}`, headers: {}, body: '{}' });
+    return sent.ok ? undefined : (allowableAddressOf(sent.failure) ?? sent.failure);
+  };
+  const server = { address: '127.0.0.1', port: receiver.port };
+  assert.deepEqual(await refusalOf('ntfy.lan', server.port), server);
+
+  servers.replace([server]);
+  assert.equal(await refusalOf('ntfy.lan', server.port), undefined);
+  assert.deepEqual(await refusalOf('ntfy.lan', otherPort.port), { ...server, port: otherPort.port });
+  assert.deepEqual(await refusalOf('127.0.0.2', server.port), { ...server, address: '127.0.0.2' });
+  assert.deepEqual([otherPort.posts.length, otherAddress.posts.length], [0, 0]);
+
+  // The pool still has its connection.
+  servers.replace([]);
+  await setImmediate();
+  assert.deepEqual(await refusalOf('ntfy.lan', server.port), server);
+  await poster.close();
+});
+
+test('a port that has become Telltale’s own is no longer allowed, and is not offered', () => {
+  const servers = new AllowedAddresses({ pid: 1, dataFolder: '', localPorts: [6390], storePorts: [] }, false);
+  servers.replace([{ address: '127.0.0.1', port: 6390 }]);
+  assert.throws(() => new SsrfGuard([], undefined, servers).checkHost('127.0.0.1', 6390), /ALLOWED_NETWORKS/);
 });

@@ -63,7 +63,7 @@ export function channelOf(input: object): StoredChannel {
     }),
   };
   const configuration = fromChannelColumns(toChannelColumns({ ...fields, ...generated } as ChannelConfiguration));
-  const health = { disabled: false, needs_review: false, failing_since: null, failure: null };
+  const health = { disabled: false, needs_review: false, owner: null, failing_since: null, failure: null };
   return { id: seededUuid(), name, version: 1, zones: null, ...health, configuration };
 }
 
