@@ -28,4 +28,3 @@ export const newPhoneSchema = z.discriminatedUnion(
 export type NewPhone = z.output<typeof newPhoneSchema>;
 
 export const phoneUpdateSchema = z.strictObject({ ...common, ...ntfy, ...telegram, disabled: z.boolean() }).partial();
-export type PhoneUpdate = z.output<typeof phoneUpdateSchema>;

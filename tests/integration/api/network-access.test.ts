@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -58,7 +57,7 @@ test('only a global admin with two factors opens LAN access, from the console’
     assert.equal((await api.ask('PUT', LAN, { token, body: { host } })).status, 422, host);
   assert.equal(await readFile(file, 'utf8'), written);
 
-  const restart = once(process, RESTART_SIGNAL);
+  const restart = new Promise((resolve) => process.once(RESTART_SIGNAL, resolve));
   assert.equal((await api.ask('PUT', LAN, { token, body: HOST })).status, 204);
   await restart;
   assert.equal(await readFile(file, 'utf8'), '# Mine\nTELLTALE_LOG_LEVEL=warn\nTELLTALE_DEV_LAN_HOST=192.168.1.20\n');

@@ -144,7 +144,9 @@ test('polls doze while the embedded database is only read, and a commit wakes th
   assert.equal(isDozing(), false, 'without a watch, polls go on');
   const watchers = new Set<number>();
   const hook = createHook({
-    init: (id, type) => void (type === 'FSEVENTWRAP' && watchers.add(id)),
+    init: (id, type) => {
+      if (type === 'FSEVENTWRAP') watchers.add(id);
+    },
     destroy: (id) => void watchers.delete(id),
   }).enable();
   context.after(() => hook.disable());

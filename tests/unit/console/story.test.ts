@@ -289,8 +289,8 @@ test('each kind of rule begins and ends in its own words', () => {
   const of = (more: Partial<Excursion>) => storyOf({ excursion: { ...EXCURSION, peak: null, ...more } });
   const rest = ['Raised as Severe', 'Resolved'];
   assert.deepEqual(of({ measure: 'boolean', metric: 'water_leak', value: 1 }), ['Began | Leak detected.', ...rest]);
-  assert.deepEqual(of({ measure: 'rate', metric: 'level', unit: 'm', threshold: 2, window_s: 1 }), [
-    'Began | Level changed at a rate above 2 m/s.',
+  assert.deepEqual(of({ measure: 'rate', metric: 'level', unit: 'm', threshold: 2, window_s: 1, value: 3 }), [
+    'Began | Level changed at a rate above 2 m/s. Rate when raised: 3 m/s.',
     ...rest,
   ]);
   assert.deepEqual(of({ measure: 'silence', threshold: 300 }), [
