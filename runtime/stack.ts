@@ -155,9 +155,12 @@ export class LocalStack {
   }
 
   /** Starts a process that must run for the stack's lifetime. */
-  async startSupervised(start: (guard: OrphanProcessGuard) => Promise<RunningProcess>): Promise<RunningProcess> {
-    const running = await start(this.#openGuard());
-    this.#supervise(running);
+  async startSupervised(
+    spec: ProcessSpec,
+    { mustStopCleanly }: { readonly mustStopCleanly: boolean },
+  ): Promise<RunningProcess> {
+    const running = await this.startUnsupervised(spec);
+    this.#supervise(running, STOP_DEADLINE_MS, mustStopCleanly);
     return running;
   }
 
@@ -293,14 +296,15 @@ export class LocalStack {
     return running;
   }
 
-  #supervise(running: RunningProcess, stopDeadlineMs = STOP_DEADLINE_MS): void {
+  #supervise(running: RunningProcess, stopDeadlineMs = STOP_DEADLINE_MS, mustStopCleanly = true): void {
     void running.exited.then((status) => {
       if (!running.isStopping) this.#fail(running.failure(`exited unexpectedly (${describeExit(status)})`));
     });
     this.onClose({
       [Symbol.asyncDispose]: async () => {
         const status = await running.stop(this.#isKilling ? 0 : stretchable(stopDeadlineMs));
-        if (status.code !== 0) this.#uncleanStops.push(`${running.name} exited with ${describeExit(status)}`);
+        if (mustStopCleanly && status.code !== 0)
+          this.#uncleanStops.push(`${running.name} exited with ${describeExit(status)}`);
       },
     });
   }

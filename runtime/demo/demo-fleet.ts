@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { ZERO_READING_COUNTS, DataLossChecker, type ReadingCounts } from '../audit/rolling-audit.ts';
-import { startProcess, type RunningProcess } from '../process/running-process.ts';
+import type { ProcessSpec, RunningProcess } from '../process/running-process.ts';
 import { withoutTelltaleSettings, type StackConnections } from '../settings/environment.ts';
 import type { LocalStack } from '../stack.ts';
 import { DemoControls, demoSimulatorArgs } from './demo-simulator.ts';
@@ -53,22 +53,18 @@ export async function startDemoFleet(stack: LocalStack, options: DemoFleetOption
   const audit = options.counted ? new DataLossChecker(options.stores.databaseUrl) : undefined;
   if (audit !== undefined) stack.onClose(audit);
   const historySinceMs = await readHistoryStartMs(options.stores.redisUrl);
-  const running = await stack.startSupervised((guard) =>
-    startProcess(
-      {
-        name: 'firmware-sim',
-        command: process.execPath,
-        args: [
-          ...demoSimulatorArgs(options.ingestUrl, options.fleetFolder, historySinceMs),
-          ...(audit === undefined ? [] : ['--ledger', '/dev/fd/3']),
-        ],
-        env: withoutTelltaleSettings(process.env),
-        logPath: stack.logPath('firmware-sim'),
-        ...(audit !== undefined && { onDataLine: (line: string) => audit.add(line) }),
-      },
-      guard,
-    ),
-  );
+  const spec: ProcessSpec = {
+    name: 'firmware-sim',
+    command: process.execPath,
+    args: [
+      ...demoSimulatorArgs(options.ingestUrl, options.fleetFolder, historySinceMs),
+      ...(audit === undefined ? [] : ['--ledger', '/dev/fd/3']),
+    ],
+    env: withoutTelltaleSettings(process.env),
+    ...(audit !== undefined && { onDataLine: (line: string) => audit.add(line) }),
+  };
+  // A simulator that is stopped before its first reading reports a failure, which matters only to a counted run.
+  const running = await stack.startSupervised(spec, { mustStopCleanly: options.counted });
   const fleet = new DemoFleet(running, audit);
   const simulator = { signal: (signal: NodeJS.Signals) => running.signal(signal), stop: () => fleet.stop() };
   stack.onClose(new DemoControls(options.stores.redisUrl, options.fleetFolder, simulator));
