@@ -27,15 +27,18 @@ interface AttackerOptions {
 /** Well below the device rate limit, which attacks also consume: a 429 must not mask the expected response. */
 const PERIOD_MS = 200;
 
+async function attackOnce({ kind, forge, connection, tally }: AttackerOptions, abandon: AbortSignal): Promise<void> {
+  const attack = forge();
+  const attempted = attack === undefined ? undefined : await sendAttack(connection, attack, abandon);
+  if (attack !== undefined && attempted !== undefined) tally.record(kind, attempted.outcome, attack.required);
+}
+
 /** Sends attack requests sequentially at a fixed interval until stopped. */
 async function runAttacker(parts: AttackerOptions, stop: AbortSignal, abandon: AbortSignal): Promise<void> {
-  const { kind, forge, connection, tally } = parts;
   // Stagger the attackers' start times.
   await abortableSleep(Math.random() * PERIOD_MS, stop);
   while (!stop.aborted) {
-    const attack = forge();
-    const attempted = attack === undefined ? undefined : await sendAttack(connection, attack, abandon);
-    if (attack !== undefined && attempted !== undefined) tally.record(kind, attempted.outcome, attack.required);
+    await attackOnce(parts, abandon);
     await abortableSleep(PERIOD_MS, stop);
   }
 }
@@ -186,6 +189,9 @@ export class AttackCampaign implements Disposable {
       ),
       ...this.#victims.map((victim) => runVictim(victim, stop)),
     ]);
+    // A replay needs an acknowledged envelope, which a slow server may give only after the end of a short run.
+    await Promise.all(this.#victims.map((victim) => victim.idle()));
+    for (const parts of this.#attackers) if (parts.kind === 'replay') await attackOnce(parts, abandon);
   }
 
   [Symbol.dispose](): void {
