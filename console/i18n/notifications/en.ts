@@ -206,6 +206,7 @@ export const notifications = {
     peopleHint: 'People or roles. If empty: operators and admins.',
     when: 'Start time',
     whenHint: 'Leave empty to start now.',
+    noChannel: 'A drill reaches people by email or browser push. Add such a channel under Notifications first.',
     nightRejected: (option: string) => `The drill would start at night. Select “${option}”, or hold it during the day.`,
     atNight: 'Allow sending at night',
     send: 'Start drill',

@@ -208,6 +208,7 @@ export const notifications: typeof english = {
     peopleHint: 'Personas o roles. Si se deja vacío: operadores y administradores.',
     when: 'Hora de inicio',
     whenHint: 'Déjelo vacío para empezar ahora.',
+    noChannel: 'Un simulacro llega por correo o por avisos del navegador. Añada antes un canal así en Notificaciones.',
     nightRejected: (option) => `El simulacro empezaría de noche. Marque «${option}» o hágalo de día.`,
     atNight: 'Permitir el envío de noche',
     send: 'Iniciar simulacro',

@@ -16,10 +16,12 @@ export function useOperatorDrill() {
   const start = async (form: FormData): Promise<void> => {
     const text = (name: string): string => getFormText(form, name).trim();
     const { items } = await callApi(channelsApi.list, { query: { limit: 2000 } });
+    const channels = items.filter(({ kind }) => kind === 'email' || kind === 'push').map(({ id }) => id);
+    if (channels.length === 0) throw new Error(t.noChannel);
     const body = {
       name: text('name'),
       to: toRecipients(participants),
-      channels: items.filter(({ kind }) => kind === 'email' || kind === 'push').map(({ id }) => id),
+      channels,
       time_zone: userLocale.value.timeZone,
       ...(text('at') !== '' && { at: text('at') }),
       at_night: form.has('at_night'),
