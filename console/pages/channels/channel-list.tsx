@@ -5,6 +5,7 @@ import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { currentUser } from '../../api/session.ts';
 import { showToast, withErrorToast } from '../../app/toast.tsx';
+import { ConfirmButton } from '../../components/dialog.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { useZones } from '../../components/use-zones.ts';
 import { formatNumber } from '../../format/measures.ts';
@@ -67,9 +68,18 @@ export function ChannelList({ channels, routes, edit, reload }: ListProps) {
           {isIdle && <small class="bad">{t.withoutRoute}</small>}
           {channel.recent.length > 1 && <RecentDeliveries channel={channel} />}
           {isOwn && (
-            <button class="link small" onClick={() => void toggle(channel)}>
-              {channel.disabled ? addPhoneTexts.value.turnOn : addPhoneTexts.value.turnOff}
-            </button>
+            <div class="toolbar">
+              <button class="link small" onClick={() => void toggle(channel)}>
+                {channel.disabled ? addPhoneTexts.value.turnOn : addPhoneTexts.value.turnOff}
+              </button>
+              <ConfirmButton
+                class="link small"
+                label={addPhoneTexts.value.delete}
+                title={addPhoneTexts.value.deleteTitle(channel.name)}
+                submitLabel={addPhoneTexts.value.delete}
+                onSubmit={() => callApi(phonesApi.delete, { params: { id: channel.id } }).then(reload)}
+              />
+            </div>
           )}
         </div>
         {(mayEdit || isOwn) && <SendTestButton channel={channel} routes={routes ?? []} reload={reload} />}

@@ -66,6 +66,7 @@ export const phonesApi = {
     body: phoneUpdateSchema,
     reply: channelSchema,
   }),
+  delete: self.operator('DELETE /v1/me/phones/:id', 'Delete your own phone and its route', { params }),
   test: self.operator('POST /v1/me/phones/:id/test', 'Send a test message to your own phone', {
     params,
     reply: channelTestResponseSchema,

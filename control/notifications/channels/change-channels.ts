@@ -14,6 +14,7 @@ import type { Actor } from '../../actor.ts';
 import { changeWithAudit, type AuditedChange } from '../../change-with-audit.ts';
 import { parseInput, errorOutcome, type Outcome } from '../../outcome.ts';
 import { diffFields, type AuditedFields } from '../../security/audit/audit-entry.ts';
+import { routeAuditSubject } from '../routes/stored-route.ts';
 import { lockAndAuthorizeChannel, authorizeChannelZones, rejectOwnerConflict } from './channel-scope.ts';
 import { isSealedField, type ChannelConfiguration } from './configuration.ts';
 import { rejectHealthNotices } from './health-notices.ts';
@@ -199,7 +200,7 @@ export async function rotateWebhookSecret(
   });
 }
 
-/** Deletes a channel and its delivery history. Fails while a route uses the channel. */
+/** Deletes a channel and its delivery history. Fails while a route uses it, except the route that came with an own phone. */
 export async function removeChannel(
   { database, keyRing }: ChannelStores,
   actor: Actor,
@@ -209,6 +210,12 @@ export async function removeChannel(
     const locked = await lockChannel(client, keyRing, actor, id);
     if (!locked.ok) return locked;
     const channel = locked.value;
+    const ownRoutes = await client.query<{ before: AuditedFields }>(
+      `DELETE FROM routes WHERE id = $1 AND owner = $2 AND definition->'channels' = jsonb_build_array(id)
+       RETURNING definition AS before`,
+      [id, channel.owner],
+    );
+    const routeRemoval = { action: 'route.remove', subject: routeAuditSubject(id), after: null } as const;
     const { rows } = await client.query<{ id: string }>(
       `SELECT id FROM routes WHERE definition->'channels' ? $1
          OR EXISTS (SELECT FROM jsonb_array_elements(definition->'escalation') step WHERE step->'channels' ? $1)
@@ -225,7 +232,10 @@ export async function removeChannel(
     const before = { name: channel.name, ...auditedFields(channel.configuration) };
     return successResult({
       result: null,
-      audit: [{ action: 'channel.remove', subject: channelAuditSubject(id), before, after: null }],
+      audit: [
+        ...ownRoutes.rows.map((row) => ({ ...routeRemoval, ...row })),
+        { action: 'channel.remove', subject: channelAuditSubject(id), before, after: null },
+      ],
     });
   });
 }

@@ -59,7 +59,7 @@ export const mayHavePhone = (owner: PhoneOwner): boolean =>
 /** An operator's own phone has the zones of their account, and is off while that account may not have one. */
 export async function rejectOwnerConflict(
   client: PoolClient,
-  { id, owner }: StoredChannel,
+  { name, owner }: StoredChannel,
   { disabled, zones }: Pick<ChannelUpdate, 'disabled' | 'zones'>,
 ): Promise<Outcome<never> | undefined> {
   if (owner === null) return undefined;
@@ -70,7 +70,7 @@ export async function rejectOwnerConflict(
     owner,
   ]);
   if (rows.every(mayHavePhone)) return undefined;
-  return errorOutcome('account-disabled', `${id} stays off until ${owner} is an enabled operator of a site again`);
+  return errorOutcome('account-disabled', `${name} stays off until ${owner} is an enabled operator of a site again`);
 }
 
 /** Whether the actor may assign a channel to these zones. `id` is undefined for a new channel. */

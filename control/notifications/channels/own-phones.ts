@@ -5,6 +5,7 @@ import { newChannelSchema } from '../../../contracts/operations/channels.ts';
 import type { NewPhone } from '../../../contracts/operations/own-phone.ts';
 import { MAX_ROUTE_ZONES, newRouteSchema, PHONE_REMINDERS } from '../../../contracts/operations/routes.ts';
 import { failureResult, successResult } from '../../../core/result.ts';
+import { slugifyName } from '../../../core/text/slugify-name.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { errorOutcome, type Outcome } from '../../outcome.ts';
@@ -47,7 +48,8 @@ export async function addOwnPhone(
     if (!mayHavePhone(owner)) return errorOutcome('forbidden', 'you are not an operator of any site: ask an admin');
     if (owner.phones >= MAX_PHONES)
       return errorOutcome('payload-too-large', `you already have ${MAX_PHONES} phones: ask an admin to remove one`);
-    const id = `phone-${randomBytes(6).toString('hex')}`;
+    // Commands and health name a route by its id.
+    const id = `phone-${slugifyName(owner.handle.slice(0, 40))}-${randomBytes(3).toString('hex')}`;
     const scoped = { ...actor, zones: owner.zones };
     const type = app === 'ntfy' ? { kind: 'webhook', preset: app } : { kind: app };
     const channel = await insertChannel(client, stores, scoped, newChannelSchema.parse({ id, ...type, ...fields }));

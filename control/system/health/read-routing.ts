@@ -65,7 +65,11 @@ export interface RoutingRows {
 }
 
 const QUERIES: Readonly<Record<Exclude<keyof RoutingRows, 'bounces'>, string>> = {
-  routes: `SELECT ${ROUTE_COLUMNS} FROM routes ORDER BY id`,
+  // The route of an own phone is meant to reach nobody while its owner, or a change of their account, has turned it off.
+  routes: `
+    SELECT ${ROUTE_COLUMNS} FROM routes r WHERE NOT EXISTS (
+      SELECT FROM channels c WHERE c.id = r.id AND c.owner = r.owner AND c.disabled AND c.failing_since IS NULL)
+    ORDER BY id`,
   channels: `
     SELECT id, kind, name, version, disabled, zones, failing_since, failure,
       jsonb_build_object('recipients', settings->'recipients', 'extended', settings->'extended') AS settings

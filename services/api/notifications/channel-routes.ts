@@ -51,6 +51,8 @@ export function addChannelRoutes(operations: OperationRouter, stores: ChannelSto
       andThen(actAsPhoneOwner(stores, actor, id), (owner) =>
         andThen(changeChannel(stores, owner, id, body), () => findChannel(stores, actor, id)),
       ),
+    delete: ({ actor, params: { id } }) =>
+      andThen(actAsPhoneOwner(stores, actor, id), (owner) => removeChannel(stores, owner, id)),
     test: ({ actor, params: { id } }) =>
       andThen(actAsPhoneOwner(stores, actor, id), (owner) => sendTestNotification(stores, owner, id)),
   });

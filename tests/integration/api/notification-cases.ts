@@ -260,6 +260,12 @@ export const NOTIFICATION_CASES: Readonly<Record<string, RouteCases>> = {
     right: { path: '/v1/me/phones/{phone}/test', status: 202 },
     bad: { path: '/v1/me/phones/No%20id/test', pointer: '/id' },
   },
+  'DELETE /v1/me/phones/{id}': {
+    needs: 'operator',
+    right: { path: '/v1/me/phones/{phone}', status: 204 },
+    elsewhere: { theirs: { path: '/v1/me/phones/mail' }, missing: { path: '/v1/me/phones/no-such' } },
+    bad: { path: '/v1/me/phones/No%20id', pointer: '/id' },
+  },
   'GET /v1/me/push': {
     needs: 'viewer',
     right: {

@@ -137,7 +137,7 @@ test('the acknowledge link of an alert that another one continues asks about tha
   await platform.untilStored(await platform.tell('cleared', { ...reading(-20), rule: 'own-limit' }));
 });
 
-test('an operator adds a phone, and turns it off', async () => {
+test('an operator adds a phone, turns it off and deletes it', async () => {
   await using ntfy = await new HookReceiver().start();
   await platform.addPerson('nora', { name: 'Nora' });
   const { code } = valueOf(await createSignInLink(platform.accounts, ADMIN, 'nora'));
@@ -151,6 +151,9 @@ test('an operator adds a phone, and turns it off', async () => {
   await press(operator, 'Turn off');
   await says(operator, 'Turn on');
   assert.deepEqual(await query(`SELECT disabled FROM channels WHERE owner = 'nora'`), [{ disabled: true }]);
+  await press(operator, 'Delete');
+  await clickOn(operator, 'dialog .btn.main');
+  await eventually(async () => assert.deepEqual(await query('SELECT id FROM routes'), [{ id: 'duty' }]));
   await operator.close();
 });
 

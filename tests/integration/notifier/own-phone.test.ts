@@ -3,8 +3,9 @@ import { test } from 'node:test';
 import type { AccountUpdate } from '../../../contracts/operations/account.ts';
 import type { Actor } from '../../../control/actor.ts';
 import { changeAccount } from '../../../control/identity/accounts/change-account.ts';
-import { changeChannel } from '../../../control/notifications/channels/change-channels.ts';
+import { changeChannel, removeChannel } from '../../../control/notifications/channels/change-channels.ts';
 import { actAsPhoneOwner, addOwnPhone } from '../../../control/notifications/channels/own-phones.ts';
+import { loadRoutingRows } from '../../../control/system/health/read-routing.ts';
 import { newPhoneSchema } from '../../../contracts/operations/own-phone.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { saveSite } from '../../../control/fleet/zones/save-site.ts';
@@ -54,23 +55,29 @@ test('an operator’s phone gets the alerts of their current sites, and only whi
     }
     return reached;
   };
+  const routesOfHealth = async () => (await loadRoutingRows(stores.database)).routes.map((route) => route.id);
   const changeAna = async (change: AccountUpdate) => valueOf(await changeAccount(accounts, ADMIN, 'ana', change));
 
   assert.deepEqual(await sitesReached(), ['depot']);
-  const reminders = `SELECT state FROM deliveries WHERE channel_id = $1 AND purpose = 'reminder'`;
-  assert.deepEqual((await stores.database.query(reminders, [id])).rows, [{ state: 'waiting' }]);
+  const planned = `SELECT id FROM deliveries WHERE channel_id = $1 AND purpose = 'reminder' AND state = 'waiting'`;
+  const reminder = await eventually(
+    async () => (await stores.database.query<{ id: string }>(planned, [id])).rows[0] ?? assert.fail(),
+  );
   await changeAna({ zones: ['shop'] });
   await platform.untilDirectoryIsCurrent();
   // The depot's alert is still active, but the reminder that was planned for it must not reach her now.
-  await stores.database.query(`UPDATE deliveries SET due_at = now() WHERE purpose = 'reminder'`);
+  await stores.database.query(`UPDATE deliveries SET due_at = now() WHERE id = $1`, [reminder.id]);
   await eventually(async () =>
-    assert.deepEqual((await stores.database.query(reminders, [id])).rows, [{ state: 'skipped' }]),
+    assert.deepEqual((await stores.database.query('SELECT state FROM deliveries WHERE id = $1', [reminder.id])).rows, [
+      { state: 'skipped' },
+    ]),
   );
   assert.deepEqual(await sitesReached(), ['shop']);
   for (const loss of [{ disabled: true }, { role: 'viewer' }, { zones: [] }] as const) {
     await changeAna(loss as AccountUpdate);
     assert.deepEqual(await sitesReached(), [], JSON.stringify(loss));
     assert.equal((await changeChannel(accounts, ADMIN, id, { disabled: false })).ok, false);
+    assert.deepEqual(await routesOfHealth(), ['all'], 'a phone that is off on purpose is no problem');
     await changeAna({ disabled: false, role: 'operator', zones: null });
   }
   assert.deepEqual(await sitesReached(), ['depot', 'shop']);
@@ -83,6 +90,9 @@ test('an operator’s phone gets the alerts of their current sites, and only whi
   await changeAna({ disabled: false });
   assert.deepEqual(await sitesReached(), []);
   assert.equal((await actAsPhoneOwner(accounts, { ...ANA, name: 'operator:ben' }, id)).ok, false);
+
+  valueOf(await removeChannel(accounts, ADMIN, id));
+  assert.deepEqual((await stores.database.query('SELECT id FROM routes')).rows, [{ id: 'all' }]);
 });
 
 test('an operator’s phone is a topic, and no other path of a server', () => {
