@@ -13,8 +13,9 @@ const en = {
       addresses.length === 0
         ? 'Its name or IPv4 address on your network.'
         : `It now has ${addresses.join(' and ')}. Reserve the address in your router, so that it stays the same.`,
+    notOwn: (host: string) => `${host} is not an address of this machine. Check it for a typing mistake.`,
     openEffect:
-      'Telltale restarts, and sends no alerts until it is back. It then listens on all of this machine’s networks without encryption, so use this only on a network that you trust.',
+      'Telltale restarts, and takes no readings and sends no alerts until it is back. It then listens on all of this machine’s networks without encryption, so use this only on a network that you trust.',
     publicAddress: 'This machine also has a public address. Without a firewall, Telltale will be open to the internet.',
     open: 'Open LAN access',
     restarting: 'Telltale is restarting. This page continues by itself if it can still reach Telltale.',
@@ -29,12 +30,13 @@ const en = {
     closeNow: 'Close and restart',
     closeEffect:
       'Telltale restarts, and then serves only this machine. Sensors on your network can no longer send readings, and you can undo this only on this machine.',
+    left: 'LAN access is closing. From now on, the console opens only on the machine that runs Telltale.',
     fromPhone: 'To open an alert, the phone must be able to reach Telltale:',
   },
   allowed: {
     title: 'Private servers',
     howToAdd:
-      'Channels reach a server in a private network only if you allow it. When a test is refused, select “Allow this address” under Notifications.',
+      'Webhooks, ntfy and relays reach a server in a private network only if you allow it. When a test is refused, select “Allow this address” under Notifications.',
     onlyBySetting:
       'To let channels reach a private network, name it in the setting TELLTALE_NOTIFIER_ALLOWED_NETWORKS.',
     bySetting: (networks: string) =>
@@ -60,8 +62,9 @@ const es: typeof en = {
       addresses.length === 0
         ? 'Su nombre o dirección IPv4 en su red.'
         : `Ahora tiene ${addresses.join(' y ')}. Reserve la dirección en su router para que no cambie.`,
+    notOwn: (host) => `${host} no es una dirección de este equipo. Revise si la ha escrito bien.`,
     openEffect:
-      'Telltale se reinicia y no envía alertas hasta que vuelve. Después escucha sin cifrado en todas las redes de este equipo, así que úselo solo en una red de confianza.',
+      'Telltale se reinicia y no recibe lecturas ni envía alertas hasta que vuelve. Después escucha sin cifrado en todas las redes de este equipo, así que úselo solo en una red de confianza.',
     publicAddress:
       'Este equipo también tiene una dirección pública. Sin un cortafuegos, Telltale quedará abierto a internet.',
     open: 'Abrir el acceso por la red local',
@@ -77,12 +80,13 @@ const es: typeof en = {
     closeNow: 'Cerrar y reiniciar',
     closeEffect:
       'Telltale se reinicia y después solo atiende a este equipo. Los sensores de su red ya no podrán enviar lecturas, y solo podrá deshacerlo desde este equipo.',
+    left: 'El acceso por la red local se está cerrando. Desde ahora, la consola solo se abre en el equipo que ejecuta Telltale.',
     fromPhone: 'Para abrir una alerta, el teléfono debe poder conectarse a Telltale:',
   },
   allowed: {
     title: 'Servidores privados',
     howToAdd:
-      'Los canales solo llegan a un servidor de una red privada si usted lo permite. Cuando se rechace una prueba, elija «Permitir esta dirección» en Notificaciones.',
+      'Los webhooks, ntfy y los relés solo llegan a un servidor de una red privada si usted lo permite. Cuando se rechace una prueba, elija «Permitir esta dirección» en Notificaciones.',
     onlyBySetting:
       'Para que los canales lleguen a una red privada, indíquela en el ajuste TELLTALE_NOTIFIER_ALLOWED_NETWORKS.',
     bySetting: (networks) =>

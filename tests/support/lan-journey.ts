@@ -85,6 +85,11 @@ test('an admin sets up a phone without editing a file or restarting by hand', as
   await shows(page, `It now has ${MACHINE}.`);
   await assertForEverybody(page);
 
+  await fill(page, 'Address of this machine', `${MACHINE}0`);
+  await press(page, 'Open LAN access');
+  await shows(page, `${MACHINE}0 is not an address of this machine`);
+  await fill(page, 'Address of this machine', MACHINE);
+
   // Another program has the console's port on the LAN, so the first attempt is undone.
   const rival = createServer().listen(8082, MACHINE);
   await press(page, 'Open LAN access');
@@ -122,6 +127,12 @@ test('an admin sets up a phone without editing a file or restarting by hand', as
   await press(phone, 'Verify');
   await shows(phone, 'cellar', 'main');
 
+  // The admin's tab is still on loopback, but an invitation must work for others.
+  await click(page, 'People');
+  await press(page, 'Create invitation link');
+  await shows(page, `${CONSOLE}/#join=`);
+
+  await click(page, 'Setup');
   await press(page, 'Close LAN access');
   await press(page, 'Close and restart');
   await shows(page, 'cannot open this console');

@@ -2,9 +2,11 @@ import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { hasGlobalRole } from '../../api/permissions.ts';
 import { currentUser } from '../../api/session.ts';
+import { useSharedOrigin } from '../../api/use-shared-origin.ts';
 import { Checkbox, Form, TextField } from '../../components/form.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { Panel } from '../../components/layout.tsx';
+import { isLoopback } from '../../format/public-address.ts';
 import { networkTexts } from '../../i18n/network-access.ts';
 import { addPhoneTexts } from '../../i18n/notifications/add-phone.ts';
 import { texts } from '../../i18n/texts.ts';
@@ -21,8 +23,6 @@ import {
   type PhoneSetupContext,
 } from './use-phone-setup.ts';
 import './add-phone.css';
-
-const LOOPBACK_HOSTS = ['127.0.0.1', 'localhost', '[::1]'];
 
 interface AddPhoneProps extends PhoneSetupContext {
   /** Opens the form for every kind of channel. */
@@ -79,6 +79,7 @@ function AppSteps({ app, context, close }: StepsProps) {
     app,
     context,
   );
+  const isOnlyLocal = isLoopback(new URL(useSharedOrigin()).hostname);
   const [defaultName] = useState(() => {
     const general = app.id === 'ntfy' ? t.myPhone : channelLookOf(app).name;
     const name = addsOwnPhone() ? t.phoneOf(currentUser.value?.name ?? '') : general;
@@ -134,7 +135,7 @@ function AppSteps({ app, context, close }: StepsProps) {
         {isSaved && (
           <>
             {app.id === 'ntfy' && <p class="small soft">{`${t.ntfy.testLocked} ${t.ntfy.shownOnce}`}</p>}
-            {hasGlobalRole('admin') && LOOPBACK_HOSTS.includes(location.hostname) && (
+            {hasGlobalRole('admin') && isOnlyLocal && (
               <p class="small soft">
                 {networkTexts.value.lan.fromPhone} <a href="/settings/setup">{networkTexts.value.lan.title}</a>
               </p>

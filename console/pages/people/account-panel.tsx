@@ -14,6 +14,7 @@ import { Field, Select, TextField, Checkbox } from '../../components/form.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { Table } from '../../components/layout.tsx';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
+import { useSharedOrigin } from '../../api/use-shared-origin.ts';
 import { useAction } from '../../components/use-action.ts';
 import { useZones } from '../../components/use-zones.ts';
 import { getFormText } from '../../format/form-data.ts';
@@ -239,6 +240,7 @@ function AccountDialog({ account, onClose }: { readonly account: Account; readon
 function ResetLink({ handle }: { readonly handle: string }) {
   const t = texts.value.people;
   const [code, setCode] = useState<string>();
+  const origin = useSharedOrigin();
   const { run, error } = useAction();
   const create = async (): Promise<void> => {
     setCode((await callApi(accountsApi.createLink, { params: { handle }, query: { purpose: 'reset' } })).code);
@@ -253,7 +255,7 @@ function ResetLink({ handle }: { readonly handle: string }) {
   ) : (
     <div class="field" role="status">
       {t.sendLink}
-      <CopyableCode text={`${location.origin}/#welcome=${code}`} />
+      <CopyableCode text={`${origin}/#welcome=${code}`} />
       <small>{t.resetLinkHint}</small>
     </div>
   );

@@ -3,6 +3,7 @@ import { invitationsApi } from '../../../contracts/api/endpoints/invitations.ts'
 import { roleSchema, type Invitation, type Role } from '../../../contracts/api/sessions.ts';
 import { callApi } from '../../api/api.ts';
 import { useApi } from '../../api/use-api.ts';
+import { useSharedOrigin } from '../../api/use-shared-origin.ts';
 import { showErrorToast } from '../../app/toast.tsx';
 import { Form } from '../../components/form.tsx';
 import { Panel, ListRow } from '../../components/layout.tsx';
@@ -20,6 +21,7 @@ export function InvitePanel() {
   const t = texts.value.people;
   const sent = useApi(invitationsApi.list, { query: { limit: 100 }, intervalMs: REFRESH_INTERVAL_MS });
   const zones = useZones();
+  const origin = useSharedOrigin();
   const [role, setRole] = useState<Role>('viewer');
   const [chosen, setChosen] = useState<readonly string[] | null>([]);
   const [created, setCreated] = useState<{ readonly link: string; readonly until: string } | undefined>(undefined);
@@ -27,7 +29,7 @@ export function InvitePanel() {
     // If no zones exist, the invitation grants access to all zones.
     const body = { role, zones: (await zones.resource.getOrLoad()).items.length === 0 ? null : chosen };
     const added = await callApi(invitationsApi.add, { body });
-    setCreated({ link: `${location.origin}/#join=${added.code}`, until: added.invitation.expires_at });
+    setCreated({ link: `${origin}/#join=${added.code}`, until: added.invitation.expires_at });
     sent.reload();
   };
   const choose = <T,>(set: (value: T) => void) => {

@@ -10,11 +10,15 @@ import { Panel } from '../../components/layout.tsx';
 import { QrCode } from '../../components/qr-code.tsx';
 import { useAction } from '../../components/use-action.ts';
 import { getFormText } from '../../format/form-data.ts';
+import { isLoopback } from '../../format/public-address.ts';
 import { networkTexts } from '../../i18n/network-access.ts';
 import { PasswordPanel } from '../profile/password-panel.tsx';
 import { TwoFactorPanel } from '../profile/two-factor-panel.tsx';
 
 const IPV4_ADDRESS = /^[\d.]+$/;
+
+const isOtherMachine = (host: string, { lan_addresses: own }: NetworkAccess): boolean =>
+  IPV4_ADDRESS.test(host) && !own.includes(host);
 
 export function LanPanel({ access }: { readonly access: NetworkAccess }) {
   const t = networkTexts.value.lan;
@@ -24,12 +28,14 @@ export function LanPanel({ access }: { readonly access: NetworkAccess }) {
   const isPending = request !== undefined && request.host !== host;
   const isRestarting = isPending && request.startedAt === startedAt;
   const mayChange = access.is_supervised && override === null && !isRestarting;
-  const hasMoved = host !== null && IPV4_ADDRESS.test(host) && !access.lan_addresses.includes(host);
+  const hasMoved = host !== null && isOtherMachine(host, access);
   const change = async (wanted: string | null): Promise<void> => {
     if (wanted === null) await callApi(networkAccessApi.closeLan);
     else await callApi(networkAccessApi.openLan, { body: { host: wanted } });
     setRequest({ host: wanted, startedAt });
   };
+  // This page will not hear from Telltale again.
+  if (request?.host === null && !isLoopback(location.hostname)) return <p role="status">{t.left}</p>;
   return (
     <Panel id="other-devices" title={t.title}>
       <div class="setup-body">
@@ -75,6 +81,13 @@ function LanSteps({
   const { has_password: hasPassword = false, has_second_factor: hasFactor = false } = currentUser.value ?? {};
   const [step, setStep] = useState<'start' | 'credentials' | 'address'>('start');
   const { run, isBusy, error } = useAction();
+  const [mistake, setMistake] = useState<string>();
+  const submit = (form: FormData): void => {
+    const host = getFormText(form, 'host').toLowerCase();
+    const isMistyped = access.lan_addresses.length > 0 && isOtherMachine(host, access);
+    setMistake(isMistyped ? t.notOwn(host) : undefined);
+    if (!isMistyped) void run(() => open(host));
+  };
   if (step === 'start') {
     return (
       <button class="btn main" onClick={() => setStep(hasPassword && hasFactor ? 'address' : 'credentials')}>
@@ -92,11 +105,11 @@ function LanSteps({
         </div>
       )}
       {hasPassword && hasFactor && (
-        <Form onSubmit={(form) => void run(() => open(getFormText(form, 'host').toLowerCase()))}>
+        <Form onSubmit={submit}>
           <TextField
             label={t.host}
             hint={t.hostHint(access.lan_addresses)}
-            error={error}
+            error={mistake ?? error}
             name="host"
             defaultValue={access.lan_addresses[0]}
             required

@@ -55,6 +55,11 @@ export class AllowedAddresses {
     return this.#servers.some((each) => each.port === port && each.address === canonicalAddressOf(address));
   }
 
+  /** Why the console, where it decides, would never allow this server. */
+  explainRefusal(server: ServerAddress): string | undefined {
+    return this.#mayGrow ? explainUnallowable(server, this.#supervisor) : undefined;
+  }
+
   /** Whether the console would allow this server if an admin asked. */
   isAllowable(server: ServerAddress): boolean {
     return this.#mayGrow && explainUnallowable(server, this.#supervisor) === undefined;

@@ -106,6 +106,8 @@ export class SsrfGuard {
     // Servers on a LAN often listen only on IPv4, although their names have both kinds of address.
     const address = allowable.find((each) => isIPv4(each)) ?? allowable[0];
     if (address !== undefined) return new ForbiddenAddressError(allowableAddressFailure({ address, port }));
-    return new ForbiddenAddressError(privateAddressFailure(host === addresses[0] ? host : `${host} (${addresses[0]})`));
+    const [first = host] = addresses;
+    const never = this.#servers?.explainRefusal({ address: first, port });
+    return new ForbiddenAddressError(never ?? privateAddressFailure(host === first ? host : `${host} (${first})`));
   }
 }

@@ -94,5 +94,5 @@ test('an allowed server is reached at exactly its address and port, until the pe
 test('a port that has become Telltale’s own is no longer allowed, and is not offered', () => {
   const servers = new AllowedAddresses({ pid: 1, dataFolder: '', localPorts: [6390], storePorts: [] }, false);
   servers.replace([{ address: '127.0.0.1', port: 6390 }]);
-  assert.throws(() => new SsrfGuard([], undefined, servers).checkHost('127.0.0.1', 6390), /ALLOWED_NETWORKS/);
+  assert.throws(() => new SsrfGuard([], undefined, servers).checkHost('127.0.0.1', 6390), /one of Telltale's own/);
 });
