@@ -1,8 +1,5 @@
-import { hasRole } from '../api/permissions.ts';
-import { useResource } from '../api/use-resource.ts';
 import { Icon, type IconName } from '../components/icon.tsx';
 import { texts } from '../i18n/texts.ts';
-import { loadHasDrills } from '../live/has-drills.ts';
 import { alertCountAttributes } from './alert-strip.tsx';
 import { frontPage } from './front-page.ts';
 import { navEntries, type NavEntry } from './nav-entries.ts';
@@ -59,7 +56,6 @@ export function BottomTabs() {
 export function SectionNav() {
   const { pathname } = currentUrl.value;
   const section = findPage(pathname)?.section;
-  useResource(section === 'notifications' && hasRole('operator') ? pathname : undefined, loadHasDrills);
   const pages = namedPages().filter((page) => page.section === section);
   const isSectionHidden = !pages.some(({ isListed }) => isListed);
   // The route table has a page before those below it, so the last match is the closest.

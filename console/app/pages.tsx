@@ -2,7 +2,6 @@ import { hasGlobalRole, hasRole } from '../api/permissions.ts';
 import { gatewayTexts } from '../i18n/gateways/texts.ts';
 import { recordTexts } from '../i18n/records.ts';
 import { texts as currentTexts, type Texts } from '../i18n/texts.ts';
-import { hasDrills } from '../live/has-drills.ts';
 import { overview, showsSeismic } from '../live/overview.ts';
 import { hasMap } from './front-page.ts';
 import { lazy, type LazyComponent } from './lazy.tsx';
@@ -175,7 +174,6 @@ const PAGES: readonly ConsolePage[] = [
     section: 'notifications',
     isAllowed: () => hasRole('operator'),
     name: (texts) => texts.drills.title,
-    isListed: () => showsSeismic.value || hasDrills.value,
     Page: lazy(async () => (await import('../pages/drills/drills-page.tsx')).DrillsPage),
   },
   {

@@ -1,6 +1,7 @@
 import type { DeviceState } from '../../contracts/api/devices.ts';
 import type { NoTriggerReason } from '../../contracts/api/alerts.ts';
 import type { Severity } from '../../core/alerts/alert.ts';
+import { offlineHeadlineOf } from '../../core/detection/rules/limit-headline.ts';
 import { BOOLEAN_WORDS, SWITCHED_WORDS } from '../../core/text/boolean-words.ts';
 import { GROUP_TEXTS } from '../../core/text/group-texts.ts';
 import { STATE_WORDS } from '../../core/text/state-words.ts';
@@ -116,7 +117,7 @@ export const en = {
 
   alert: {
     /** Translates the headline of the shipped earthquake rules, and of a limit. Custom headlines are shown unchanged. */
-    headline: (headline: string, _metric: string) => headline,
+    headline: (headline: string, metric: string) => offlineHeadlineOf(headline, metric, 'en') ?? headline,
     near: (headline: string, place: string) => `${headline} near ${place}`,
     at: (headline: string, device: string) => `${headline} at ${device}`,
     unacknowledged: 'Unacknowledged',

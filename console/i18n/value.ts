@@ -132,7 +132,7 @@ const en = {
   otherRules: 'Rules that also watch it',
   severity: 'Severity of the alert',
   notified: {
-    title: 'Who is notified',
+    title: (device: string) => `Who is notified for ${device}`,
     change: 'Set up notifications',
     kinds: { email: 'Email', push: 'Browser push', webhook: 'App or webhook' },
     nobody: 'Nobody',
@@ -292,7 +292,7 @@ const es: typeof en = {
   otherRules: 'Reglas que también lo vigilan',
   severity: 'Gravedad de la alerta',
   notified: {
-    title: 'A quién se notifica',
+    title: (device) => `A quién se notifica por ${device}`,
     change: 'Configurar las notificaciones',
     kinds: { email: 'Correo', push: 'Push del navegador', webhook: 'App o webhook' },
     nobody: 'Nadie',

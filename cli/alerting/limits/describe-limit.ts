@@ -25,7 +25,7 @@ export function describeCondition({
 }: Limit): string {
   if (exempt) return 'never (exempt)';
   const delay = durationS === 0 ? '' : ` for ${formatDuration(durationS * 1000)}`;
-  if (offline) return `silent for three intervals and at least ${formatDuration(durationS * 1000)}`;
+  if (offline) return `no readings for three intervals and at least ${formatDuration(durationS * 1000)}`;
   if (state !== null) return `${state}${delay}`;
   const suffix = unit === null ? '' : ` ${unit}`;
   if (per !== undefined) return `more than ${above}${suffix} is used in any ${WINDOW_NAMES[per]}${delay}`;

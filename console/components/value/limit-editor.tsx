@@ -133,7 +133,7 @@ export function LimitEditor({ probe, shown, alerting, target, reach, children, o
             <MessageFields message={message} limit={check.latest?.limit ?? alerting.limit} onChange={setMessage} />
           )}
           {!draft.isExempt && body && check.latest && (
-            <NotifiedList notified={preview?.notified ?? null} status={shown?.device.status}>
+            <NotifiedList notified={preview?.notified ?? null} device={shown?.device}>
               <label class="soft">
                 {t.severity}
                 <Select

@@ -31,7 +31,7 @@ export function LimitSummary({ probe, shown, alerting, site, children }: LimitSu
       {limit?.exempt === false && limit.instruction && <p>{`${t.instruction.label}: ${limit.instruction}`}</p>}
       <OtherRules rules={alerting.other_rules} probe={probe} />
       {isComparable && limit?.exempt === false && (
-        <NotifiedList notified={notified} status={shown?.device.status}>
+        <NotifiedList notified={notified} device={shown?.device}>
           <span class="soft">
             {t.severity}: {texts.value.severity[limit.severity]}
           </span>

@@ -1,6 +1,5 @@
 import type { ComponentChildren } from 'preact';
 import type { Notified, NotifiedChannel } from '../../../contracts/api/metric-alerting.ts';
-import type { CapStatus } from '../../../core/alerts/alert.ts';
 import { WEEK_MIN } from '../../../core/detection/rules/active-hours.ts';
 import { hasRole } from '../../api/permissions.ts';
 import { formatDurationText } from '../../format/duration-text.ts';
@@ -9,25 +8,27 @@ import { texts, userLocale } from '../../i18n/texts.ts';
 import { valueTexts } from '../../i18n/value.ts';
 import { channelIcon } from '../channel-icon.ts';
 import { Icon } from '../icon.tsx';
+import type { ShownValue } from './shown-value.ts';
 
 interface NotifiedListProps {
   /** Null without a device, on which the routes depend. */
   readonly notified: Notified | null;
-  /** The device's alert mode. */
-  readonly status: CapStatus | undefined;
+  /** Named in the title, because other devices of a wider limit can have other routes. */
+  readonly device: ShownValue['device'] | undefined;
   /** The severity, which decides between the routes. */
   readonly children: ComponentChildren;
 }
 
-export function NotifiedList({ notified, status = 'Actual', children }: NotifiedListProps) {
+export function NotifiedList({ notified, device, children }: NotifiedListProps) {
   const t = valueTexts.value.notified;
+  const status = device?.status ?? 'Actual';
   if (notified === null) return <div class="value-notified">{children}</div>;
   const { channels, uncovered_minutes: uncoveredMin } = notified;
   const isNeverCovered = uncoveredMin === WEEK_MIN;
   return (
     <div class="value-notified">
       <div>
-        <h3>{t.title}</h3>
+        <h3>{t.title(device?.name ?? device?.id ?? '')}</h3>
         {children}
       </div>
       <ul>

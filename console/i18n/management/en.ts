@@ -157,7 +157,7 @@ export const management = {
   },
 
   audit: {
-    actor: 'Actor, such as operator:ana',
+    actor: 'User, such as ana',
     subject: 'Resource, such as rule: or device:dev-1',
     none: 'No matching entries',
   },

@@ -194,7 +194,7 @@ export const management: typeof english = {
   },
 
   audit: {
-    actor: 'Autor, como operator:ana',
+    actor: 'Usuario, como ana',
     subject: 'Recurso, como rule: o device:dev-1',
     none: 'Ninguna entrada coincide',
   },

@@ -201,14 +201,15 @@ export const notifications: typeof english = {
     list: 'Simulacros para operadores',
     start: 'Iniciar un simulacro',
     startHint:
-      'Los participantes reciben una notificación de simulacro por los canales reales y la confirman con «Recibido».',
+      'Los participantes reciben una notificación de simulacro por correo o aviso del navegador, y confirman su recepción.',
     name: 'Nombre',
     defaultName: 'Simulacro mensual',
     people: 'Participantes',
     peopleHint: 'Personas o roles. Si se deja vacío: operadores y administradores.',
     when: 'Hora de inicio',
     whenHint: 'Déjelo vacío para empezar ahora.',
-    noChannel: 'Un simulacro llega por correo o por avisos del navegador. Añada antes un canal así en Notificaciones.',
+    needsChannel:
+      'Un simulacro llega por correo o por avisos del navegador. Añada antes un canal así en Notificaciones.',
     nightRejected: (option) => `El simulacro empezaría de noche. Marque «${option}» o hágalo de día.`,
     atNight: 'Permitir el envío de noche',
     send: 'Iniciar simulacro',

@@ -162,7 +162,7 @@ export const security = {
   requestsHint: 'Parameters and bodies are not logged',
   filters: {
     address: 'Address, such as 192.0.2.7',
-    who: 'User, such as operator:ana',
+    who: 'User, such as ana',
     route: 'Path, such as /v1/devices',
     country: 'Country, such as MX',
   },

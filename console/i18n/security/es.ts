@@ -157,7 +157,7 @@ export const security: typeof english = {
   requestsHint: 'No se registran parámetros ni cuerpos',
   filters: {
     address: 'Dirección, como 192.0.2.7',
-    who: 'Usuario, como operator:ana',
+    who: 'Usuario, como ana',
     route: 'Ruta, como /v1/devices',
     country: 'País, como MX',
   },

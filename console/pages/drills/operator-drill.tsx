@@ -17,7 +17,7 @@ export function useOperatorDrill() {
     const text = (name: string): string => getFormText(form, name).trim();
     const { items } = await callApi(channelsApi.list, { query: { limit: 2000 } });
     const channels = items.filter(({ kind }) => kind === 'email' || kind === 'push').map(({ id }) => id);
-    if (channels.length === 0) throw new Error(t.noChannel);
+    if (channels.length === 0) throw new Error(t.needsChannel);
     const body = {
       name: text('name'),
       to: toRecipients(participants),

@@ -45,7 +45,7 @@ export function RecapCard({ platform }: { readonly platform: SystemStatus | unde
   return (
     <section class="panel recap" aria-label={t.recap.label}>
       <div class="recap-head">
-        <h2>{t.since(formatPast(sinceMs, nowMs))}</h2>
+        <h2>{t.since(formatDateTime(sinceMs, userLocale.value, nowMs))}</h2>
         <span class="soft">
           {t.recap[status === 'actual' ? 'alerts' : 'simulated'](incidents)},{' '}
           {active === 0 ? t.recap.over(incidents) : t.recap.stillActive(active)}

@@ -1,4 +1,5 @@
 import { rulesApi } from '../../../contracts/api/endpoints/rules.ts';
+import { DEMO_SENSOR_IDS } from '../../../core/demo/demo-sensors.ts';
 import { levelOf } from '../../../core/detection/rules/plan-limits.ts';
 import { ANY_METRIC } from '../../../core/detection/rules/rule-parts.ts';
 import { callApi } from '../../api/api.ts';
@@ -31,7 +32,9 @@ async function findDevice({ metric, device, rule }: ListedLimit, signal: AbortSi
   if (device !== undefined || metric === ANY_METRIC || rule === undefined || !mayChangeRule(rule)) return device;
   const body = { rules: [rule.definition] };
   const { items } = await callApi(rulesApi.checkSet, { query: { devices: 'true' }, body, signal });
-  return items[0]?.watched?.items[0]?.device;
+  const watched = items[0]?.watched?.items.map((each) => each.device) ?? [];
+  // The demo's alerts are exercises, which would make it seem that nobody is notified.
+  return watched.find((id) => !DEMO_SENSOR_IDS.includes(id)) ?? watched[0];
 }
 
 /** The value's panel for one limit. It also works without a device that sends the value. */

@@ -17,7 +17,7 @@ import {
   isConfigurationChange,
   listAuditChanges,
 } from './describe-change.ts';
-import { LOG_PAGE_SIZE, LogFilter, OlderButton, queryParam } from './log-controls.tsx';
+import { actorParam, LOG_PAGE_SIZE, LogFilter, OlderButton, queryParam } from './log-controls.tsx';
 import { useSubjectNames } from './subject-names.ts';
 
 interface AuditLogProps {
@@ -28,7 +28,7 @@ interface AuditLogProps {
 
 export function AuditLog({ onlyChanges, integrity }: AuditLogProps) {
   const { audit, security: t } = texts.value;
-  const query = { actor: queryParam('actor'), subject: queryParam('subject'), after: queryParam('before') };
+  const query = { actor: actorParam('actor'), subject: queryParam('subject'), after: queryParam('before') };
   const entries = useApi(auditApi.list, { query: { ...query, limit: LOG_PAGE_SIZE } });
   const names = useSubjectNames();
   const found = entries.current();
@@ -62,6 +62,7 @@ interface EntryRowProps {
 }
 
 const MAX_BRIEF_FIELDS = 4;
+const OMITTED_IN_BRIEF = ['thumbprint', 'version', 'kind'];
 
 const formatWholeValue = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value));
 
@@ -73,7 +74,7 @@ function EntryRow({ entry, name, isBrief }: EntryRowProps) {
   const labels = { allZones: people.allZones, concealed: t.concealed };
   const changes = isBrief
     ? listAuditChanges(entry, labels)
-        .filter((change) => change.name !== 'thumbprint')
+        .filter((change) => !OMITTED_IN_BRIEF.includes(change.name))
         .slice(0, MAX_BRIEF_FIELDS)
     : listAuditChanges(entry, labels, formatWholeValue);
   return (

@@ -8,6 +8,12 @@ export const FIRST_LOG_PAGE = { before: undefined, after: undefined };
 
 export const queryParam = (name: string): string | undefined => currentUrl.value.searchParams.get(name) ?? undefined;
 
+/** The logs know a user as `operator:ana`, but show only `ana`. Telltale's own changes are by `system`. */
+export function actorParam(name: string): string | undefined {
+  const text = queryParam(name);
+  return text === undefined || text === 'system' || text.includes(':') ? text : `operator:${text}`;
+}
+
 /** A text filter that is kept in the address. */
 export function LogFilter({ name, label }: { readonly name: string; readonly label: string }) {
   const applied = queryParam(name) ?? '';

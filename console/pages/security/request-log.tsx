@@ -12,7 +12,7 @@ import { SegmentedControl } from '../../components/segmented-control.tsx';
 import { formatNumber } from '../../format/measures.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
 import { formatCountry } from './describe-anomaly.ts';
-import { FIRST_LOG_PAGE, LOG_PAGE_SIZE, LogFilter, OlderButton, queryParam } from './log-controls.tsx';
+import { actorParam, FIRST_LOG_PAGE, LOG_PAGE_SIZE, LogFilter, OlderButton, queryParam } from './log-controls.tsx';
 
 const FILTERS = ['address', 'who', 'route', 'country'] as const;
 const OUTCOMES = ['all', 'refused', 'failed-sign-ins'] as const;
@@ -22,6 +22,7 @@ export function RequestLog() {
   const only = OUTCOMES.find((each) => each === queryParam('only')) ?? 'all';
   const query = {
     ...Object.fromEntries(FILTERS.map((name) => [name, queryParam(name)])),
+    who: actorParam('who'),
     only: only === 'all' ? undefined : only,
   };
   const loaded = useApi(securityApi.listRequests, {

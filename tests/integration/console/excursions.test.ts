@@ -610,6 +610,9 @@ test('Home has one card for an outage and one for a value that keeps crossing, w
   await eventually(async () => assert.deepEqual(await query('SELECT acknowledgements FROM outages'), [[]]));
   await shows(page, /Acknowledged by you.+keeps crossing/s, '.alert-card');
 
+  await browser.load(page, '/alerts?view=list');
+  await says(page, 'Device offline at south-1');
+
   const [silent] = await query(`SELECT id FROM alerts WHERE subject = 'south-1' AND state = 'active'`);
   await browser.load(page, `/alerts/${String(silent)}`);
   await click(page, 'Acknowledge with a note');

@@ -533,6 +533,9 @@ test('Home fits 15 devices, an alert and the night on a laptop and 30 on a wall,
   await shows(viewer, '1 active alert 30 of 30 online', '.status-line');
   await viewer.waitForSelector('[data-device=room-30] .chip + .chip + .chip');
   assert.equal(await viewer.evaluate('document.documentElement.scrollHeight'), 1080);
+  // Otherwise a few more alerts would push devices off the screen.
+  const alarmed = await boxOf('.device:has(.chip[data-level])');
+  assert.equal(alarmed.height, (await boxOf('[data-device=room-30]')).height);
   assert.equal(await viewer.evaluate(`getComputedStyle(document.querySelector('.chip b')).fontSize`), '16px');
 
   await region.send({ device: 'room-1', readings: [numberReading('humidity', Date.now() * 1000, 65, '%RH')] });
