@@ -611,7 +611,7 @@ test('Home has one card for an outage and one for a value that keeps crossing, w
   await shows(page, /Acknowledged by you.+keeps crossing/s, '.alert-card');
 
   await browser.load(page, '/alerts?view=list');
-  await says(page, 'Device offline at south-1');
+  await says(page, 'Stale value at south-1');
 
   const [silent] = await query(`SELECT id FROM alerts WHERE subject = 'south-1' AND state = 'active'`);
   await browser.load(page, `/alerts/${String(silent)}`);
