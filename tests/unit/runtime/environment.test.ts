@@ -21,6 +21,7 @@ test('a service gets its own settings and those of all services, and nobody else
     TELLTALE_INGEST_VERIFIER: 'noble',
     REDIS_URL: stores.redisUrl,
     SOLO_DATABASE_FOLDER: undefined,
+    STARTED_BY_TELLTALE: undefined,
   });
 });
 
