@@ -7,6 +7,7 @@ import { withErrorToast } from '../../app/toast.tsx';
 import { publicDrillTexts } from '../../i18n/public-drill.ts';
 import { texts } from '../../i18n/texts.ts';
 import { downloadFile } from '../files.ts';
+import { ruleTitleOf } from '../rule-title.ts';
 
 const save = withErrorToast(async (text: Promise<string>, name: string) => {
   downloadFile(name, 'application/octet-stream', await text);
@@ -22,7 +23,8 @@ export function SourceLinks({ alert }: { readonly alert: AlertDetails }) {
         <span>{publicDrillTexts.value[rule.id === PUBLIC_DRILL_RULE ? 'title' : 'exercise']}</span>
       ) : (
         <span>
-          {t.rule} <a href={`/rules/${encodeURIComponent(rule.id)}`}>{alert.headline}</a>, {t.version(rule.version)}
+          {t.rule} <a href={`/rules/${encodeURIComponent(rule.id)}`}>{ruleTitleOf(alert.headline)}</a>,{' '}
+          {t.version(rule.version)}
         </span>
       )}
       <button

@@ -78,7 +78,8 @@ export const notifications = {
     disableMachineHint:
       'While this channel is disabled, its receiver is not notified when an active alert resolves. The resolution is sent once the channel is enabled again.',
     deleteMachineHint: 'The receiver will not be notified when its active alerts resolve. Reset them there manually.',
-    deleteHint: 'The delivery history is deleted too. Remove the channel from all routes first.',
+    deleteHint: 'The delivery history is deleted too.',
+    routesFirst: 'Remove the channel from all routes first.',
     working: (count: number) => `${count} ${plural(count, 'channel is', 'channels are')} working`,
     withoutRoute: 'No route sends alerts to it',
     typicalDelay: (seconds: string) => `typical delay ${seconds} s`,

@@ -77,7 +77,8 @@ export const notifications: typeof english = {
     disableMachineHint:
       'Mientras este canal esté desactivado, su receptor no recibe la resolución de las alertas activas. Se envía cuando el canal se activa de nuevo.',
     deleteMachineHint: 'El receptor no recibirá la resolución de sus alertas activas. Restablézcalas allí manualmente.',
-    deleteHint: 'También se elimina el historial de entregas. Quite antes el canal de todas las rutas.',
+    deleteHint: 'También se elimina el historial de entregas.',
+    routesFirst: 'Quite antes el canal de todas las rutas.',
     working: (count) => `${count} ${plural(count, 'canal funciona', 'canales funcionan')}`,
     withoutRoute: 'Ninguna ruta le envía alertas',
     typicalDelay: (seconds) => `demora típica de ${seconds} s`,

@@ -70,7 +70,9 @@ export function ChannelDialog({ channel, saved, updated, onClose }: DialogProps)
       <Dialog
         key="delete"
         title={t.deleteTitle(channel.name)}
-        hint={isMachine ? `${t.deleteMachineHint} ${t.deleteHint}` : t.deleteHint}
+        hint={[isMachine && t.deleteMachineHint, t.deleteHint, !channel.owner && t.routesFirst]
+          .filter(Boolean)
+          .join(' ')}
         submitLabel={t.delete}
         onSubmit={remove}
         onClose={onClose}

@@ -89,7 +89,8 @@ export function RouteRow({ route: listed, choices, coverage, reload }: RowProps)
   const name = saved.name || defaultRouteName(saved, choices);
   const channel = choices.channels.find((each) => each.id === saved.channels[0]);
   const findings = health.value?.findings.filter(({ subject }) => subject?.type === 'route' && subject.id === id) ?? [];
-  const isMeantToNotify = !isDisabled && saved.summary_at === undefined && saved.status.includes('Actual');
+  const isOff = isDisabled || (channel?.id === id && channel.owner !== undefined && channel.disabled);
+  const isMeantToNotify = !isOff && saved.summary_at === undefined && saved.status.includes('Actual');
   const isSilent = isMeantToNotify && coverage?.routes.get(id)?.length === 0;
   const details = [t.wouldMatch(alerts), saved.schedule && coverage && describeDuty(coverage, id)];
   return (
@@ -97,7 +98,7 @@ export function RouteRow({ route: listed, choices, coverage, reload }: RowProps)
       <Icon name={channel === undefined ? 'bell' : channelLookOf(channel).icon} />
       <div>
         <p class="title">
-          <b>{name}</b> {isDisabled && <strong class="disabled">{t.disabled}</strong>}{' '}
+          <b>{name}</b> {isOff && <strong class="disabled">{t.disabled}</strong>}{' '}
           <span>{details.filter(Boolean).join(' · ')}</span>
         </p>
         <RouteSentence route={route} choices={choices} />

@@ -24,12 +24,12 @@ export function InvitePanel() {
   const origin = useSharedOrigin();
   const [role, setRole] = useState<Role>('viewer');
   const [chosen, setChosen] = useState<readonly string[] | null>([]);
-  const [created, setCreated] = useState<{ readonly link: string; readonly until: string } | undefined>(undefined);
+  const [created, setCreated] = useState<{ readonly code: string; readonly until: string } | undefined>(undefined);
   const invite = async (): Promise<void> => {
     // If no zones exist, the invitation grants access to all zones.
     const body = { role, zones: (await zones.resource.getOrLoad()).items.length === 0 ? null : chosen };
     const added = await callApi(invitationsApi.add, { body });
-    setCreated({ link: `${origin}/#join=${added.code}`, until: added.invitation.expires_at });
+    setCreated({ code: added.code, until: added.invitation.expires_at });
     sent.reload();
   };
   const choose = <T,>(set: (value: T) => void) => {
@@ -57,7 +57,7 @@ export function InvitePanel() {
         ) : (
           <div class="field" role="status">
             {t.sendLink}
-            <CopyableCode text={created.link} />
+            <CopyableCode text={`${origin}/#join=${created.code}`} />
             <small>{t.linkHint(formatLongDate(Date.parse(created.until), userLocale.value))}</small>
           </div>
         )}

@@ -150,6 +150,7 @@ test('an operator adds a phone, turns it off and deletes it', async () => {
   await assertForEverybody(operator);
   await press(operator, 'Turn off');
   await says(operator, 'Turn on');
+  await shows(operator, 'Nora’s phone Disabled', '.route');
   assert.deepEqual(await query(`SELECT disabled FROM channels WHERE owner = 'nora'`), [{ disabled: true }]);
   await press(operator, 'Delete');
   await clickOn(operator, 'dialog .btn.main');
