@@ -67,7 +67,7 @@ export function SectionNav() {
       {tabs.map(({ path, name }) => (
         <a
           key={path}
-          ref={path === pathname ? revealTab : null}
+          ref={path === current?.path ? revealTab : null}
           href={path}
           aria-current={path === current?.path ? 'page' : undefined}
         >

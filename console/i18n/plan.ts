@@ -85,7 +85,7 @@ const es: typeof en = {
   higherFigure:
     'La cifra mayor exige un sismo fuerte y poco profundo a menos de unos 80 km de ellas; si no, quizá solo se activen con la onda lenta, o nunca.',
   cluster: 'Las estaciones están demasiado juntas para localizar un sismo. Repártalas en decenas de kilómetros.',
-  line: 'Las estaciones están en línea y no distinguen de qué lado ocurre un sismo. Añada una fuera de la línea.',
+  line: 'Las estaciones están alineadas y no distinguen de qué lado ocurre un sismo. Añada una fuera de la línea.',
   site: 'Mejor sitio siguiente',
   orLand: 'o la tierra más cercana',
   noSite: 'Otro sitio aportaría poco para este epicentro.',

@@ -125,6 +125,8 @@ export const security = {
     device: 'Device',
     rule: 'Rule',
     zone: 'Zone',
+    place: 'Place',
+    gateway: 'Gateway',
     account: 'Account',
     invitation: 'Invitation',
     'machine-token': 'API token',

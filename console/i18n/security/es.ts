@@ -122,6 +122,8 @@ export const security: typeof english = {
     device: 'Dispositivo',
     rule: 'Regla',
     zone: 'Zona',
+    place: 'Lugar',
+    gateway: 'Pasarela',
     account: 'Cuenta',
     invitation: 'Invitación',
     'machine-token': 'Token de API',

@@ -40,7 +40,7 @@ export function RecordSection({ alert, waveforms }: SectionProps) {
         >
           {(width) => {
             const isSmall = width < NARROW;
-            const left = isSmall ? 120 : 232;
+            const left = isSmall ? 136 : 232;
             const right = isSmall ? 12 : 148;
             const x = (s: number): number => left + ((s + BEFORE_S) / (endS + BEFORE_S)) * (width - left - right);
             const scale: RecordSectionScale = { x, left, right, width, isSmall, raisedS, endS, beganMs };

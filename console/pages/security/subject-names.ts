@@ -1,5 +1,7 @@
 import { channelsApi } from '../../../contracts/api/endpoints/channels.ts';
 import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
+import { drillsApi } from '../../../contracts/api/endpoints/drills.ts';
+import { placesApi } from '../../../contracts/api/endpoints/places.ts';
 import { routesApi } from '../../../contracts/api/endpoints/routes.ts';
 import { limitsApi, rulesApi } from '../../../contracts/api/endpoints/rules.ts';
 import { useApi } from '../../api/use-api.ts';
@@ -16,6 +18,8 @@ export function useSubjectNames(): ReadonlyMap<string, string | null> {
     device: useApi(devicesApi.list, FIRST_PAGE).data.value?.items ?? [],
     channel: useApi(channelsApi.list, FIRST_PAGE).data.value?.items ?? [],
     route: useApi(routesApi.list, FIRST_PAGE).data.value?.items ?? [],
+    drill: useApi(drillsApi.list, FIRST_PAGE).data.value?.items ?? [],
+    place: useApi(placesApi.listNamed).data.value?.items ?? [],
     zone: useZones().all,
     rule: rules.map(({ id, headline }) => ({ id, name: ruleTitleOf(headline) })),
   };
