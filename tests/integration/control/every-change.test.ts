@@ -653,6 +653,8 @@ const OTHER_ACTORS: Readonly<Record<string, readonly [name: string, via: string]
 
 /** Beside them in the same files. */
 const ONLY_READ = [
+  'areSeismicRulesUnedited',
+  'wantsDemoEarthquakes',
   'findLabelledMetrics',
   'loadSensorLabels',
   'previewAcknowledgeLink',
@@ -699,8 +701,9 @@ const ONLY_READ = [
 ];
 /** Goes on with what was written down when it began; a theft is: see tests/integration/api/sessions.test.ts. */
 const GOES_ON = ['findPermissionsByActorName', 'findSessionPermissions', 'findTokenPermissions', 'refreshSession'];
-/** The platform creates its keys, packs and archives closed days, and grades its alerts by itself: nobody makes these changes. */
+/** The platform creates its keys, packs and archives closed days, fits the demo to its use, and grades its alerts by itself: nobody makes these changes. */
 const AUTOMATIC = [
+  'setDemoStationsRetired',
   'saveOrigins',
   'saveSentLabels',
   'writeSentLabels',
