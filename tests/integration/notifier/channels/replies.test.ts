@@ -235,14 +235,14 @@ test("an outage's button acknowledges the outage, and leaves its devices' alerts
   await world.startNotifier({}, { 'watch replies': 20, 'check health': 3_600_000 });
   await world.tell('raised', { rule_kind: 'absence', subject: 'probe', at_us: Date.now() * 1000 });
   const { chat_id: chat, text, reply_markup: markup } = await eventually(() => bot.messages[0] ?? assert.fail('none'));
-  assert.match(text, /1 device silent/);
+  assert.match(text, /1 device offline/);
   bot.press(chat, markup?.inline_keyboard[0][0].callback_data ?? '');
   await eventually(() => assert.match(bot.messages[1]?.text ?? '', /^Acknowledged by Night shift\n/));
   assert.equal(valueOf(await findOutage(world.stores, ADMIN, outage)).acknowledged?.by, 'Night shift');
   assert.equal((await listActiveAlerts(world.stores, ADMIN))[0]?.acknowledged_by, undefined);
 
   valueOf(await unacknowledgeOutage(world.stores, { ...ADMIN, name: 'operator:Night shift' }, outage));
-  await eventually(() => assert.match(bot.messages[2]?.text ?? '', /^Reminder.*1 device silent/));
+  await eventually(() => assert.match(bot.messages[2]?.text ?? '', /^Reminder.*1 device offline/));
   assert.notDeepEqual(bot.messages[2]?.reply_markup, markup);
 });
 
