@@ -2,12 +2,17 @@ import { networkAccessApi } from '../../../contracts/api/endpoints/network-acces
 import { allowableAddressOf, formatServerAddress } from '../../../core/health/address-failure.ts';
 import { callApi } from '../../api/api.ts';
 import { mayCall } from '../../api/permissions.ts';
+import type { TestOutcome } from '../../components/send-channel-test.ts';
 import { useAction } from '../../components/use-action.ts';
 import { networkTexts } from '../../i18n/network-access.ts';
 
+const MAX_TESTS = 5;
+const PAUSE_MS = 1000;
+
 interface Props {
   readonly failure: string | null | undefined;
-  readonly onAllowed: () => unknown;
+  /** Tests the channel again. */
+  readonly onAllowed: () => Promise<TestOutcome | undefined>;
 }
 
 /** Offers to allow the private server that a delivery's failure names. Renders nothing for any other failure. */
@@ -18,7 +23,12 @@ export function AllowAddress({ failure, onAllowed }: Props) {
   if (server === undefined || !mayCall(networkAccessApi.allow)) return null;
   const allow = async (): Promise<void> => {
     await callApi(networkAccessApi.allow, { body: server });
-    await onAllowed();
+    // The notifier reads the allowed addresses a moment later, so it may still refuse the first test.
+    for (let attempt = 0; attempt < MAX_TESTS; attempt += 1) {
+      await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
+      const outcome = await onAllowed();
+      if (allowableAddressOf(outcome?.reason ?? '') === undefined) return;
+    }
   };
   return (
     <div class="allow-address">

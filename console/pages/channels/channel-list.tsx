@@ -10,7 +10,7 @@ import { Icon } from '../../components/icon.tsx';
 import { useZones } from '../../components/use-zones.ts';
 import { formatNumber } from '../../format/measures.ts';
 import { formatDateTime } from '../../format/times.ts';
-import { sendChannelTest } from '../../components/send-channel-test.ts';
+import { sendChannelTest, type TestOutcome } from '../../components/send-channel-test.ts';
 import { addPhoneTexts } from '../../i18n/notifications/add-phone.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
 import { AllowAddress } from './allow-address.tsx';
@@ -32,9 +32,11 @@ export function ChannelList({ channels, routes, edit, reload }: ListProps) {
   const used = routes?.flatMap((route) => [route, ...route.escalation]).flatMap(({ channels: ids = [] }) => ids);
   const zones = useZones().all;
   const nameOfZone = (id: string): string => zones.find((zone) => zone.id === id)?.name ?? id;
-  const test = async (channel: Channel): Promise<void> => {
-    showToast((await sendChannelTest(channel)).text);
+  const test = async (channel: Channel): Promise<TestOutcome> => {
+    const outcome = await sendChannelTest(channel);
+    showToast(outcome.text);
     reload();
+    return outcome;
   };
   const toggle = withErrorToast(async ({ id, disabled }: Channel) => {
     await callApi(phonesApi.update, { params: { id }, body: { disabled: !disabled } });

@@ -103,9 +103,14 @@ export function usePhoneSetup(app: PhoneApp, { channels, routes, reload }: Phone
     await run(() => setUp(form));
     reload();
   };
-  const testAgain = async (): Promise<void> => {
-    await run(async () => setOutcome(saved.current && (await test(saved.current))));
+  const testAgain = async (): Promise<TestOutcome | undefined> => {
+    let result: TestOutcome | undefined;
+    await run(async () => {
+      result = saved.current && (await test(saved.current));
+      setOutcome(result);
+    });
     reload();
+    return result;
   };
   return {
     submit,
