@@ -57,6 +57,8 @@ test('only a global admin with two factors opens LAN access, from the console’
     assert.equal((await api.ask('PUT', LAN, { token, body: { host } })).status, 422, host);
   assert.equal(await readFile(file, 'utf8'), written);
 
+  // The test runner would answer this signal with a diagnostic report.
+  process.report.reportOnSignal = false;
   const restart = new Promise((resolve) => process.once(RESTART_SIGNAL, resolve));
   assert.equal((await api.ask('PUT', LAN, { token, body: HOST })).status, 204);
   await restart;
