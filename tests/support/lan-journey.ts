@@ -21,6 +21,8 @@ import { runTelltale } from './command-line.ts';
 
 const MACHINE = '192.168.77.1';
 const CONSOLE = `http://${MACHINE}:8082`;
+/** A stop and up to two starts of the whole platform, each of which other tests allow two minutes. */
+const RESTART_DEADLINE_MS = 300_000;
 const PASSWORD = 'a long night at the depot';
 
 /** A browser in a second network namespace, joined to this one as if by a LAN. */
@@ -61,6 +63,7 @@ test('an admin sets up a phone without editing a file or restarting by hand', as
   await using start = await npmStart([], settings);
   await using browser = await openConsoleBrowser(new URL(start.link).origin);
   const page = await browser.open(start.link);
+  const afterRestart = (text: string) => eventually(() => shows(page, text), RESTART_DEADLINE_MS);
   await assert.rejects(phoneBrowser.open('/'), /ERR_CONNECTION_REFUSED/);
 
   await press(page, 'Continue');
@@ -93,16 +96,16 @@ test('an admin sets up a phone without editing a file or restarting by hand', as
   // Another program has the console's port on the LAN, so the first attempt is undone.
   const rival = createServer().listen(8082, MACHINE);
   await press(page, 'Open LAN access');
-  await shows(page, 'could not start with this change, and has undone it');
+  await afterRestart('could not start with this change, and has undone it');
   assert.doesNotMatch(await readFile(join(settings.TELLTALE_DEV_DIR, 'settings.env'), 'utf8'), /LAN_HOST/);
   rival.close();
   await press(page, 'Set up LAN access');
   await press(page, 'Open LAN access');
-  await shows(page, 'scan the code');
+  await afterRestart('scan the code');
   assert.equal(await textOf(page, '.setup-body code'), CONSOLE);
   await assertForEverybody(page);
 
-  await eventually(() => assert.match(start.output(), new RegExp(`^Console {2}${CONSOLE}`, 'm')), 60_000);
+  await eventually(() => assert.match(start.output(), new RegExp(`^Console {2}${CONSOLE}`, 'm')), RESTART_DEADLINE_MS);
   const key = join(folder.path, 'cellar.pem');
   const added = await runTelltale(['devices', 'add', 'cellar', '--new-key', key], settings);
   await runTelltale(['limits', 'set', 'temperature', '--device', 'cellar', '--above', '30', '--unit', 'Cel'], settings);
@@ -135,8 +138,8 @@ test('an admin sets up a phone without editing a file or restarting by hand', as
   await click(page, 'Setup');
   await press(page, 'Close LAN access');
   await press(page, 'Close and restart');
-  await shows(page, 'cannot open this console');
+  await afterRestart('cannot open this console');
   await assert.rejects(phone.goto(CONSOLE), /ERR_CONNECTION_REFUSED/);
-  await eventually(() => assert.equal(start.output().match(/^Console {2}/gm)?.length, 4), 60_000);
+  await eventually(() => assert.equal(start.output().match(/^Console {2}/gm)?.length, 4), RESTART_DEADLINE_MS);
   await start.stop();
 });
