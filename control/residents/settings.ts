@@ -28,6 +28,11 @@ async function hasDemoEarthquakes(database: Queryable): Promise<boolean> {
   return rowCount === 1 && (await wantsDemoEarthquakes(database)) && (await areSeismicRulesUnedited(database));
 }
 
+async function choosePageMode(database: Queryable, isEnabled: boolean): Promise<PageSettingsInForce['mode']> {
+  if (isEnabled) return 'on';
+  return (await hasDemoEarthquakes(database)) ? 'demo' : 'off';
+}
+
 /** Changes the given fields in PostgreSQL. They take effect with the next `publishPageSettings`. */
 export async function changePageSettings(
   { database }: DatabaseStore,
@@ -70,7 +75,7 @@ export async function publishPageSettings(
   const published = await readPageSettings(redis);
   const stored = await loadPageSettings(database);
   const forced = isForced ?? published?.forced ?? false;
-  const mode = stored.enabled || forced ? 'on' : (await hasDemoEarthquakes(database)) ? 'demo' : 'off';
+  const mode = await choosePageMode(database, stored.enabled || forced);
   const settings = { ...stored, forced, mode } as const;
   if (!isDeepStrictEqual(settings, published)) await writePageSettings(redis, settings);
   return settings;

@@ -27,7 +27,8 @@ export function EarthquakeHeader({ story: { alert, incident, onAlertChange }, ha
     alert.state === 'active' ? summariseEarthquake(alert, now.value, t, locale) : describeMagnitude(alert, t, locale);
   const delayS = findDetectionDelayS(alert);
   const late = delayS === undefined ? undefined : t.earthquake.raisedLate(formatExactDuration(delayS));
-  const [first, ...rest] = [summary, evidence, late, describeWarningTime(alert, t)].filter(Boolean);
+  const sentences = [summary, evidence, late, describeWarningTime(alert, t)].filter(Boolean);
+  const [first, ...rest] = sentences;
   const laterId = incident.newest.id === alert.id ? alert.replaced_by : incident.newest.id;
   return (
     <header class="lead">

@@ -20,8 +20,11 @@ interface BacktestChartProps {
   readonly change?: ((draft: RuleDraft) => void) | undefined;
 }
 
-const pathOf = (rule: RuleDraft, side: Side): string =>
-  side === (rule['when'] === 'below' ? 'below' : 'above') ? 'limit' : 'or_below/limit';
+/** The field of the rule that holds the threshold on this side. */
+function pathOf(rule: RuleDraft, side: Side): string {
+  const mainSide = rule['when'] === 'below' ? 'below' : 'above';
+  return side === mainSide ? 'limit' : 'or_below/limit';
+}
 
 function thresholdsOf(rule: RuleDraft): Partial<Record<Side, number>> {
   const kind = String(rule['kind']);

@@ -52,7 +52,7 @@ export const titleOfTarget = (listed: ListedLimit, names: Names, device: Device 
     ? (siteNameOf(listed, names) ?? limitTexts.value.allDevices)
     : (device?.name ?? listed.device);
 
-/** The type and the units of a limit's value: on its device, or else on most devices, or else in the limit. */
+/** The type and units of a limit's value. They come from its device, then from the fleet's metric, then from the limit. */
 export function probeOf({ metric, limit }: ListedLimit, { metrics }: Names, device?: Device): Probe {
   const common = metrics.find(({ name }) => name === metric);
   const sent = (device && findMetric(device, metric)) ?? common;

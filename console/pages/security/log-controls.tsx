@@ -14,7 +14,7 @@ export function actorParam(name: string): string | undefined {
   return text === undefined || text === 'system' || text.includes(':') ? text : `operator:${text}`;
 }
 
-/** A text filter that is kept in the address. */
+/** A text filter whose value is stored in the URL's query. */
 export function LogFilter({ name, label }: { readonly name: string; readonly label: string }) {
   const applied = queryParam(name) ?? '';
   const [text, setText] = useState(applied);

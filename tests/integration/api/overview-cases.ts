@@ -93,7 +93,7 @@ export const OVERVIEW_CASES: Readonly<Record<string, RouteCases>> = {
     right: { path: '/v1/street-map', body: RASTER },
     bad: { path: '/v1/street-map', body: { ...RASTER, url: 'https://tiles.example.org/' }, pointer: '/url' },
   },
-  // This API has no supervisor: see network-access.test.ts.
+  // Only `telltale start` allows these changes, so network-access.test.ts covers their success.
   'GET /v1/network-access': { needs: 'admin', isGlobal: true, right: { path: '/v1/network-access' } },
   'PUT /v1/network-access/lan': {
     needs: 'admin',
