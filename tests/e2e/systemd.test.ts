@@ -55,12 +55,12 @@ describe('the units under systemd', { skip: explainNoSystemd() }, () => {
     await until(`${bin}/pg_isready -h 127.0.0.1`);
     const files = Object.entries(SETTINGS).map(([name, lines]) => `printf '%s\\n' ${lines.join(' ')} > ${name}.env`);
     await machine.run(`
-      ${psql} -v ON_ERROR_STOP=1 <<< "${fromManual('install', 'CREATE ROLE telltale')}"
+      ${psql} -v ON_ERROR_STOP=1 <<< "${fromManual('own-servers', 'CREATE ROLE telltale')}"
       ${DATABASE} telltale migrate
       umask 077; mkdir /etc/telltale; cd /etc/telltale
-      ${fromManual('install', 'telltale token --dir')}
+      ${fromManual('own-servers', 'telltale token --dir')}
       ${files.join('\n')}`);
-    await machine.run(fromManual('install', 'systemctl enable --now telltale@'));
+    await machine.run(fromManual('own-servers', 'systemctl enable --now telltale@'));
   });
   after(() => machine[Symbol.asyncDispose]());
 
@@ -143,7 +143,7 @@ describe('the units under systemd', { skip: explainNoSystemd() }, () => {
       cd /etc/telltale
       openssl req -config /dev/null -x509 -newkey ed25519 -nodes -subj /CN=localhost -keyout tls.key -out tls.crt
       mkdir /etc/systemd/system/telltale@ingest.service.d
-      cat > /etc/systemd/system/telltale@ingest.service.d/override.conf <<< '${fromManual('install', 'LoadCredential=tls')}'
+      cat > /etc/systemd/system/telltale@ingest.service.d/override.conf <<< '${fromManual('own-servers', 'LoadCredential=tls')}'
       systemctl daemon-reload; systemctl start telltale@ingest`);
     await untilReady(SERVICES.ingest.adminPort);
     await machine.run(

@@ -9,14 +9,14 @@ import { findProgram } from './other-programs.ts';
 
 const DEADLINE_MS = 30_000;
 
-/** nginx with a site from docs/install.md. Only ports and certificate paths are replaced, before `edit` is applied. */
+/** nginx with a site from docs/own-servers.md. Only ports and certificate paths are replaced, before `edit` is applied. */
 export async function startNginx(
   port: number,
   upstreamUrl: string,
   edit = (site: string) => site,
   documentedUpstream = '127.0.0.1:8082',
 ): Promise<AsyncDisposable> {
-  const sites = readFileSync('docs/install.md', 'utf8').match(/(?<=^```nginx\n).*?(?=^```)/gms) ?? [];
+  const sites = readFileSync('docs/own-servers.md', 'utf8').match(/(?<=^```nginx\n).*?(?=^```)/gms) ?? [];
   const documented = sites.find((site) => site.includes(documentedUpstream)) ?? '';
   assert.match(documented, /listen 443 /);
   const files = await openCertificates();

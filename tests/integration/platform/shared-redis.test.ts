@@ -30,9 +30,9 @@ function urlWith(change: (url: URL) => void): string {
   return url.href;
 }
 
-/** As docs/install.md says, but for what is left out. */
+/** As docs/own-servers.md says, but for what is left out. */
 async function createUser(name: string, without: RegExp): Promise<string> {
-  const page = await readFile('docs/install.md', 'utf8');
+  const page = await readFile('docs/own-servers.md', 'utf8');
   const [line = ''] = /^ACL SETUSER .*$/m.exec(page) ?? [];
   const rules = line.replace('PASSWORD', PASSWORD).replace(without, '').split(/ +/).slice(3);
   await stores.redis.call('ACL', 'SETUSER', name, 'reset', ...rules);
