@@ -498,7 +498,7 @@ test('after a change of the C library, the steps of the manual rebuild every ind
   await migrate(url, () => undefined);
   const { hostname: PGHOST, port: PGPORT, password: PGPASSWORD } = new URL(url);
   const follow = () =>
-    documentedCommand('docker compose exec -T postgres psql ', { PGHOST, PGPORT, PGPASSWORD }, 'upgrading');
+    documentedCommand('docker compose exec -T postgres psql ', { PGHOST, PGPORT, PGPASSWORD }, 'releases/0.5.0');
   await withClient(url, async (client) => {
     const listIndexFiles = async () => {
       const query = `SELECT relfilenode FROM pg_class WHERE relkind = 'i' AND relnamespace = 'public'::regnamespace`;

@@ -27,7 +27,7 @@ import {
 import { findProgram } from '../../support/other-programs.ts';
 import { openWorkerStores } from '../../support/worker-stores.ts';
 
-const MANUAL = ['docs/kubernetes.md', 'docs/upgrading.md'].map((page) => readFileSync(page, 'utf8')).join('\n');
+const MANUAL = ['docs/kubernetes.md', 'docs/releases/0.4.0.md'].map((page) => readFileSync(page, 'utf8')).join('\n');
 const SCALED = ['api', 'broadcaster', 'ingest', 'notifier', 'worker'];
 const MESH_KINDS = 'peerauthentication,authorizationpolicy,requestauthentication,servicemonitor';
 
@@ -207,7 +207,7 @@ describe(
       await copyManifests();
       await shell('deploy/kubernetes/make-secrets.sh small backup');
       await apply('small');
-      const manual = readFileSync('docs/backup.md', 'utf8');
+      const manual = readFileSync('docs/kubernetes.md', 'utf8');
       await shell(/^kubectl -n telltale create job restore[^`]+/m.exec(manual)?.[0] ?? 'false');
       assert.match(
         await get('job restore', '.spec.template.spec.containers[0].args'),
