@@ -2,7 +2,7 @@ import type { Report } from '../../testbed/report/report.ts';
 import { mapValues, round } from '../../testbed/report/statistics.ts';
 import { alignColumns } from '../../testbed/report/tables.ts';
 
-/** How much worse than the release a figure may be. docs/benchmarks.md derives it from a release against itself. */
+/** How much worse than the release a figure may be. measure/README.md derives it from a release against itself. */
 const MARGIN = 0.15;
 
 /** In the order of their turns. `control` is a second copy of the release, whose difference from the first is noise. */
