@@ -286,7 +286,7 @@ test('Home Assistant: the friendly name is offered, from a field or a tag', () =
 });
 
 test("Home Assistant: the manual's mapping reads a state from MQTT Statestream", () => {
-  const manual = readFileSync('docs/sensor-formats.md', 'utf8');
+  const manual = readFileSync('docs/home-assistant.md', 'utf8');
   const [, example = ''] = /Statestream[^]*?```json\n([^`]+)```/.exec(manual) ?? [];
   const { decoder, read } = openDecoder({ mappings: JSON.parse(example) as DecoderSettings['mappings'] });
   const topic = 'homeassistant/sensor/coop_temperature/state';
