@@ -31,7 +31,7 @@ const SECRETS: Readonly<Record<ChannelType, object>> = {
 };
 
 // The manual has an example of every type.
-const EXAMPLES = findJson('docs/channels.md');
+const EXAMPLES = [...findJson('docs/channels.md'), ...findJson('docs/phone-apps.md')];
 const { settings: settingsSchema } = channelSchema.shape;
 
 test('no type returns a secret, or stores one in plain text', () => {

@@ -21,11 +21,12 @@ test('every channel and route of the manual can be added', () => {
   const [channel, ...routes] = findJson('docs/notifications.md');
   newChannelSchema.parse(channel);
   assert.ok(routes.length >= 2);
-  for (const route of routes) newRouteSchema.parse(route);
+  for (const route of [...routes, ...findJson('docs/routes.md')]) newRouteSchema.parse(route);
 });
 
 test('the manual has a valid example of every channel type', () => {
-  const kinds = findJson('docs/channels.md').map((channel) => newChannelSchema.parse(channel).kind);
+  const examples = [...findJson('docs/channels.md'), ...findJson('docs/phone-apps.md')];
+  const kinds = examples.map((channel) => newChannelSchema.parse(channel).kind);
   assert.deepEqual(new Set(kinds), new Set(CHANNEL_TYPES));
 });
 
