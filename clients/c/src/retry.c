@@ -56,8 +56,10 @@ static void put_field(tt_text *text, const char *separator, const tt_reply *repl
 /* For replies that name no fix. */
 static const char *fix_for(const tt_reply *reply) {
   char code[32];
-  if (reply->status == 505) return ": a proxy must use HTTP/1.1 to ingest (nginx: proxy_http_version 1.1)";
-  tt_reply_field(reply, "code", code, sizeof code);
+  bool has_code = tt_reply_field(reply, "code", code, sizeof code);
+  /* Newer releases of uWebSockets answer HTTP/1.0 with 400. */
+  bool may_be_http_1_0 = reply->status == 505 || (reply->status == 400 && !has_code);
+  if (may_be_http_1_0) return ": a proxy must use HTTP/1.1 to ingest (nginx: proxy_http_version 1.1)";
   return strcmp(code, "too-many-keys") == 0 ? ": revoke the old key, and the rotation continues" : NULL;
 }
 

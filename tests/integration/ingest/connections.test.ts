@@ -80,8 +80,9 @@ test('a request that is split in its first line is served or refused, never misr
     await connection.write(bytes.subarray(at));
     const response = await connection.read();
     assert.ok(response, `no response when split at byte ${at}`);
-    // uWebSockets answers 505 to a first line in pieces: https://github.com/uNetworking/uWebSockets/issues/1776
-    if (response.status === 505) assertAccepted(await send(platform.port, request), 1);
+    // uWebSockets answers 505 or 400 to a first line in pieces: https://github.com/uNetworking/uWebSockets/issues/1776
+    const isFromWebServer = [400, 505].includes(response.status) && !response.headers.has('content-type');
+    if (isFromWebServer) assertAccepted(await send(platform.port, request), 1);
     else assertAccepted(response, 1);
   }
 });

@@ -205,7 +205,7 @@ test('the nginx site of the manual passes requests on; without HTTP/1.1 the log 
   {
     await using _nginx = await startProxy('proxy_http_version 1.1;');
     await device.poll();
-    assert.match(device.log.join(), /HTTP 505: .*proxy_http_version 1\.1/);
+    assert.match(device.log.join(), /HTTP (400|505): .*proxy_http_version 1\.1/);
   }
   await using _nginx = await startProxy();
   await deliver(device, 1);

@@ -115,6 +115,22 @@ test('only a complete 202 from ingest removes a reading, and the resent content 
   assert.equal(device.log.at(-1), 'recovered');
 });
 
+test('the log suggests HTTP/1.1 for each status by which a web server refuses HTTP/1.0, and for no other', async () => {
+  await using device = await startRegisteredDevice();
+  for (const [reply, isSuggested] of [
+    [httpReply(505, '<h1>HTTP Version Not Supported</h1>'), true],
+    [httpReply(400, '<h1>Bad Request</h1>'), true],
+    [httpReply(400, { code: 'malformed-request' }), false],
+    [httpReply(404, '<h1>Not Found</h1>'), false],
+  ] as const) {
+    await device.boot();
+    device.respond = () => reply;
+    await device.add(1);
+    await device.runFor(100);
+    assert.equal(device.log.at(-1)?.includes('proxy_http_version 1.1'), isSuggested, reply);
+  }
+});
+
 test('replies that a proxy has reframed are understood, and the connection is reused only when safe', async () => {
   await using device = await startRegisteredDevice();
   const chunks = '3;a=b\r\n{"a\r\nB\r\nccepted":1}\r\n0\r\nA: b\r\n\r\n';
