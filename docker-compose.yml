@@ -4,6 +4,7 @@
 #   docker compose --profile '*' stop       stop, including the optional parts
 #
 # COMPOSE_PROFILES=demo adds a simulated fleet and an earthquake every three minutes.
+# TELLTALE_IMAGE selects a release's published images: start with --no-build instead of --build.
 # HTTPS_DOMAIN publishes everything on that host name, with TLS. Ports without TLS are published on 127.0.0.1 only, because API
 # keys could be intercepted.
 # Put variables in the .env file in this folder, so that every command uses the same values; .env.example lists them.
@@ -19,10 +20,13 @@ x-hardened: &hardened
     driver: json-file
     options: { max-size: 10m, max-file: '5' }
 
+# A published image has the tag of its release. One that is built here keeps its tag, so that an upgrade does not restart PostgreSQL.
+x-postgres-image: &postgres-image ${TELLTALE_IMAGE:-telltale-postgres:17-3.5}${TELLTALE_IMAGE:+-postgres:${TELLTALE_VERSION:-0.8.0}}
+
 x-telltale: &telltale
   <<: *hardened
-  image: &image telltale:${TELLTALE_VERSION:-0.8.0}
-  # Only init builds the image: parallel builds of one tag race.
+  image: &image ${TELLTALE_IMAGE:-telltale}:${TELLTALE_VERSION:-0.8.0}
+  # Only init builds or pulls the image: parallel builds of one tag race.
   pull_policy: never
 
 # Access control for alert subscribers. Shared with admin, so that "telltale doctor" can check it.
@@ -134,7 +138,7 @@ services:
 
   postgres:
     <<: *hardened
-    image: telltale-postgres:17-3.5
+    image: *postgres-image
     build:
       context: deploy/docker/postgres
       args: { POSTGIS_IMAGE: '${POSTGIS_IMAGE:-}' }

@@ -1,6 +1,6 @@
 # Telltale: the services, the command line and the simulated fleet in one image. Build it from the root of the repository:
 #
-#   docker build -f deploy/docker/Dockerfile -t telltale .
+#   docker build -f deploy/docker/Dockerfile -t telltale:0.8.0 .
 
 # The upstream binding of uWebSockets.js needs glibc 2.38, which Debian has from 13 on.
 FROM node:26-trixie-slim AS build

@@ -20,6 +20,7 @@ const COPIES: readonly (readonly [files: readonly string[], pattern: RegExp])[] 
   [['clients/c/ports/linux/node/version.c'], /define NODE_VERSION "(.+)"/g],
   [['clients/c/ports/esp-idf/seismic-node/main/Kconfig.projbuild'], /"Firmware version"\s+default "(.+)"/g],
   [['docker-compose.yml', '.env.example'], /TELLTALE_VERSION(?::-|=)([^}\s]+)/g],
+  [['deploy/docker/Dockerfile'], /-t telltale:(\S+)/g],
   [manifests, /(?:image: telltale:|name: telltale, newTag: )(\S+)/g],
   [['docs/get-started.md', 'docs/install.md'], /telltale-(\S+)\.tgz/g],
   [['CHANGELOG.md'], /^# Changelog\s+## (\S+)/g],

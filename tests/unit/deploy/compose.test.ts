@@ -212,6 +212,19 @@ test('every image has a version, and ours that of the package', () => {
   assert.equal(compose.services['ingest']?.image, `telltale:${version}`);
 });
 
+test('TELLTALE_IMAGE selects both published images, and without it the names are those of the Dockerfiles', () => {
+  const ours = (variables: Record<string, string>) => {
+    const images = Object.values(loadComposeFile(variables).services).map(({ image }) => image);
+    return new Set(images.filter((image) => image.includes('telltale')));
+  };
+  const builtAs = (folder: string) => / -t (\S+)/.exec(readFileSync(`${folder}/Dockerfile`, 'utf8'))?.[1];
+  assert.deepEqual(ours({}), new Set(['deploy/docker', 'deploy/docker/postgres'].map(builtAs)));
+  assert.deepEqual(
+    ours({ TELLTALE_IMAGE: 'ghcr.io/owner/telltale', TELLTALE_VERSION: '1.2.3' }),
+    new Set(['ghcr.io/owner/telltale:1.2.3', 'ghcr.io/owner/telltale-postgres:1.2.3']),
+  );
+});
+
 test('no secret stands in the file: it names files of the volume, each of the user who reads it', () => {
   const text = readFileSync('docker-compose.yml', 'utf8');
   assert.doesNotMatch(text, /:\/\/[^\s/]*:[^\s/]*@|change-?me|\bsecret: |password: /i);
