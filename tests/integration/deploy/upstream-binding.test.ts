@@ -60,6 +60,11 @@ test('the upstream release is preferred after the documented command', async () 
   );
 });
 
+test('the release workflow tests the archive that the manual names', () => {
+  const archiveIn = (file: string) => /https:\S+uWebSockets\.js\/archive\S+/.exec(readFileSync(file, 'utf8'))?.[0];
+  assert.equal(archiveIn('.github/workflows/release.yml'), archiveIn('docs/security.md') ?? 'none');
+});
+
 test('an upstream release that cannot be loaded gives way to node:http, not to the copy', async () => {
   assert.match(
     await describeAfter(`${DOCUMENTED}$UWS_ARCHIVE`, `throw new Error('needs Node 22')`),

@@ -3,12 +3,15 @@ import { execFile } from 'node:child_process';
 import { tmpdir } from 'node:os';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
+import { loadUwsBinding } from '../../../platform/http/load-binding.ts';
 import { writeTestRunners } from '../../../scripts/test/write-programs.ts';
 import { openScratchFolder } from '../../../testbed/stack/scratch-folder.ts';
 import { lacksNativeNode, prepareNativeNode } from '../../support/native-node.ts';
 
 const run = promisify(execFile);
-const skip = lacksNativeNode;
+/** Set by the release workflow, which has installed that upstream release. Otherwise the copy from npm is tested. */
+const wantsUpstream = process.env['UWS_ARCHIVE'] !== undefined;
+const skip = !wantsUpstream && lacksNativeNode;
 /** The name of a test to skip: the header limit of uWebSockets.js is slightly lower (see docs/protocol.md). */
 const KNOWN_DIFFERENCE = 'header fields may have 4,096 bytes';
 
@@ -31,8 +34,10 @@ const PROCESSES = [
 
 test('ingest and the broadcaster pass their HTTP and WebSocket tests on uWebSockets.js', { skip }, async () => {
   await using folder = await openScratchFolder(tmpdir(), 'telltale-native-');
-  const node = await prepareNativeNode(folder.path);
-  await run(node, ['-e', `require('uWebSockets.js')`]);
+  const node = wantsUpstream ? process.execPath : await prepareNativeNode(folder.path);
+  // These tests would also pass on node:http, to which the services fall back.
+  if (wantsUpstream) assert.match(loadUwsBinding('auto').description, /^the upstream release /);
+  else await run(node, ['-e', `require('uWebSockets.js')`]);
   const processes = PROCESSES.map((names) => names.map((name) => `tests/integration/${name}.test.ts`));
   const runners = await writeTestRunners(
     folder.path,
