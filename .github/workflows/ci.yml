@@ -28,7 +28,7 @@ jobs:
       image: node:26-bookworm
       options: --init
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           # The upgrade tests build earlier releases from the history.
           fetch-depth: 0
@@ -36,14 +36,14 @@ jobs:
       - name: Trust the checkout, which belongs to another user
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - name: Cache npm's downloads
-        uses: actions/cache@v5
+        uses: actions/cache@v6
         with:
           path: ~/.npm
           key: npm-${{ hashFiles('package-lock.json') }}
           restore-keys: npm-
       - name: Cache the earlier releases, the base image and Grafana's packages
         if: matrix.suite == 'release'
-        uses: actions/cache@v5
+        uses: actions/cache@v6
         with:
           path: |
             .cache/releases
@@ -52,7 +52,7 @@ jobs:
           key: builds-${{ hashFiles('package-lock.json', 'testbed/releases/*', 'scripts/test/build-image.sh', 'tests/integration/deploy/grafana-variables.test.ts') }}
       - name: Cache the other servers
         if: matrix.suite == 'release'
-        uses: actions/cache@v5
+        uses: actions/cache@v6
         with:
           path: /tmp/telltale-other-servers-0
           key: servers-${{ hashFiles('scripts/test/other-installations.ts') }}
@@ -64,7 +64,7 @@ jobs:
       - run: ${{ matrix.command }}
       - name: Keep the time of each test file
         if: ${{ !cancelled() && matrix.suite != 'check' }}
-        uses: actions/upload-artifact@v6
+        uses: actions/upload-artifact@v7
         with:
           name: test-timings-${{ matrix.suite }}
           path: .cache/test-timings.jsonl
@@ -79,7 +79,7 @@ jobs:
       image: node:26-bookworm
       options: --init
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
           persist-credentials: false
@@ -92,7 +92,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - run: .ci/try-compose

@@ -22,7 +22,7 @@ jobs:
         target: [esp32c3, esp32]
     container: espressif/idf:${{ matrix.idf }}
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - name: Build the seismic node, which fails if it does not fit a slot
@@ -44,10 +44,10 @@ jobs:
         core: [2.0.17, 3.3.0]
         board: [esp32c3, esp32]
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       - uses: arduino/setup-arduino-cli@v2
@@ -74,10 +74,10 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       - run: npm run build
