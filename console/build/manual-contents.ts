@@ -17,6 +17,10 @@ export interface ManualSection {
 
 /** The page that lists all others. `npm run docs:contents` writes it. */
 export const CONTENTS_PAGE = 'docs/README.md';
+/** The list of decision records, which that command writes too. */
+export const DECISIONS_PAGE = 'docs/adr/README.md';
+/** The page that shows search results. It works only in the served manual, so it is not in docs/. */
+export const SEARCH_PAGE = 'console/manual/search-page.md';
 
 const page = (source: string, title: string, purpose: string): ManualEntry => ({ source, title, purpose });
 
@@ -37,7 +41,7 @@ const SECTIONS: readonly ManualSection[] = [
       page('docs/sensors.md', 'Connect a sensor', 'Use off-the-shelf sensors through a gateway.'),
       page('docs/build-a-sensor.md', 'Build a sensor', 'Send readings from Python or an ESP32.'),
       page('docs/limits.md', 'Set limits', 'Alert when a value is too high or too low, or a device is offline.'),
-      page('docs/units.md', 'Choose units', 'Show a value in °F, ppm or l/min, and set its limit in that unit.'),
+      page('docs/units.md', 'Choose units', 'Show a value in °C, °F, ppm or l/min, and set its limit in that unit.'),
       page('docs/meters.md', 'Read meters', 'See energy or water by hour, day and month, and alert on a burst pipe.'),
       page('docs/notifications.md', 'Get notified', 'Set up a phone, email, on-call hours and escalation.'),
       page('docs/cold-store.md', 'Monitor a cold store', 'Watch fridges, calibrate probes and print a report.'),
@@ -111,13 +115,14 @@ const SECTIONS: readonly ManualSection[] = [
       page('docs/reliability.md', 'Reliability', 'What happens when a part fails.'),
       page('docs/benchmarks.md', 'Benchmarks', 'Measured speed, cost and detection results.'),
       page('docs/testing.md', 'Simulate and test', 'Run simulated devices and earthquakes.'),
+      page(DECISIONS_PAGE, 'Decision records', 'Why Telltale is built as it is.'),
     ],
   },
 ];
 
 /** Lists the pages of a folder in the order of their file names, each under its first heading. */
 function readFolder(root: string, folder: string): readonly ManualEntry[] {
-  const names = readdirSync(join(root, folder)).filter((name) => name.endsWith('.md'));
+  const names = readdirSync(join(root, folder)).filter((name) => name.endsWith('.md') && name !== 'README.md');
   return names
     .sort((one, other) => one.localeCompare(other, 'en', { numeric: true }))
     .map((name) => {
@@ -128,12 +133,11 @@ function readFolder(root: string, folder: string): readonly ManualEntry[] {
 
 export const findTitle = (markdown: string): string | undefined => /^# (.+)$/m.exec(markdown)?.[1];
 
-/** Lists every page of the manual. The sidebar, the served pages and docs/README.md all come from this list. */
+/** They are served and searched, but the sidebar and docs/README.md only link to their list. */
+export const loadDecisionRecords = (root: string): readonly ManualEntry[] => readFolder(root, 'docs/adr');
+
+/** Lists the other pages of the manual. The sidebar, the served pages and docs/README.md all come from this list. */
 export function loadManualSections(root: string): readonly ManualSection[] {
   const changelog = page('CHANGELOG.md', 'Changelog', 'What each release added and fixed.');
-  return [
-    ...SECTIONS,
-    { title: 'Releases', entries: [changelog, ...readFolder(root, 'docs/releases').toReversed()] },
-    { title: 'Decision records', entries: readFolder(root, 'docs/adr') },
-  ];
+  return [...SECTIONS, { title: 'Releases', entries: [changelog, ...readFolder(root, 'docs/releases').toReversed()] }];
 }

@@ -1,12 +1,13 @@
 import { posix } from 'node:path';
 import { Marked, type Tokens } from 'marked';
-import { CONTENTS_PAGE } from './manual-contents.ts';
+import { CONTENTS_PAGE, SEARCH_PAGE } from './manual-contents.ts';
 
 /** The pages whose address does not follow from their path in docs/. */
 const RENAMED_PAGES = new Map([
   ['README.md', 'index.html'],
   ['CHANGELOG.md', 'changelog.html'],
   [CONTENTS_PAGE, 'contents.html'],
+  [SEARCH_PAGE, 'search.html'],
   ['clients/arduino/README.md', 'arduino.html'],
   ['clients/c/README.md', 'c.html'],
   ['clients/js/README.md', 'javascript.html'],

@@ -15,7 +15,7 @@ export function findPages(): readonly string[] {
   return [...others, 'CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md', ...docs];
 }
 
-/** What GitHub makes of the headings of a page: `## A lost API key` is reached as `#a-lost-api-key`. An `<a id>` adds an anchor. */
+/** What GitHub makes of the headings of a page: `## A lost API key` is reached as `#a-lost-api-key`. */
 export function findAnchors(markdown: string): ReadonlySet<string> {
   const anchors = new Set<string>();
   const text = markdown.replaceAll(FENCED, '');
@@ -28,7 +28,6 @@ export function findAnchors(markdown: string): ReadonlySet<string> {
     for (let count = 1; anchors.has(unique); count += 1) unique = `${anchor}-${count}`;
     anchors.add(unique);
   }
-  for (const [, id = ''] of text.matchAll(/<a id="([^"]+)"><\/a>/g)) anchors.add(id);
   return anchors;
 }
 

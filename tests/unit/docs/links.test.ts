@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { formatPlace, loadMoves } from '../../../console/build/manual-moves.ts';
 import { findAnchors, findFault, findLinks, findPages, findReleasedTargets } from '../../support/pages.ts';
 
 test('every link of the manual leads to a page, and to a heading of it', () => {
@@ -13,8 +14,9 @@ test('every link of the manual leads to a page, and to a heading of it', () => {
   );
 });
 
-test('every heading of the released manual is still there, or has left an <a id> that links to its new place', () => {
-  const targets = findReleasedTargets();
+test('every heading of the released manual is still there, or is listed in console/build/manual-moves.txt', () => {
+  const moved = new Set(loadMoves('.').map(({ from }) => formatPlace(from)));
+  const targets = findReleasedTargets().filter((target) => !moved.has(target));
   assert.ok(targets.length > 500);
   assert.deepEqual(
     targets.map((target) => findFault({ page: 'README.md', target })).filter((fault) => fault !== undefined),
