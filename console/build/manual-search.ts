@@ -2,8 +2,15 @@ import type { SearchSection } from '../manual/search.ts';
 import type { ManualEntry } from './manual-contents.ts';
 import { requireManualPath } from './manual-markdown.ts';
 
-/** These pages mention almost every term, so they would otherwise hide the guide that explains it. */
-const BACKGROUND_PAGES = /^(?:CHANGELOG\.md|docs\/(?:adr|releases)\/|docs\/(?:api|commands|configuration|metrics)\.md)/;
+const PAGE_BOOSTS = [
+  // People often search because something has gone wrong.
+  { pages: /^docs\/troubleshooting\.md/, boost: 2 },
+  // This page is for programmers, but most questions with "phone" are about ordinary messages.
+  { pages: /^docs\/phone-apps\.md/, boost: 0.5 },
+  // These pages mention almost every term, so they would otherwise hide the guide that explains it.
+  { pages: /^docs\/(?:api|commands|configuration|metrics)\.md/, boost: 0.35 },
+  { pages: /^(?:CHANGELOG\.md|docs\/releases\/|docs\/adr\/)/, boost: 0.35 },
+];
 const HEADING = /<h\d id="([^"]*)">(.*?)<\/h\d>/s;
 const EXAMPLE = /<pre>.*?<\/pre>/gs;
 
@@ -32,7 +39,7 @@ export function listSearchSections({ source, title, purpose = '' }: ManualEntry,
       purpose: position === 0 ? purpose : '',
       text: toPlainText(part.slice(whole.length).replaceAll(EXAMPLE, '')),
       examples: toPlainText(part.match(EXAMPLE)?.join(' ') ?? ''),
-      isBackground: BACKGROUND_PAGES.test(source),
+      boost: PAGE_BOOSTS.find(({ pages }) => pages.test(source))?.boost ?? 1,
     };
   });
 }

@@ -12,8 +12,8 @@ export interface SearchSection {
   readonly purpose: string;
   readonly text: string;
   readonly examples: string;
-  /** Generated reference, release notes and decision records rank below the other pages. */
-  readonly isBackground: boolean;
+  /** Multiplies the section's score. */
+  readonly boost: number;
 }
 
 export interface SearchHit extends SearchSection {
@@ -23,7 +23,6 @@ export interface SearchHit extends SearchSection {
 const MAX_HITS = 20;
 const EXCERPT_WORDS = 30;
 const FIELD_BOOSTS = { heading: 3, purpose: 2, page: 1.5, text: 1, examples: 0.25 };
-const BACKGROUND_BOOST = 0.35;
 /** A shorter term would match too many unrelated words as a prefix, or with a typing error. */
 const MIN_INEXACT_LENGTH = 4;
 const EDITS_PER_LETTER = 0.2;
@@ -40,9 +39,9 @@ const SYNONYMS = [
   ['celsius', '°c', 'cel', 'centigrade'],
   ['fahrenheit', '°f'],
   ['alert', 'alarm'],
-  ['message', 'notification', 'notify'],
+  ['message', 'notification', 'notify', 'ring'],
   ['limit', 'threshold'],
-  ['mute', 'snooze'],
+  ['mute', 'snooze', 'silence'],
   ['fridge', 'refrigerator'],
   ['delete', 'remove'],
 ];
@@ -84,7 +83,7 @@ export function createSearch(sections: readonly SearchSection[]): (query: string
   const countSectionsWith = (term: string): number => index.search(term, { processTerm: () => term }).length;
   const options: SearchOptions = {
     boost: FIELD_BOOSTS,
-    boostDocument: (address) => (byAddress.get(address)?.isBackground ? BACKGROUND_BOOST : 1),
+    boostDocument: (address) => byAddress.get(address)?.boost ?? 1,
     // MiniSearch judges rarity within each field, so a common word in a heading would beat a question's one rare word.
     boostTerm: (term) => Math.log(1 + sections.length / (1 + countSectionsWith(term))),
     prefix: (term) => term.length >= MIN_INEXACT_LENGTH,
