@@ -70,9 +70,9 @@ function readSettings(): z.infer<z.ZodObject<typeof settings>> {
 }
 
 /** Resolves the store URLs. Throws if no database is configured. */
-export async function requireStoreUrls(): Promise<{ databaseUrl: string; redisUrl: string | undefined }> {
-  const { databaseUrl, redisUrl: redis } = await resolveStoreUrls();
-  if (databaseUrl !== undefined) return { databaseUrl, redisUrl: redis };
+export async function requireStoreUrls(): Promise<StoreUrls & { readonly databaseUrl: string }> {
+  const { databaseUrl, redisUrl: redis, ...others } = await resolveStoreUrls();
+  if (databaseUrl !== undefined) return { databaseUrl, redisUrl: redis, ...others };
   throw new CommandFailure(
     redis === undefined
       ? 'no platform is running here: start one with "telltale start", or set DATABASE_URL (and REDIS_URL)'

@@ -6,12 +6,14 @@ import type { DatabaseStore, Stores } from '../../control/stores.ts';
 import { setArchiveUrl } from '../../platform/archive/read-block.ts';
 import { CommandFailure } from '../../platform/lifecycle/command-failure.ts';
 import { createLogger } from '../../platform/log/logger.ts';
-import { closePostgresPool, openPostgresPool } from '../../platform/postgres/open-postgres.ts';
+import { closePostgresPool, NO_TIMEOUT, openPostgresPool } from '../../platform/postgres/open-postgres.ts';
 import { openRedis, waitForRedis, type Redis } from '../../platform/redis/open-redis.ts';
+import { printNotice } from '../output/print.ts';
 import { unwrapOutcome } from '../unwrap-outcome.ts';
 import { readArchiveUrl, requireRedisUrl, requireStoreUrls } from './find-stores.ts';
 
 const PROJECTION_TIMEOUT_MS = 15_000;
+const NOTICE_INTERVAL_MS = 30_000;
 
 /** The change is committed to the database but has not been projected to Redis, so the services do not see it yet. */
 export class ProjectionFailure extends CommandFailure {}
@@ -39,13 +41,20 @@ export async function applyRegistryChange<T>(
 }
 
 export async function withCommandStores<T>(use: (stores: CommandStores) => Promise<T>): Promise<T> {
-  const { databaseUrl, redisUrl } = await requireStoreUrls();
+  const { databaseUrl, redisUrl, running } = await requireStoreUrls();
   setArchiveUrl(readArchiveUrl());
   const log = createLogger('telltale', 'silent');
-  const database = openPostgresPool({ url: databaseUrl, name: 'telltale', maxConnections: 1 }, log);
+  // The embedded database serves one client at a time, so silence means a queue. If it ends, the connection closes.
+  const isEmbedded = running?.database_folder !== undefined;
+  const timeouts = isEmbedded ? { connectTimeoutMs: NO_TIMEOUT, statementTimeoutMs: NO_TIMEOUT } : {};
+  const database = openPostgresPool({ url: databaseUrl, name: 'telltale', maxConnections: 1, ...timeouts }, log);
+  const notice = setInterval(() => {
+    if (isEmbedded && database.idleCount < database.totalCount) printNotice('Still waiting for the embedded database.');
+  }, NOTICE_INTERVAL_MS);
   try {
     return await use({ database, redisUrl });
   } finally {
+    clearInterval(notice);
     await closePostgresPool(database);
   }
 }

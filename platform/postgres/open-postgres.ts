@@ -14,6 +14,7 @@ export interface PostgresOptions {
   readonly statementTimeoutMs?: number;
 }
 
+export const NO_TIMEOUT = 0;
 /** Shorter than the shutdown deadline, so that an unresponsive database cannot delay shutdown. */
 const CONNECT_TIMEOUT_MS = 3000;
 /** A batch takes well under a second; a statement this slow is waiting on a lock or a network partition. */
@@ -45,7 +46,7 @@ export function openPostgresPool(options: PostgresOptions, log: Logger): Pool {
     application_name: options.name,
     max: options.maxConnections,
     connectionTimeoutMillis: stretchable(options.connectTimeoutMs ?? CONNECT_TIMEOUT_MS),
-    query_timeout: statementTimeoutMs + READ_TIMEOUT_MARGIN_MS,
+    query_timeout: statementTimeoutMs === NO_TIMEOUT ? NO_TIMEOUT : statementTimeoutMs + READ_TIMEOUT_MARGIN_MS,
     idleTimeoutMillis: IDLE_TIMEOUT_MS,
     keepAlive: true,
   });
