@@ -13,6 +13,7 @@ import { describeExit } from './process/exit-status.ts';
 import { startOrphanProcessGuard, type OrphanProcessGuard } from './process/guard.ts';
 import { runProcess, startProcess, type ProcessSpec, type RunningProcess } from './process/running-process.ts';
 import { lowerPriority } from './process/lower-priority.ts';
+import { stopPatiently } from './process/stop-patiently.ts';
 import { startBroker } from './servers/broker.ts';
 import { listOwnPorts, requireFreePorts } from './servers/check-ports.ts';
 import { compiledProgramPath } from './settings/compiled.ts';
@@ -302,7 +303,9 @@ export class LocalStack {
     });
     this.onClose({
       [Symbol.asyncDispose]: async () => {
-        const status = await running.stop(this.#isKilling ? 0 : stretchable(stopDeadlineMs));
+        const deadlineMs = this.#isKilling ? 0 : stretchable(stopDeadlineMs);
+        const isPatient = mustStopCleanly && !this.#isKilling;
+        const status = await (isPatient ? stopPatiently(running, deadlineMs) : running.stop(deadlineMs));
         if (mustStopCleanly && status.code !== 0)
           this.#uncleanStops.push(`${running.name} exited with ${describeExit(status)}`);
       },

@@ -6,12 +6,12 @@ import type { EnvironmentVariables } from '../config/read-values.ts';
 import { explainIgnoredDotenv } from '../config/dotenv-warning.ts';
 import { createLogger, type Logger, type LogLevel } from '../log/logger.ts';
 import './allow-slow-handshakes.ts';
-import { awaitWithTimeout } from './await-with-timeout.ts';
+import { awaitWithIdleTimeout } from './await-with-timeout.ts';
 import { stretchable } from './deadlines.ts';
 import { ResourceStack } from './resource-stack.ts';
 import { StartupError } from './startup-error.ts';
 
-/** Deadline for a service's graceful shutdown, after which it is abandoned. */
+/** How long a service's graceful shutdown may wait for others, after which it is abandoned. */
 const DRAIN_DEADLINE_MS = 4500;
 
 export interface ServiceDefinition<Config> {
@@ -123,7 +123,7 @@ export async function runServices(
 async function drain({ log, resources }: ConfiguredService, reason: string): Promise<boolean> {
   log.info({ reason }, 'stopping');
   const closing = resources.close().then(() => true);
-  const isClosed = (await awaitWithTimeout(stretchable(DRAIN_DEADLINE_MS), closing)) ?? false;
+  const isClosed = (await awaitWithIdleTimeout(stretchable(DRAIN_DEADLINE_MS), closing)) ?? false;
   if (isClosed) log.info('stopped');
   else log.error({ open: resources.names() }, 'did not stop in time');
   return isClosed;
