@@ -19,6 +19,7 @@ import type { Measurement, MeasurementContext, OutputOptions } from '../../testb
 import { withStage } from '../bench/gateway/gateway-bench.ts';
 import { COMPARE_FLAG, compareWithPreviousRelease } from '../regression/compare-programs.ts';
 import { runArchiveStress } from './archive/stress-archive.ts';
+import { runArmStress } from './arm/stress-arm.ts';
 import { runBadNightStress } from './bad-night/stress-bad-night.ts';
 import { runBroadcastStress } from './broadcast/stress-broadcast.ts';
 import { runDiskStress } from './disk/stress-disk.ts';
@@ -168,6 +169,15 @@ export function parseStressOptions(argv: readonly string[]) {
       ),
     },
     runArchiveStress,
+  );
+  define(
+    'arm',
+    'the installed package on an emulated ARM machine; a reading must raise an alert, and outlast a backup and a restart',
+    {
+      arch: flag('<name>', 'arm64 (default), or armhf for 32 bits', z.enum(['arm64', 'armhf']).default('arm64')),
+      node: textFlag('<path>', "a node program for that processor (default: Debian's, even if it is too old)"),
+    },
+    runArmStress,
   );
   program.parse(argv);
   if (chosen === undefined) throw new CommandFailure(program.helpInformation());

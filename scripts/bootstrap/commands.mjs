@@ -53,7 +53,11 @@ export const COMMANDS = {
         : []),
     ],
   },
-  stress: { built: true, script: 'measure/stress/stress.js', packages: [redis] },
+  stress: {
+    built: true,
+    script: 'measure/stress/stress.js',
+    packages: process.argv.includes('arm') ? [mmdebstrap, iproute] : [redis],
+  },
   chaos: {
     built: true,
     script: 'measure/chaos/chaos.js',
