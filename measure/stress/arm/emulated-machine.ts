@@ -74,6 +74,6 @@ export async function openEmulatedMachine(
   return {
     home: join(root, HOME),
     specOf: (line) => ({ ...onHost, name: line, command: 'nsenter', args: [...enter, ...line.split(' ')] }),
-    [Symbol.asyncDispose]: async () => void (await holder.stop(0)),
+    [Symbol.asyncDispose]: () => holder.stop(0).then(() => undefined),
   };
 }

@@ -60,7 +60,7 @@ export async function runArmStress(options: MachineOptions, context: Measurement
   await using platforms = new AsyncDisposableStack();
   const startPlatform = async (): Promise<RunningProcess> => {
     const platform = await startProcess({ ...machine.specOf(START), onLine: (line) => progress(`  ${line}`) }, guard);
-    platforms.defer(async () => void (await platform.stop(STEP_DEADLINE_MS)));
+    platforms.defer(() => platform.stop(STEP_DEADLINE_MS).then(() => undefined));
     const isReady = () => Promise.resolve(stop.aborted || platform.lastLines(Infinity).includes('Telltale is ready.'));
     await waitUntilReady(platform, isReady, STEP_DEADLINE_MS);
     return platform;
