@@ -183,7 +183,7 @@ services:
 
   mosquitto:
     <<: *hardened
-    image: eclipse-mosquitto:2.0.22
+    image: eclipse-mosquitto:2.0.23
     user: '1883:1883'
     command: ['sh', '/run-mosquitto.sh', '/mosquitto/config/mosquitto.conf']
     restart: unless-stopped

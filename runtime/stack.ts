@@ -55,6 +55,7 @@ export class LocalStack {
   #mqttUrl: string | undefined;
   #migration: StartMigration | undefined;
   #closing = false;
+  #haveServicesStarted = false;
   #isKilling = false;
   #hasFailed = false;
   #fail: (failure: CommandFailure) => void = () => undefined;
@@ -260,11 +261,12 @@ export class LocalStack {
     const broker = await this.patiently('the database', () => startBroker(options, this.#openGuard()));
     this.#supervise(broker.process);
     const { process: running, logins: target } = broker;
-    const reload = () => !running.hasExited && signalBrokerReload(running.pid);
+    // Before 2.0.23, a reload crashes Mosquitto unless ingest has resumed its restored sessions.
+    const reload = () => this.#haveServicesStarted && !running.hasExited && signalBrokerReload(running.pid);
     const logError = (line: string): void => {
       if (!this.#repeatsOutage(line)) this.#print(line);
     };
-    this.onClose(new BrokerLoginSync({ target, reload, redisUrl, logError }));
+    this.onClose(new BrokerLoginSync({ target, reload, isBrokerCurrent: true, redisUrl, logError }));
     this.#mqttUrl = broker.url;
     return broker.ingest;
   }
@@ -281,6 +283,7 @@ export class LocalStack {
         await waitForService({ name: service, running, adminPort }, this.logPath(name), this.#print);
       }
     }
+    this.#haveServicesStarted = true;
     for (const { hasLowPriority, running } of started) if (hasLowPriority) await lowerPriority(running.pid);
   }
 

@@ -13,6 +13,11 @@ catches_hangup() { grep -q '^SigCgt:.*[13579bdf]$' "/proc/$broker/status" 2>/dev
 # Each device needs an open file. Containers may start with a soft limit of 1,024, which Mosquitto does not raise.
 ulimit -Sn "$(ulimit -Hn)" || echo "Mosquitto is limited to $(ulimit -Sn) connections: raise the container's nofile limit" >&2
 
+has_logins() { [ -s "$logins/passwords" ] && [ -s "$logins/acl" ]; }
+trap 'exit 0' TERM INT
+has_logins || echo "Waiting for broker-logins to write $logins. It needs PostgreSQL and Redis." >&2
+until has_logins; do sleep 0.5; done
+
 read_content="$(content)"
 mosquitto -c "$config" &
 broker=$!

@@ -1,9 +1,13 @@
 import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { hashForMosquitto } from '../../platform/crypto/mosquitto-password.ts';
 import { refreshBrokerLogins, type BrokerLoginsTarget } from '../../services/broker-logins/broker-login-sync.ts';
-import { ACL_FILE, INGEST_LOGIN, PASSWORD_FILE } from '../../services/broker-logins/write-logins.ts';
+import {
+  ACL_FILE,
+  hashIngestPassword,
+  INGEST_LOGIN,
+  PASSWORD_FILE,
+} from '../../services/broker-logins/write-logins.ts';
 import { findFreePort } from '../process/free-port.ts';
 import type { OrphanProcessGuard } from '../process/guard.ts';
 import type { RunningProcess } from '../process/running-process.ts';
@@ -37,7 +41,7 @@ export async function startBroker(options: BrokerOptions, guard: OrphanProcessGu
   const folder = join(devDir, 'mosquitto');
   await mkdir(folder, { recursive: true, mode: 0o700 });
   const password = await loadOrCreateSecret(devDir, 'mqtt-ingest-password');
-  const logins = { databaseUrl, folder, ingestHash: hashForMosquitto(password) };
+  const logins = { databaseUrl, folder, ingestHash: await hashIngestPassword(folder, password) };
   if (options.useSavedLogins !== true) await refreshBrokerLogins(logins);
   const ingestPort = await findFreePort();
   const running = await startMosquitto({ host, port, folder, logins: { folder, ingestPort }, logPath }, guard);

@@ -63,6 +63,8 @@ async function configFor({ host = '127.0.0.1', port, folder, logins }: Mosquitto
   const replacements = [
     ['listener 1883', `listener ${port} ${host}`],
     ['persistence_location /mosquitto/data/', `persistence_location ${folder}/`],
+    // Before 2.0.23, a reload corrupts the expiry list of absent clients. Without this line, MQTT 3 devices are not in it.
+    ['persistent_client_expiration 7d', ''],
     ...(logins === undefined ? WITHOUT_LOGINS : loginReplacements(logins)),
   ] as const;
   const lines = deployed.split('\n');

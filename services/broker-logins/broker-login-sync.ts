@@ -53,6 +53,8 @@ interface BrokerLoginSyncOptions {
   readonly target: BrokerLoginsTarget;
   /** Signals the broker to reload its files. Returns false if it could not be signalled; the reload is then retried. */
   readonly reload: () => boolean;
+  /** Whether the broker is known to have read the files as they are now. */
+  readonly isBrokerCurrent?: boolean;
   readonly redisUrl: string;
   readonly logError: (line: string) => void;
   readonly metrics?: { readonly logins: BrokerLoginMetrics; readonly redis: RedisMetrics };
@@ -69,11 +71,12 @@ export class BrokerLoginSync {
   #comparedAtMs = -Infinity;
   #written: { readonly revision: string | undefined; readonly devices: number; readonly atMs: number } | undefined;
   #failing = false;
-  /** Starts as true because a previous process may have written the files and exited before signalling the broker. */
-  #needsReload = true;
+  #needsReload: boolean;
 
   constructor(options: BrokerLoginSyncOptions) {
     this.#options = options;
+    // A previous process may have written the files and exited before signalling the broker.
+    this.#needsReload = options.isBrokerCurrent !== true;
     this.#database = openDatabase(options.target);
     this.#redis = openRedis({ url: options.redisUrl, name: 'broker-logins', mode: 'offline-queue' }, log);
     options.metrics?.redis.watch('broker-logins', this.#redis);

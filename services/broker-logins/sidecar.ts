@@ -2,7 +2,6 @@ import { once } from 'node:events';
 import { Command, InvalidArgumentError } from 'commander';
 import type { Registry } from 'prom-client';
 import { readPidFile, signalBrokerReload } from './signal-broker.ts';
-import { hashForMosquitto } from '../../platform/crypto/mosquitto-password.ts';
 import { readTextFile } from '../../platform/files/read-text-file.ts';
 import { AdminServer } from '../../platform/http/admin-server.ts';
 import { StartupError } from '../../platform/lifecycle/startup-error.ts';
@@ -10,6 +9,7 @@ import { createMetricsRegistry } from '../../platform/metrics/registry.ts';
 import { RedisMetrics } from '../../platform/redis/redis-metrics.ts';
 import { BrokerLoginSync } from './broker-login-sync.ts';
 import { BrokerLoginMetrics } from './logins-metrics.ts';
+import { hashIngestPassword } from './write-logins.ts';
 import { CommandFailure } from '../../platform/lifecycle/command-failure.ts';
 import { createShutdownSignal } from '../../platform/lifecycle/shutdown-signal.ts';
 
@@ -84,7 +84,7 @@ export async function runSidecar(
   const stop = createShutdownSignal();
   await using _admin = await openAdmin(options, registry, metrics.logins);
   await using _follower = new BrokerLoginSync({
-    target: { databaseUrl, folder, ingestHash: hashForMosquitto(password) },
+    target: { databaseUrl, folder, ingestHash: await hashIngestPassword(folder, password) },
     redisUrl,
     reload: createReloader(options),
     metrics,

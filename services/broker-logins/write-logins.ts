@@ -2,6 +2,7 @@ import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { mqttUserName } from '../../contracts/protocol/mqtt-login.ts';
 import { mqttTopics } from '../../contracts/protocol/mqtt-topics.ts';
+import { hashForMosquitto } from '../../platform/crypto/mosquitto-password.ts';
 import { writeFileAtomically } from '../../platform/files/durable-files.ts';
 import { CommandFailure } from '../../platform/lifecycle/command-failure.ts';
 import type { MqttCredentials } from '../../platform/postgres/mqtt-credentials.ts';
@@ -24,7 +25,19 @@ const FILE_PREFIXES = new Map([
   [ACL_FILE, `user ${INGEST_LOGIN}\n`],
 ]);
 
-/** Replaces a file if it has changed. It belongs to the directory's owner, Mosquitto's user. */
+const INGEST_SALT = new RegExp(`^${INGEST_LOGIN}:\\$7\\$\\d+\\$([^$]+)`);
+
+/**
+ * Keeps the salt that is in the folder, so that a restart changes no file. Before 2.0.23, Mosquitto crashes if it
+ * reloads its logins between restoring a session and that client's return.
+ */
+export async function hashIngestPassword(folder: string, password: string): Promise<string> {
+  const passwords = await readFile(join(folder, PASSWORD_FILE), 'utf8').catch(() => '');
+  const salt = INGEST_SALT.exec(passwords)?.[1];
+  return hashForMosquitto(password, salt === undefined ? undefined : Buffer.from(salt, 'base64'));
+}
+
+/** Returns whether either file changed. */
 export async function writeBrokerLoginFiles(folder: string, logins: BrokerLogins): Promise<boolean> {
   for (const [name, prefix] of FILE_PREFIXES) await assertGenerated(join(folder, name), prefix);
   const acl = await replaceFile(folder, ACL_FILE, formatAcl(logins.devices));

@@ -171,6 +171,9 @@ test('the key ring is rotated by the commands in the manual', async () => {
   await start[Symbol.asyncDispose]();
   start = await startProgram('scripts/start.js', ['--no-sim', '--gateway'], settings);
   await eventually(() => assert.match(lines(), /Telltale is ready/), READY_DEADLINE_MS);
+  // Before 2.0.23, Mosquitto crashes if it reloads its logins before restored sessions have resumed.
+  const brokerLog = await readFile(join(folder, 'logs/mosquitto.log'), 'utf8');
+  assert.doesNotMatch(brokerLog.slice(brokerLog.lastIndexOf(' starting')), /Reloading/);
   const commands = `telltale() { node dist/cli/main.js "$@"; }\n${rotate.commands}`;
   const rotated = await runShellExamples([{ ...rotate, commands }], settings);
   assert.equal(rotated.code, 0, rotated.errors);

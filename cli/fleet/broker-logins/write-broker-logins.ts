@@ -1,10 +1,10 @@
-import { hashForMosquitto } from '../../../platform/crypto/mosquitto-password.ts';
 import { readTextFile } from '../../../platform/files/read-text-file.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { printConfirmation, type OutputOptions } from '../../output/print.ts';
 import { requireStoreUrls } from '../../stores/find-stores.ts';
 import { refreshBrokerLogins } from '../../../services/broker-logins/broker-login-sync.ts';
 import { readPidFile, signalBrokerReload } from '../../../services/broker-logins/signal-broker.ts';
+import { hashIngestPassword } from '../../../services/broker-logins/write-logins.ts';
 
 const MIN_PASSWORD_LENGTH = 16;
 
@@ -24,7 +24,8 @@ export async function writeBrokerLogins(folder: string, options: BrokerLoginsOpt
   // Validate the PID file first, so that a wrong path fails before anything is written.
   if (pidFile !== undefined) readPidFile(pidFile);
   const { databaseUrl } = await requireStoreUrls();
-  const { devices } = await refreshBrokerLogins({ databaseUrl, folder, ingestHash: hashForMosquitto(password) });
+  const ingestHash = await hashIngestPassword(folder, password);
+  const { devices } = await refreshBrokerLogins({ databaseUrl, folder, ingestHash });
   if (pidFile !== undefined) reloadBroker(pidFile);
   const next = pidFile === undefined ? 'reload Mosquitto: kill -HUP <pid>' : 'Mosquitto is reloading';
   printConfirmation(options, { devices, told: pidFile !== undefined }, `${devices} devices can log in; ${next}`);

@@ -27,32 +27,19 @@ spec:
         runAsGroup: 1883
         fsGroup: 1883
         seccompProfile: { type: RuntimeDefault }
-      initContainers:
-        # The broker starts with no logins and reloads them once they are written.
-        - name: no-logins
-          image: eclipse-mosquitto:2.0.22
-          command: [sh, -c, 'umask 077 && touch /logins/passwords /logins/acl']
-          resources:
-            requests: { cpu: 10m, memory: 16Mi }
-            limits: { memory: 64Mi }
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: { drop: [ALL] }
-          volumeMounts:
-            - { name: logins, mountPath: /logins }
       containers:
         - name: mosquitto
-          image: eclipse-mosquitto:2.0.22
+          image: eclipse-mosquitto:2.0.23
           command: [sh, /config/run-mosquitto.sh, /config/mosquitto.conf]
           ports:
             - { name: tcp-mqtt, containerPort: 1883 }
             - { name: tcp-ingest, containerPort: 1885 }
           readinessProbe:
             tcpSocket: { port: tcp-mqtt }
+            timeoutSeconds: 5
             periodSeconds: 5
           resources:
-            requests: { cpu: 100m, memory: 256Mi }
+            requests: { cpu: 50m, memory: 256Mi }
             limits: { memory: 3Gi }
           securityContext:
             allowPrivilegeEscalation: false
@@ -60,7 +47,8 @@ spec:
             capabilities: { drop: [ALL] }
           volumeMounts:
             - { name: data, mountPath: /mosquitto/data }
-            - { name: logins, mountPath: /mosquitto/logins, readOnly: true }
+            # On the volume, so that the broker can restart while PostgreSQL is down.
+            - { name: data, subPath: logins, mountPath: /mosquitto/logins, readOnly: true }
             - { name: config, mountPath: /config, readOnly: true }
         # Writes the broker's logins from the registry.
         - name: broker-logins
@@ -80,10 +68,11 @@ spec:
           # No readiness probe: /readyz fails without the database, which would take the broker out of its Service.
           livenessProbe:
             httpGet: { path: /healthz, port: http-admin }
+            timeoutSeconds: 5
             initialDelaySeconds: 30
             periodSeconds: 10
           resources:
-            requests: { cpu: 50m, memory: 128Mi }
+            requests: { cpu: 10m, memory: 128Mi }
             limits: { memory: 256Mi }
           securityContext:
             allowPrivilegeEscalation: false
@@ -91,11 +80,10 @@ spec:
             capabilities: { drop: [ALL] }
           volumeMounts:
             - { name: secrets, mountPath: /secrets, readOnly: true }
-            - { name: logins, mountPath: /logins }
+            - { name: data, subPath: logins, mountPath: /logins }
       volumes:
         - { name: config, configMap: { name: mosquitto } }
         - { name: secrets, secret: { secretName: broker-logins, defaultMode: 288 } }
-        - { name: logins, emptyDir: { medium: Memory, sizeLimit: 64Mi } }
   volumeClaimTemplates:
     - metadata: { name: data }
       spec:
@@ -107,6 +95,8 @@ kind: Service
 metadata: { name: mosquitto, labels: { app: mosquitto } }
 spec:
   selector: { app: mosquitto }
+  # There is no other pod to choose, so clients need not wait for a probe after a restart.
+  publishNotReadyAddresses: true
   ports:
     - { name: tcp-mqtt, port: 1883 }
     - { name: tcp-ingest, port: 1885 }

@@ -105,9 +105,9 @@ async function brokerOf(script: RunningProcess): Promise<number> {
   throw new Error('no Mosquitto yet');
 }
 
-async function runContainer(): Promise<RunningProcess> {
+async function runContainer(logins = folder): Promise<RunningProcess> {
   const path = [dirname(findMosquitto() ?? ''), process.env.PATH].join(delimiter);
-  const env = { PATH: path, LOGINS: folder };
+  const env = { PATH: path, LOGINS: logins };
   // A container starts with a soft limit of 1,024 open files.
   const script = 'ulimit -Sn 1024 && exec sh deploy/docker/run-mosquitto.sh "$0"';
   const args = ['-c', script, join(folder, 'mosquitto.conf')];
@@ -152,6 +152,23 @@ test('the container of the broker ends with it, and reads logins that change, wh
   assert.ok(Number(stale) < 15, stale);
   assert.match(metrics, /^redis_connection_up\{connection="broker-logins",service="broker-logins"\} 1$/m);
   assert.deepEqual(await program.running.stop(STOP_MS), { code: 0, signal: null });
+});
+
+test('the container waits for logins, and a restart of their writer gives it nothing to reload', async (t) => {
+  const logins = await mkdtemp(join(tmpdir(), 'telltale-no-logins-'));
+  t.after(() => rm(logins, { recursive: true }));
+  const container = await runContainer(logins);
+  await eventually(() => assert.match(container.lastLines().join(), /Waiting for broker-logins/));
+  await assert.rejects(brokerOf(container), /no Mosquitto yet/);
+  const writeLogins = async (): Promise<string> => {
+    const adminPort = await findFreePort();
+    await using _program = await keepLogins('--folder', logins, '--admin-port', String(adminPort));
+    await eventually(async () => assert.ok((await fetch(`http://127.0.0.1:${adminPort}/readyz`)).ok));
+    return await readFile(join(logins, 'passwords'), 'utf8');
+  };
+  assert.equal(await writeLogins(), await writeLogins());
+  await eventually(() => brokerOf(container));
+  await container.stop(STOP_MS);
 });
 
 test('logins that do not follow the registry are seen at the admin port', async () => {
