@@ -24,6 +24,12 @@ const SESSION_EXPIRY_S = 7 * 86_400;
 /** Prefetch limit. Kept small, because prefetched messages are stuck if this connection freezes. */
 const RECEIVE_MAXIMUM = 8;
 const MAX_RECONNECT_WAIT_MS = 5000;
+/**
+ * Processes with the same client ids, as in a rolling restart, take each session in turns. They wait this long, or up
+ * to twice as long, before they take one back. Its messages wait as long if the other process has ended.
+ */
+const TAKEOVER_WAIT_MS = 1000;
+const SESSION_TAKEN_OVER = 0x8e;
 const CONNECT_TIMEOUT_MS = 10_000;
 const KEEP_ALIVE_S = 60;
 
@@ -46,6 +52,7 @@ export class MqttConnection {
   readonly #client: MqttClient;
   #failures = 0;
   #stopping = false;
+  #isTakenOver = false;
   /** Number of disconnects so far. */
   #disconnects = 0;
   #inFlight: InFlightMessage | undefined;
@@ -71,6 +78,7 @@ export class MqttConnection {
     };
     this.#client = connect(clientOptions);
     this.#client.on('connect', () => this.#handleConnect());
+    this.#client.on('disconnect', ({ reasonCode }) => (this.#isTakenOver = reasonCode === SESSION_TAKEN_OVER));
     this.#client.on('close', () => this.#handleClose());
     // An unhandled error event would end the process. The close handler deals with the failure.
     this.#client.on('error', (error) => options.log.debug({ err: error, client: options.clientId }, 'MQTT error'));
@@ -162,6 +170,11 @@ export class MqttConnection {
   #handleClose(): void {
     this.#disconnects += 1;
     if (this.#stopping) return;
+    if (this.#isTakenOver) {
+      this.#isTakenOver = false;
+      this.#client.options.reconnectPeriod = TAKEOVER_WAIT_MS * (1 + Math.random());
+      return;
+    }
     this.#failures += 1;
     if (this.#failures === 1) this.#options.log.warn({ client: this.#options.clientId }, 'MQTT connection lost');
     const maxWaitMs = Math.min(MAX_RECONNECT_WAIT_MS, 50 * 2 ** Math.min(this.#failures, 10));

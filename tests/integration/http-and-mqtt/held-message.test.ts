@@ -85,3 +85,17 @@ test('a message that is held while the broker restarts comes again, and is not d
   await eventually(() => assert.ok(reader.connection.connected, 'not connected'));
   await assertTakesRest(broker, reader);
 });
+
+test('two processes with one client id take turns slowly, and the one that remains takes the messages', async () => {
+  await using broker = await startMosquitto();
+  await using old = new HoldingReader(broker);
+  old.release();
+  await eventually(() => assert.ok(old.connection.connected));
+  const newer = new HoldingReader(broker);
+  await eventually(() => assert.ok(newer.connection.connected && !old.connection.connected));
+  const takenAtMs = performance.now();
+  await eventually(() => assert.ok(!newer.connection.connected));
+  assert.ok(performance.now() - takenAtMs > 500, 'the session was taken back at once');
+  await newer[Symbol.asyncDispose]();
+  await assertTakesRest(broker, old);
+});
