@@ -36,10 +36,13 @@ export async function resetProofsAndRollouts(database: Pool): Promise<void> {
   await database.query(`UPDATE rollouts SET state = 'paused', waiting_for = NULL WHERE state = 'running'`);
 }
 
-/** Replaces Telltale's keys, except the shard count. Alert transitions go to the database, where nobody is told of them. */
+/** Replaces Telltale's keys, except the shard count and the backup schedule. Alert transitions go to the database, where nobody is told of them. */
 export async function loadRedis(redis: Redis, database: Pool, records: AsyncIterable<BackupRecord>): Promise<void> {
+  // The backup schedule belongs to this installation, and goes on after a restore.
+  const schedule = await redis.hget(redisKeys.installation, 'backup');
   for await (const keys of scanTelltaleKeys(redis))
     await Promise.all(keys.filter((key) => key !== redisKeys.shardCount).map((key) => redis.unlink(key)));
+  if (schedule !== null) await redis.hset(redisKeys.installation, 'backup', schedule);
   let shards = 0;
   for await (const record of records) {
     if (record.type === 'start') shards = record.shards ?? 0;

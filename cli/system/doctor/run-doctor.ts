@@ -20,7 +20,7 @@ import { checkHealth, retryCheck } from './health-check.ts';
 import { checkHttpServer } from './http-server-check.ts';
 import { checkRedis } from './redis-checks.ts';
 import { checkListedServers } from './servers-check.ts';
-import { checkSettings } from './settings-check.ts';
+import { checkSettings, isInPod } from './settings-check.ts';
 import { checkStoppedPlatformDisk } from './storage-check.ts';
 
 const LOOPBACK = /^(127\.[\d.]+|::1|localhost)$/;
@@ -85,6 +85,7 @@ function describe(
 const TIMEOUT_MS = 4000;
 
 async function checkBroker({ mqttUrl, running }: StoreUrls): Promise<readonly DoctorFinding[]> {
+  if (mqttUrl === undefined && isInPod(commandEnvironment())) return [];
   if (mqttUrl === undefined) return [okFinding('broker', 'no MQTT broker is set (MQTT_URL): devices send over HTTP')];
   const { host } = new URL(mqttUrl);
   const result = await probeBroker(mqttUrl, TIMEOUT_MS);

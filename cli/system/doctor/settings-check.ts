@@ -23,6 +23,9 @@ const PLACEHOLDER_URLS = { REDIS_URL: 'redis://127.0.0.1', DATABASE_URL: 'postgr
 /** Placeholder for the key ring that `npm start` generates itself. */
 const GENERATED_BY_START = { TELLTALE_API_KEY_RING: 'made' };
 
+/** A pod has only its own service's settings, so the absence of others means nothing. */
+export const isInPod = (environment: EnvironmentVariables): boolean => 'KUBERNETES_SERVICE_HOST' in environment;
+
 /** Checks the settings of the running `npm start` installation if there is one, or else this command's environment. */
 export function checkSettings(environment: EnvironmentVariables, stores: StoreUrls): readonly DoctorFinding[] {
   const { running } = stores;
@@ -53,15 +56,17 @@ function validateSettings(environment: EnvironmentVariables, stores: StoreUrls):
       // Each service may have its own environment, so missing broadcaster settings here are only a warning.
       const isElsewhere =
         text.startsWith('no client could subscribe') && !hasSettings(environment, 'TELLTALE_BROADCASTER_');
+      if (isElsewhere && isInPod(environment)) continue;
       // Report an unknown setting once, preferring the message that includes a suggestion.
       const [key = text] = /^\w+(?=: no such setting)/.exec(text) ?? [];
       if (!findings.has(key) || text.includes('did you mean')) findings.set(key, describe(text, name, isElsewhere));
     }
   }
+  const checked = isInPod(environment) ? "this pod's settings are valid" : 'every service starts with these settings';
   const all = [...findings.values(), ...checkConfiguredFiles(complete)];
   const unread = explainIgnoredDotenv();
   const notes = unread === undefined ? [] : [okFinding('settings', unread)];
-  return [...(all.length === 0 ? [okFinding('settings', 'every service starts with these settings')] : all), ...notes];
+  return [...(all.length === 0 ? [okFinding('settings', checked)] : all), ...notes];
 }
 
 function completeEnvironment(

@@ -258,6 +258,9 @@ test('real devices without a backup schedule are a warning, until one runs or th
   await eventually(async () => assert.match(await readCheck(), /^ok: backups are scheduled/)).finally(() =>
     waiting[Symbol.asyncDispose](),
   );
+  const [archive = ''] = await readdir(site.backups);
+  await succeeds(site.telltale('restore', join(site.backups, archive), '--secrets', site.secrets, '--yes'));
+  assert.match(await readCheck(), /^ok: backups are scheduled/);
   await succeeds(site.telltale('backup', '--every', 'off'));
   assert.match(await readCheck(), /^ok: backups are not monitored/);
   assert.equal((await readdir(site.backups)).length, 1);

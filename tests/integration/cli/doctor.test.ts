@@ -260,6 +260,11 @@ test('settings that no service starts with: another number of shards, an unknown
     found: /settings of the broadcaster are not here/,
     fix: /JWKS_PATH/,
   });
+  const inPod = await diagnose({ ...closed, KUBERNETES_SERVICE_HOST: '127.0.0.1' });
+  assert.deepEqual(
+    inPod.checks.filter(({ check }) => ['settings', 'broker'].includes(check)).map(({ found }) => found),
+    ["this pod's settings are valid"],
+  );
 });
 
 test('no worker runs: nobody stores, nobody leads, nobody tells the services what has changed', async () => {
