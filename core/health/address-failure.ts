@@ -11,7 +11,7 @@ export const formatServerAddress = ({ address, port }: ServerAddress): string =>
   address.includes(':') ? `[${address}]:${port}` : `${address}:${port}`;
 
 export const privateAddressFailure = (address: string): string =>
-  `${address} is in a private network that ${SETTING} does not name: add it in .telltale/settings.env (Docker Compose: NOTIFY_NETWORKS) and restart`;
+  `${address} is in a private network that ${SETTING} does not name: add it in .telltale/settings.env (Docker Compose: NOTIFY_NETWORKS; Kubernetes: docs/kubernetes.md#change-a-setting) and restart`;
 
 export const isPrivateAddressFailure = (failure: string): boolean => failure.includes(SETTING);
 

@@ -1,26 +1,60 @@
 #!/bin/sh
-# Creates an overlay's missing secrets, and records its components in secrets/kustomization.yaml. Components are only ever added.
-# Run it after "npm run build": deploy/kubernetes/make-secrets.sh small|large [component...]
+# Creates an overlay's missing secrets, and records its components and options in its folder "secrets". They are only ever added.
+# Run it after "npm run build".
 set -eu
+usage='Usage: make-secrets.sh small|large [component...] [--host name] [--image name]
+         [--database-url url] [--redis-url url] [--ca-file file]'
 # In the order in which they must be applied.
-known='monitoring mesh mesh-gateway ingress restricted large-storage failover backup'
+known='monitoring mesh mesh-gateway ingress restricted large-storage failover backup managed-postgres managed-redis store-ca'
+host_name='([a-z0-9]([a-z0-9-]*[a-z0-9])?\.)+[a-z][a-z0-9-]*'
+untagged_image='([a-z0-9.-]+:[0-9]+/)?[a-z0-9][a-z0-9._/-]*'
 
 fail() {
   echo "$1" >&2
   exit 2
 }
 contains() { case " $1 " in *" $2 "*) ;; *) return 1 ;; esac }
+require() { printf '%s\n' "$1" | grep -Eqx "$2" || fail "$3"; }
 
 overlay=${1:-}
-cd "$(dirname "$0")/overlays"
-[ -f "$overlay/kustomization.yaml" ] || fail "Usage: make-secrets.sh small|large [component...]"
-cd "$overlay"
+folder="$(dirname "$0")/overlays/$overlay"
+[ -f "$folder/kustomization.yaml" ] || fail "$usage"
 shift
-for name in "$@"; do
-  contains "$known" "$name" || fail "There is no component \"$name\". Choose from: $known."
+chosen='' host='' image='' database_url='' redis_url='' ca=''
+while [ $# -gt 0 ]; do
+  case $1 in
+    --host)
+      host=${2:-}
+      require "$host" "$host_name" '--host needs one lowercase DNS name, without https:// or a port.'
+      ;;
+    --image)
+      image=${2:-}
+      require "$image" "$untagged_image" '--image needs a lowercase name without a tag, such as registry.example.org/telltale.'
+      ;;
+    --database-url)
+      database_url=${2:-} chosen="$chosen managed-postgres"
+      require "$database_url" 'postgres(ql)?://[^ ]+' '--database-url needs a URL that starts with postgres://.'
+      ;;
+    --redis-url)
+      redis_url=${2:-} chosen="$chosen managed-redis"
+      require "$redis_url" 'rediss?(\+sentinel)?://[^ ]+' '--redis-url needs a URL that starts with redis:// or rediss://.'
+      ;;
+    --ca-file)
+      grep -qs -e 'BEGIN CERTIFICATE' -- "${2:-}" || fail '--ca-file needs a readable file with certificates in PEM format.'
+      ca=$(sed -n '/BEGIN CERTIFICATE/,/END CERTIFICATE/p' "$2") chosen="$chosen store-ca"
+      ;;
+    -* | managed-* | store-ca) fail "$usage" ;;
+    *)
+      contains "$known" "$1" || fail "There is no component \"$1\". Choose from: ${known%% managed-*}."
+      chosen="$chosen $1"
+      shift
+      continue
+      ;;
+  esac
+  shift 2
 done
+cd "$folder"
 
-chosen=$*
 if contains "$chosen" failover; then
   [ "$overlay" = large ] || fail '"failover" needs the overlay "large".'
   # Kubernetes refuses to change how an existing StatefulSet starts its pods.
@@ -34,7 +68,8 @@ elif [ -f secrets/token-keys.yaml ]; then
   # Written by 0.3.0 or earlier, where every installation had both.
   chosen="$chosen monitoring mesh"
 elif [ "$overlay" = large ]; then
-  chosen="$chosen monitoring mesh mesh-gateway large-storage failover"
+  chosen="$chosen monitoring mesh mesh-gateway large-storage"
+  [ -n "$database_url$redis_url" ] || chosen="$chosen failover"
 elif contains "$chosen" mesh; then
   chosen="$chosen mesh-gateway"
 else
@@ -46,8 +81,24 @@ else
   ! contains "$chosen" mesh-gateway || fail '"mesh-gateway" needs the component "mesh".'
 fi
 [ "$overlay" != small ] || ! contains "$chosen" large-storage || fail '"large-storage" needs the memory of the overlay "large".'
+case $chosen in
+  *managed-*) ! contains "$chosen" failover || fail '"failover" runs its own PostgreSQL and Redis, so it excludes managed ones.' ;;
+esac
 
 node ../../../../dist/scripts/init.js --secrets=secrets --logins=secrets/logins
+# save <value> <file>...: keeps the files if there is no new value.
+save() {
+  value=$1
+  shift
+  [ -n "$value" ] || return 0
+  rm -f "$@"
+  for file in "$@"; do (umask 077 && printf '%s' "$value" > "$file"); done
+}
+save "$host" secrets/host
+save "$image" secrets/image
+save "$ca" secrets/ca.pem
+save "$database_url" secrets/*/database-url
+save "$redis_url" secrets/*/redis-url
 if contains "$chosen" failover; then
   sentinels=redis-0:26379,redis-1:26379,redis-2:26379
   sed -i.old "s|^redis://:\(.*\)@redis:6379\$|redis+sentinel://:\1@$sentinels/telltale?sentinelPassword=\1|" secrets/*/redis-url
@@ -67,10 +118,51 @@ for name in $known; do
 done
 contains "$chosen" mesh || components="$components no-mesh"
 if contains "$chosen" mesh && contains "$chosen" failover; then components="$components failover-mesh"; fi
+
+# allow_ports <component> <file with its URL>
+allow_ports() {
+  contains "$chosen" "$1" || return 0
+  for port in $(sed -E 's|://[^/]*@|://|g; s|\?.*||' "$2" | grep -Eo ':[0-9]+([,/]|$)' | tr -d ':,/' | sort -u); do
+    echo "  - target: { kind: NetworkPolicy, name: $1 }"
+    echo "    patch: '- { op: add, path: /spec/egress/0/ports/-, value: { port: $port, protocol: TCP } }'"
+  done
+}
+# Prints, as patches, everything that has the example's host name.
+print_hosts() {
+  for name in api notifier; do
+    cat <<PATCH
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata: { name: $name }
+spec:
+  template:
+    spec:
+      containers: [{ name: $name, env: [{ name: TELLTALE_API_PUBLIC_URL, value: 'https://telltale.example.org' }] }]
+PATCH
+  done
+  for file in ingress/ingress.yaml mesh-gateway/gateway.yaml; do
+    contains "$chosen" "${file%/*}" || continue
+    echo --- && cat ../../components/public-urls/urls.yaml
+    echo --- && cat "../../components/$file"
+  done
+}
+if [ -f secrets/host ]; then print_hosts | sed "s/telltale\.example\.org/$(cat secrets/host)/g" > secrets/hosts.yaml; fi
 {
   printf 'apiVersion: kustomize.config.k8s.io/v1alpha1\nkind: Component\ncomponents:\n'
   for name in $components; do echo "  - ../../../components/$name"; done
-  if contains "$chosen" mesh; then echo 'patches: [{ path: token-keys.yaml }]'; fi
+  if [ -f secrets/image ]; then
+    version=$(sed -n 's/.*name: telltale, newTag: \([^ ]*\).*/\1/p' kustomization.yaml)
+    echo 'images:'
+    echo "  - { name: telltale, newName: '$(cat secrets/image)', newTag: '$version' }"
+    echo "  - { name: telltale-postgres, newName: '$(cat secrets/image)-postgres', newTag: '$version' }"
+  fi
+  if contains "$chosen" store-ca; then echo 'configMapGenerator: [{ name: store-ca, files: [ca.pem] }]'; fi
+  echo 'patches:'
+  if contains "$chosen" mesh; then echo '  - path: token-keys.yaml'; fi
+  if [ -f secrets/host ]; then echo '  - path: hosts.yaml'; fi
+  allow_ports managed-postgres secrets/worker/database-url
+  allow_ports managed-redis secrets/worker/redis-url
 } > secrets/kustomization.yaml
 
 if contains "$chosen" mesh; then

@@ -19,7 +19,7 @@ spec:
     spec:
       serviceAccountName: api
       automountServiceAccountToken: false
-      terminationGracePeriodSeconds: 30
+      terminationGracePeriodSeconds: 40
       securityContext:
         runAsNonRoot: true
         runAsUser: 10005
@@ -40,24 +40,32 @@ spec:
             - { name: TELLTALE_API_ALERTS_URL, value: 'http://broadcaster:8081' }
             - { name: TELLTALE_API_INGEST_URL, value: 'http://ingest:8080' }
             - { name: TELLTALE_API_SERVICE_KEYS_DIR, value: '/service-keys' }
+            # For commands that run in this pod.
+            - { name: TELLTALE_ALERTS_URL, value: 'ws://broadcaster:8081/ws/alerts' }
+            - { name: TELLTALE_INGEST_URL, value: 'http://ingest:8080' }
             - { name: REDIS_URL_FILE, value: '/secrets/redis-url' }
             - { name: DATABASE_URL_FILE, value: '/secrets/database-url' }
           ports:
             - { name: http, containerPort: 8082 }
             - { name: http-admin, containerPort: 9105 }
+          # The ingress controller keeps sending requests until it learns that the pod is going.
+          lifecycle: { preStop: { sleep: { seconds: 10 } } }
           startupProbe:
             httpGet: { path: /healthz, port: http-admin }
+            timeoutSeconds: 5
             periodSeconds: 2
             failureThreshold: 150
           readinessProbe:
             httpGet: { path: /readyz, port: http-admin }
+            timeoutSeconds: 5
             periodSeconds: 5
           livenessProbe:
             httpGet: { path: /healthz, port: http-admin }
+            timeoutSeconds: 5
             periodSeconds: 10
             failureThreshold: 6
           resources:
-            requests: { cpu: 250m, memory: 256Mi }
+            requests: { cpu: 50m, memory: 256Mi }
             limits: { memory: 1Gi }
           securityContext:
             allowPrivilegeEscalation: false

@@ -19,7 +19,7 @@ spec:
     spec:
       serviceAccountName: ingest
       automountServiceAccountToken: false
-      terminationGracePeriodSeconds: 30
+      terminationGracePeriodSeconds: 40
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
@@ -42,19 +42,24 @@ spec:
           ports:
             - { name: http, containerPort: 8080 }
             - { name: http-admin, containerPort: 9101 }
+          # The ingress controller keeps sending requests until it learns that the pod is going.
+          lifecycle: { preStop: { sleep: { seconds: 10 } } }
           startupProbe:
             httpGet: { path: /healthz, port: http-admin }
+            timeoutSeconds: 5
             periodSeconds: 2
             failureThreshold: 150
           readinessProbe:
             httpGet: { path: /readyz, port: http-admin }
+            timeoutSeconds: 5
             periodSeconds: 5
           livenessProbe:
             httpGet: { path: /healthz, port: http-admin }
+            timeoutSeconds: 5
             periodSeconds: 10
             failureThreshold: 6
           resources:
-            requests: { cpu: 500m, memory: 512Mi }
+            requests: { cpu: 150m, memory: 256Mi }
             limits: { memory: 1Gi }
           securityContext:
             allowPrivilegeEscalation: false

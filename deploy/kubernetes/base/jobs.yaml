@@ -40,17 +40,20 @@ spec:
             - { name: http-admin, containerPort: 9107 }
           startupProbe:
             httpGet: { path: /healthz, port: http-admin }
+            timeoutSeconds: 5
             periodSeconds: 2
             failureThreshold: 150
           readinessProbe:
             httpGet: { path: /readyz, port: http-admin }
+            timeoutSeconds: 5
             periodSeconds: 5
           livenessProbe:
             httpGet: { path: /healthz, port: http-admin }
+            timeoutSeconds: 5
             periodSeconds: 10
             failureThreshold: 6
           resources:
-            requests: { cpu: 100m, memory: 256Mi }
+            requests: { cpu: 20m, memory: 128Mi }
             limits: { memory: 1Gi }
           securityContext:
             allowPrivilegeEscalation: false

@@ -43,17 +43,20 @@ spec:
             - { name: http-admin, containerPort: 9106 }
           startupProbe:
             httpGet: { path: /healthz, port: http-admin }
+            timeoutSeconds: 5
             periodSeconds: 2
             failureThreshold: 150
           readinessProbe:
             httpGet: { path: /readyz, port: http-admin }
+            timeoutSeconds: 5
             periodSeconds: 5
           livenessProbe:
             httpGet: { path: /healthz, port: http-admin }
+            timeoutSeconds: 5
             periodSeconds: 10
             failureThreshold: 6
           resources:
-            requests: { cpu: 100m, memory: 128Mi }
+            requests: { cpu: 50m, memory: 128Mi }
             limits: { memory: 512Mi }
           securityContext:
             allowPrivilegeEscalation: false

@@ -1,4 +1,4 @@
-# PostGIS. To use your own server instead, change the URLs in the secrets.
+# PostGIS. For your own server instead, see components/managed-postgres.
 apiVersion: v1
 kind: ServiceAccount
 metadata: { name: postgres, labels: { app: postgres } }
@@ -41,13 +41,15 @@ spec:
             - { name: tcp-postgres, containerPort: 5432 }
           startupProbe:
             exec: { command: [pg_isready, -h, 127.0.0.1, -U, postgres, -d, telltale] }
+            timeoutSeconds: 5
             periodSeconds: 5
             failureThreshold: 120
           readinessProbe:
             exec: { command: [pg_isready, -h, 127.0.0.1, -U, postgres, -d, telltale] }
+            timeoutSeconds: 5
             periodSeconds: 5
           resources:
-            requests: { cpu: 500m, memory: 1Gi }
+            requests: { cpu: 150m, memory: 512Mi }
             limits: { memory: 2Gi }
           securityContext:
             allowPrivilegeEscalation: false
@@ -64,11 +66,13 @@ spec:
             - { name: secrets, mountPath: /secrets/postgres, readOnly: true }
             - { name: run, mountPath: /var/run/postgresql }
             - { name: tmp, mountPath: /tmp }
+            - { name: shm, mountPath: /dev/shm }
       volumes:
         - { name: roles, configMap: { name: postgres } }
         - { name: secrets, secret: { secretName: postgres, defaultMode: 288 } }
         - { name: run, emptyDir: {} }
         - { name: tmp, emptyDir: {} }
+        - { name: shm, emptyDir: { medium: Memory, sizeLimit: 256Mi } }
   volumeClaimTemplates:
     - metadata: { name: data }
       spec:
@@ -80,6 +84,8 @@ kind: Service
 metadata: { name: postgres, labels: { app: postgres } }
 spec:
   clusterIP: None
+  # A slow probe must not remove the only server's name from DNS.
+  publishNotReadyAddresses: true
   selector: { app: postgres }
   ports:
     - { name: tcp-postgres, port: 5432 }

@@ -35,15 +35,16 @@ spec:
             - { name: tcp-redis, containerPort: 6379 }
           startupProbe:
             exec: { command: [sh, /etc/redis/redis-health.sh] }
+            timeoutSeconds: 5
             periodSeconds: 5
             # A large append-only file takes minutes to load.
             failureThreshold: 360
           readinessProbe:
             exec: { command: [sh, /etc/redis/redis-health.sh] }
+            timeoutSeconds: 5
             periodSeconds: 5
-            timeoutSeconds: 3
           resources:
-            requests: { cpu: 500m, memory: 1500Mi }
+            requests: { cpu: 150m, memory: 1500Mi }
             limits: { memory: 2Gi }
           securityContext:
             allowPrivilegeEscalation: false
@@ -67,6 +68,8 @@ kind: Service
 metadata: { name: redis, labels: { app: redis } }
 spec:
   clusterIP: None
+  # A slow probe must not remove the only server's name from DNS.
+  publishNotReadyAddresses: true
   selector: { app: redis }
   ports:
     - { name: tcp-redis, port: 6379 }

@@ -38,17 +38,20 @@ spec:
             - { name: http-admin, containerPort: 9102 }
           startupProbe:
             httpGet: { path: /healthz, port: http-admin }
+            timeoutSeconds: 5
             periodSeconds: 2
             failureThreshold: 150
           readinessProbe:
             httpGet: { path: /readyz, port: http-admin }
+            timeoutSeconds: 5
             periodSeconds: 5
           livenessProbe:
             httpGet: { path: /healthz, port: http-admin }
+            timeoutSeconds: 5
             periodSeconds: 10
             failureThreshold: 6
           resources:
-            requests: { cpu: 500m, memory: 512Mi }
+            requests: { cpu: 150m, memory: 256Mi }
             limits: { memory: 1Gi }
           securityContext:
             allowPrivilegeEscalation: false
@@ -63,11 +66,15 @@ spec:
           args:
             - sh
             - -c
-            - until node dist/scripts/migrate.js; do sleep 5; done; touch /state/migrated; exec sleep infinity
+            - |
+              trap 'exit 0' TERM
+              { until node dist/scripts/migrate.js; do sleep 5; done; touch /state/migrated; sleep infinity; } &
+              wait
           env:
             - { name: DATABASE_URL_FILE, value: '/secrets/database-url' }
           readinessProbe:
             exec: { command: [test, -e, /state/migrated] }
+            timeoutSeconds: 5
             periodSeconds: 5
           resources:
             requests: { cpu: 10m, memory: 16Mi }

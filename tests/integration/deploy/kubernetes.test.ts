@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { cp, mkdir, mkdtemp, readdir, rm, symlink } from 'node:fs/promises';
+import { cp, mkdir, mkdtemp, readdir, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { after, before, describe, test } from 'node:test';
+import { rootCertificates } from 'node:tls';
 import { z } from 'zod';
 import { parseAllDocuments } from 'yaml';
 import { SERVICE_NAMES } from '../../../contracts/services.ts';
@@ -34,6 +35,8 @@ const MESH_KINDS = 'peerauthentication,authorizationpolicy,requestauthentication
 const documented = (text: string): string =>
   MANUAL.split('```').find((part, index) => index % 2 === 1 && part.includes(text)) ??
   assert.fail(`the manual lacks ${text}`);
+
+const decodeSecret = (text: string): string => Buffer.from(text.replaceAll('\\n', ''), 'base64').toString();
 
 let cluster: KubernetesCluster;
 let root: string;
@@ -186,7 +189,7 @@ describe(
       const mounted = variables
         .filter(({ name }) => !name.endsWith('_URL_FILE'))
         .map(({ name, value }) => `${name}='${value.replace(/^\/secrets/, '/api').replace(/^\//, `${secrets}/`)}'`);
-      const command = /exec deploy\/api -- (.+)/.exec(documented('accounts link'))?.[1] ?? '';
+      const command = `${/deploy\/api -- (.+)'/.exec(documented('accounts link'))?.[1]} accounts link`;
       const output = await shell(
         `REDIS_URL='${stores.server.url}' DATABASE_URL='${stores.databaseUrl}' ${mounted.join(' ')} ${command}`,
       );
@@ -202,17 +205,40 @@ describe(
       assert.doesNotMatch(JSON.stringify(await build('small')), /prom-certs/);
     });
 
-    test('the backup CronJob applies under "restricted", and the documented restore job is made from it', async () => {
+    test('the backup CronJob applies under "restricted", and the documented pod for archives is made from it', async () => {
       await openClone('backup');
       await copyManifests();
       await shell('deploy/kubernetes/make-secrets.sh small backup');
       await apply('small');
-      const manual = readFileSync('docs/kubernetes.md', 'utf8');
-      await shell(/^kubectl -n telltale create job restore[^`]+/m.exec(manual)?.[0] ?? 'false');
-      assert.match(
-        await get('job restore', '.spec.template.spec.containers[0].args'),
-        /"restore","\/backups\/ARCHIVE"/,
-      );
+      // No pod starts here.
+      await shell(documented('create job archives').replace(/^kubectl -n telltale wait[^]*/m, ''));
+      assert.equal(await get('job archives', '.spec.template.spec.containers[0].args'), '["sleep","infinity"]');
+    });
+
+    test('the options set every host name, image and store, and are remembered', async () => {
+      await openClone('managed');
+      await copyManifests();
+      const make = (options: string) => shell(`deploy/kubernetes/make-secrets.sh small ${options}`);
+      for (const wrong of ['--host https://a.test', '--host', '--image a:1', '--redis-url a', '--ca-file absent'])
+        await assert.rejects(make(wrong), { code: 2, stderr: new RegExp(`^${wrong.split(' ')[0]} needs`) });
+      await writeFile(join(cwd, 'ca.pem'), rootCertificates[0] ?? '');
+      const database = 'postgres://telltale:a$b&c:1,@db.test:25060/telltale?sslmode=verify-full';
+      await make(`backup --host shop.test --image registry.test:5000/telltale --ca-file ca.pem \\
+        --database-url '${database}' --redis-url rediss://:secret@redis.test:6380`);
+      await make('');
+      await apply('small');
+
+      const built = await build('small');
+      const text = JSON.stringify(built);
+      assert.doesNotMatch(text, /example\.org|"image":"telltale/);
+      assert.equal(await get('ingress telltale', '.spec.rules[*].host'), 'shop.test ingest.shop.test alerts.shop.test');
+      assert.equal(await get('statefulset postgres redis', '.items[*].spec.replicas'), '0 0');
+      assert.equal(await get('networkpolicy managed-postgres managed-redis', '..port'), '5432 25060 6379 6380');
+      assert.deepEqual(new Set(text.match(/(?<="database-url":")[^"]+/g)?.map(decodeSecret)), new Set([database]));
+      assert.equal(text.match(/"NODE_EXTRA_CA_CERTS"/g)?.length, text.match(/5000\/telltale:/g)?.length);
+      await assert.rejects(shell(`deploy/kubernetes/make-secrets.sh large failover --redis-url redis://redis.test`), {
+        stderr: /excludes managed/,
+      });
     });
 
     test('large applies twice and keeps its replicas, and each external secret has a folder with its files', async () => {
@@ -271,7 +297,7 @@ describe(
 
             // No pod becomes ready here, so the test cannot wait for the rollout.
             await shell(
-              documented('rollout status')
+              documented('rollout status deploy/worker')
                 .replace(/^npm run build|^.*rollout status.*$/gm, '')
                 .replaceAll('small', overlay),
             );

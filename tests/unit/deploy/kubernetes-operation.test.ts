@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { parse } from 'yaml';
@@ -18,6 +20,32 @@ test('a worker starts without the database, and its pod is not ready before the 
   const [main, migrate] = listContainers(base, 'worker');
   assert.deepEqual(main?.args, ['node', 'dist/services/worker/main.js']);
   assert.ok(migrate?.readinessProbe);
+});
+
+test('the migrate container ends with 0 when its pod stops', async () => {
+  const [, migrate] = listContainers(base, 'worker');
+  const script = `node() { echo started; sleep 5; return 1; }\n${migrate?.args.at(-1)}`;
+  const shell = spawn('sh', ['-c', script], { detached: true });
+  await once(shell.stdout, 'data');
+  shell.kill();
+  const [code] = await once(shell, 'exit');
+  process.kill(-shell.pid!, 'SIGKILL');
+  assert.equal(code, 0);
+});
+
+test('small leaves more than half of two cores to the cluster and to rolling updates', () => {
+  const requests = JSON.stringify(buildManifests('overlays/small')).matchAll(/"requests":\{"cpu":"?(\d+)(m?)/g);
+  const cores = [...requests].reduce((sum, [, amount, unit]) => sum + Number(amount) / (unit ? 1000 : 1), 0);
+  assert.ok(cores > 0 && cores <= 0.9, `${cores} cores`);
+});
+
+test('a busy node or a restart takes no healthy server away from its clients', () => {
+  const find = (kind: string, name: string): string =>
+    JSON.stringify(base.find((each) => each.kind === kind && each.metadata.name === name));
+  for (const name of ['ingest', 'broadcaster', 'api']) assert.match(find('Deployment', name), /"preStop":\{"sleep"/);
+  for (const name of ['redis', 'postgres']) assert.match(find('Service', name), /"publishNotReadyAddresses":true/);
+  const text = JSON.stringify(buildManifests('base', 'failover'));
+  assert.equal(text.match(/"timeoutSeconds":5/g)?.length, text.match(/Probe":\{/g)?.length);
 });
 
 test('only the broker decides whether its pod receives MQTT connections', () => {
@@ -77,7 +105,7 @@ for (const overlay of ['small', 'large']) {
   });
 }
 
-/** From docs/install.md, "Redis": a message with 30 readings, plus a quarter. */
+/** From docs/own-servers.md, "Redis": a message with 30 readings, plus a quarter. */
 const BACKLOG_BYTES_PER_MESSAGE = 1550 * 1.25;
 const bytesOf = (size = ''): number =>
   Number.parseInt(size, 10) * 1024 ** ('kmgt'.indexOf(/[a-z]/.exec(size.toLowerCase())?.[0] ?? '') + 1);

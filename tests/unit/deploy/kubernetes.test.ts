@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { z } from 'zod';
 import { SERVICE_NAMES, SERVICES } from '../../../contracts/services.ts';
+import { commandLineSettings } from '../../../platform/config/fragments.ts';
 import { configurations } from '../../../services/configurations.ts';
 import { readArrows } from '../../support/arrows.ts';
 import { loadComposeFile } from '../../support/compose-file.ts';
@@ -255,7 +256,7 @@ test('every service runs as its own user with probes, a budget, and settings tha
     assert.ok(container?.startupProbe && container.readinessProbe && container.livenessProbe, name);
     assert.ok(container.args.join(' ').includes(`dist/${program}`), name);
     assert.ok(JSON.stringify(deployment).includes(`"containerPort":${adminPort}`), name);
-    const settings = configurations.find((each) => each.name === name)?.settings ?? {};
+    const settings = { ...commandLineSettings, ...configurations.find((each) => each.name === name)?.settings };
     for (const { name: setting } of container.env)
       assert.ok(setting.replace(/_FILE$/, '') in settings, `${name} does not know ${setting}`);
     assert.ok(

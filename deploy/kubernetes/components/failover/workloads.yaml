@@ -48,6 +48,7 @@ spec:
             - { name: tcp-sentinel, containerPort: 26379 }
           readinessProbe:
             tcpSocket: { port: tcp-sentinel }
+            timeoutSeconds: 5
           resources:
             requests: { cpu: 100m, memory: 64Mi }
             limits: { memory: 128Mi }
@@ -98,7 +99,6 @@ apiVersion: v1
 kind: Service
 metadata: { name: postgres }
 spec:
-  publishNotReadyAddresses: true
   ports:
     - { name: tcp-postgres, port: 5432 }
     - { name: tcp-patroni, port: 8008 }
