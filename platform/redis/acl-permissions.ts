@@ -9,7 +9,7 @@ const replySchema = z.array(z.string().transform((text) => z.array(z.string()).p
 /** Whose permissions to check: all services, or a single one that may have its own Redis user. */
 export type RedisAclScope = 'all' | 'ingest' | 'worker';
 
-/** One sample command for each permission that docs/install.md lists. */
+/** One sample command for each permission that docs/own-servers.md lists. */
 function commandsOf(redis: Redis, scope: RedisAclScope): readonly (readonly string[])[] {
   const channel = databaseScopedChannel(redis, redisChannels.alerts);
   const read = ['GET', redisKeys.registryVersion];

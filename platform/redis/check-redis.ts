@@ -36,7 +36,7 @@ async function checkServerIsSafe(redis: Redis, neededBy: RedisAclScope): Promise
   if (unsafe !== undefined) throw new StartupError(`${unsafe.found}. ${unsafe.fix}.`);
 }
 
-export const REDIS_ACL_HINT = 'Give it the rights that docs/install.md names under "Redis"';
+export const REDIS_ACL_HINT = 'Give it the rights that docs/own-servers.md names under "Redis"';
 
 export function formatMissingAclPermissions(missing: readonly string[]): string {
   return `The user in REDIS_URL lacks permissions that Telltale needs: ${missing.join(', ')}`;

@@ -170,7 +170,7 @@ function format(device: DeviceRecord, learnedUs: number | undefined): readonly s
   ]);
   const merges = (device.merges ?? []).map((merge) => [merge.metric, merge.merged_into, merge.merged_at]);
   return [
-    ...facts.map(([name = '', value = '']) => `${name.padEnd(10)}${value}`),
+    ...facts.map(([name = '', value = '']) => `${name.padEnd(9)} ${value}`),
     '',
     ...formatTable(['key', 'id', 'status', 'expires', 'created'], keys),
     ...(metrics.length === 0 ? [] : ['', ...formatTable(['metric', 'latest', 'unit', 'time'], metrics)]),

@@ -15,6 +15,6 @@ export function addStartCommand(program: Command): void {
     .option('--small', 'use less memory: run the services in one process, where a busy console can delay alerts')
     .option('--exit-after <seconds>', 'stop this many seconds after the platform is ready')
     .action(() => {
-      throw new CommandFailure('this installation starts each service separately: see docs/install.md');
+      throw new CommandFailure('this installation starts each service separately: see docs/own-servers.md');
     });
 }

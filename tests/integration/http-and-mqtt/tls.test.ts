@@ -95,7 +95,7 @@ test('a renewed certificate is taken up without a restart, and a request on an o
   assert.match(answer, /^HTTP\/1\.1 (?:503|408) /);
 });
 
-/** Who is just connecting when one of two listeners goes is reset by Linux, unless docs/install.md was followed. */
+/** Who is just connecting when one of two listeners goes is reset by Linux, unless docs/own-servers.md was followed. */
 const MIGRATES = '/proc/sys/net/ipv4/tcp_migrate_req';
 const isMigrating = existsSync(MIGRATES) && readFileSync(MIGRATES, 'utf8').trim() === '1';
 
