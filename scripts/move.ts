@@ -12,7 +12,7 @@ async function move(options: OutputOptions): Promise<void> {
   const { DATABASE_URL: databaseUrl, REDIS_URL: redisUrl, TELLTALE_DEV_DIR: folder } = settings;
   if (databaseUrl === undefined || redisUrl === undefined) {
     throw new CommandFailure(
-      'set DATABASE_URL and REDIS_URL to the target servers: see docs/install.md#move-from-npm-start',
+      'set DATABASE_URL and REDIS_URL to the target servers: see docs/own-servers.md#move-from-npm-start',
     );
   }
   const target = { databaseUrl, redisUrl };

@@ -20,7 +20,7 @@ const PAGES = {
   '/settings/places': 'earthquakes.html#named-places',
   '/settings/profile': 'people.html#two-factor-authentication',
   '/settings/public-page': 'residents.html',
-  '/settings/setup': 'get-started.html#choose-what-you-monitor',
+  '/settings/setup': 'get-started.html#2-look-at-home',
   '/settings/zones': 'rules.html#zones',
   '/statistics': 'monitoring.html',
   '/track-record': 'track-record.html',

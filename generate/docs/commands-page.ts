@@ -3,7 +3,7 @@ import { createProgram } from '../../cli/program.ts';
 
 const HEAD = `# Commands
 
-\`telltale\` does everything that an operator does. [Get started](get-started.md#install) explains how to run it. \`telltale <command> --help\` shows the same as this page, which \`npm run docs:commands\` writes from the code.
+\`telltale\` does everything that an operator does. [Get started](get-started.md#1-start-telltale) explains how to run it. \`telltale <command> --help\` shows the same as this page, which \`npm run docs:commands\` writes from the code.
 
 - **Which platform?** The one running in this folder, or the one that \`DATABASE_URL\` and \`REDIS_URL\` name. In the second case \`send\` also
   needs \`TELLTALE_INGEST_URL\` or \`--url\`, and \`alerts tail\` needs \`TELLTALE_ALERTS_URL\` or \`--url\`.

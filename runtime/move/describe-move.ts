@@ -31,7 +31,7 @@ export function formatMoveSummary(
     '  telltale start',
     `Make sure that the URLs and your other settings are in ${settingsFilePath(folder)}: without the URLs, Telltale refuses to start.`,
     '',
-    'Or run the services on their own, with the same URLs and these files (see docs/install.md#move-from-npm-start):',
+    'Or run the services on their own, with the same URLs and these files (see docs/own-servers.md#move-from-npm-start):',
     `  api, jobs, notifier  ${assign('TELLTALE_API_KEY_RING_FILE', join(folder, 'key-ring'))}`,
     `  api                  ${assign('TELLTALE_API_TOKENS_DIR', join(folder, 'tokens'))}`,
     `  broadcaster          ${assign('TELLTALE_BROADCASTER_JWKS_PATH', join(folder, 'tokens', 'jwks.json'))}`,

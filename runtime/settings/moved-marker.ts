@@ -9,7 +9,7 @@ const markerIn = (folder: string): string => join(folder, 'moved');
 
 /** Marks the embedded data as superseded by external servers. */
 export async function writeMovedMarker(folder: string): Promise<void> {
-  const text = `"telltale move" copied this installation at ${new Date().toISOString()}. See docs/install.md#move-from-npm-start.\n`;
+  const text = `"telltale move" copied this installation at ${new Date().toISOString()}. See docs/own-servers.md#move-from-npm-start.\n`;
   await writeFileAtomically(markerIn(folder), text);
 }
 

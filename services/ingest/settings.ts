@@ -53,7 +53,7 @@ export const ingestSettings = {
     .describe('how much older than its signature a reading may be'),
   TELLTALE_INGEST_MAX_BACKLOG: integerSetting(1, 100_000_000)
     .default(65_536)
-    .describe('maximum unstored messages per shard before devices get 503; see [Redis](install.md#redis)'),
+    .describe('maximum unstored messages per shard before devices get 503; see [Redis](own-servers.md#redis)'),
   TELLTALE_INGEST_LINGER_MS: integerSetting(0, 1000)
     .default(0)
     .describe('longest wait of a message for others; [saves CPU time, and delays alerts](install.md#linger)'),

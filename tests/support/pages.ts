@@ -57,7 +57,7 @@ export function findFault({ page, target }: Link): string | undefined {
   return anchors.has(anchor) ? undefined : `${page}: ${file} has no heading #${anchor}`;
 }
 
-/** The pages and headings of the releases, such as `docs/rules.md#time`. Programs and bookmarks still point at them. */
+/** The pages and headings of the releases, such as `docs/timing.md#timing`. Programs and bookmarks still point at them. */
 export function findReleasedTargets(): readonly string[] {
   const lines = releasesSince('0.6.0').flatMap((release) =>
     readFileSync(fixturePath(release, 'manual-anchors.txt'), 'utf8').trim().split('\n'),

@@ -13,7 +13,7 @@ export function addMoveCommand(program: Command): void {
     examples: ['move'],
   }).action(() => {
     throw new CommandFailure(
-      'run "npx --no-install telltale move" where npm start ran: see docs/install.md#move-from-npm-start',
+      'run "npx --no-install telltale move" where npm start ran: see docs/own-servers.md#move-from-npm-start',
     );
   });
 }

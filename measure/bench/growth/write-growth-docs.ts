@@ -9,7 +9,9 @@ const CHART = 'docs/images/growth.svg';
 const BEGIN = '<!-- Written by "npm run bench -- growth". -->';
 const END = '<!-- Until here. -->';
 
-export function writeGrowthDocs(curves: readonly ScalingCurve[]): void {
+export function writeGrowthDocs(measured: readonly ScalingCurve[]): void {
+  // The page has one figure for the cost of a message, from the peers benchmark.
+  const curves = measured.filter(({ name }) => name !== 'devices');
   writeFileSync(projectFilePath(CHART), renderScalingChartSvg(curves));
   const page = projectFilePath(PAGE);
   writeFileSync(page, withGrowthTable(readFileSync(page, 'utf8'), curves));
