@@ -23,13 +23,13 @@ export interface MqttConnectionOptions {
 const SESSION_EXPIRY_S = 7 * 86_400;
 /** Prefetch limit. Kept small, because prefetched messages are stuck if this connection freezes. */
 const RECEIVE_MAXIMUM = 8;
-const MAX_RECONNECT_WAIT_MS = 5000;
+/** Short, because a session's messages wait as long. */
+const MAX_RECONNECT_WAIT_MS = 2000;
 /**
- * Processes with the same client ids, as in a rolling restart, take each session in turns. They wait this long, or up
- * to twice as long, before they take one back. Its messages wait as long if the other process has ended.
+ * A connection that ends sooner does not reset the back-off. Processes with the same client ids, as in a rolling
+ * restart, would otherwise take each session from each other many times a second.
  */
-const TAKEOVER_WAIT_MS = 1000;
-const SESSION_TAKEN_OVER = 0x8e;
+const STABLE_AFTER_MS = 5000;
 const CONNECT_TIMEOUT_MS = 10_000;
 const KEEP_ALIVE_S = 60;
 
@@ -51,8 +51,9 @@ export class MqttConnection {
   readonly #options: MqttConnectionOptions;
   readonly #client: MqttClient;
   #failures = 0;
+  #connectedAtMs = Infinity;
+  #isLossLogged = false;
   #stopping = false;
-  #isTakenOver = false;
   /** Number of disconnects so far. */
   #disconnects = 0;
   #inFlight: InFlightMessage | undefined;
@@ -78,7 +79,6 @@ export class MqttConnection {
     };
     this.#client = connect(clientOptions);
     this.#client.on('connect', () => this.#handleConnect());
-    this.#client.on('disconnect', ({ reasonCode }) => (this.#isTakenOver = reasonCode === SESSION_TAKEN_OVER));
     this.#client.on('close', () => this.#handleClose());
     // An unhandled error event would end the process. The close handler deals with the failure.
     this.#client.on('error', (error) => options.log.debug({ err: error, client: options.clientId }, 'MQTT error'));
@@ -159,8 +159,9 @@ export class MqttConnection {
 
   #handleConnect(): void {
     const { log, clientId, subscription } = this.#options;
-    if (this.#failures > 0) log.info({ client: clientId }, 'MQTT connection is back');
-    this.#failures = 0;
+    if (this.#isLossLogged) log.info({ client: clientId }, 'MQTT connection is back');
+    this.#isLossLogged = false;
+    this.#connectedAtMs = performance.now();
     // Subscribe even on a resumed session: Mosquitto 2.0 loses shared subscriptions when it restarts.
     this.#client.subscribe(subscription, { qos: 1, rh: 2 }, (error) => {
       if (error) log.error({ err: error, client: clientId }, 'the broker rejected the subscription');
@@ -170,14 +171,14 @@ export class MqttConnection {
   #handleClose(): void {
     this.#disconnects += 1;
     if (this.#stopping) return;
-    if (this.#isTakenOver) {
-      this.#isTakenOver = false;
-      this.#client.options.reconnectPeriod = TAKEOVER_WAIT_MS * (1 + Math.random());
-      return;
+    const wasStable = performance.now() - this.#connectedAtMs > STABLE_AFTER_MS;
+    this.#connectedAtMs = Infinity;
+    this.#failures = wasStable ? 1 : this.#failures + 1;
+    if (this.#failures === 1) {
+      this.#options.log.warn({ client: this.#options.clientId }, 'MQTT connection lost');
+      this.#isLossLogged = true;
     }
-    this.#failures += 1;
-    if (this.#failures === 1) this.#options.log.warn({ client: this.#options.clientId }, 'MQTT connection lost');
     const maxWaitMs = Math.min(MAX_RECONNECT_WAIT_MS, 50 * 2 ** Math.min(this.#failures, 10));
-    this.#client.options.reconnectPeriod = Math.max(1, Math.random() * maxWaitMs);
+    this.#client.options.reconnectPeriod = (maxWaitMs * (1 + Math.random())) / 2;
   }
 }

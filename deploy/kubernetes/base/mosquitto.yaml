@@ -34,6 +34,12 @@ spec:
           ports:
             - { name: tcp-mqtt, containerPort: 1883 }
             - { name: tcp-ingest, containerPort: 1885 }
+          # Frequent, because no device reaches the broker until this succeeds.
+          startupProbe:
+            tcpSocket: { port: tcp-mqtt }
+            timeoutSeconds: 5
+            periodSeconds: 1
+            failureThreshold: 3600
           readinessProbe:
             tcpSocket: { port: tcp-mqtt }
             timeoutSeconds: 5
@@ -95,8 +101,6 @@ kind: Service
 metadata: { name: mosquitto, labels: { app: mosquitto } }
 spec:
   selector: { app: mosquitto }
-  # There is no other pod to choose, so clients need not wait for a probe after a restart.
-  publishNotReadyAddresses: true
   ports:
     - { name: tcp-mqtt, port: 1883 }
     - { name: tcp-ingest, port: 1885 }

@@ -86,16 +86,18 @@ test('a message that is held while the broker restarts comes again, and is not d
   await assertTakesRest(broker, reader);
 });
 
-test('two processes with one client id take turns slowly, and the one that remains takes the messages', async () => {
+test('two processes with one client id take turns ever more slowly, and the one that remains takes the messages', async () => {
   await using broker = await startMosquitto();
   await using old = new HoldingReader(broker);
   old.release();
-  await eventually(() => assert.ok(old.connection.connected));
   const newer = new HoldingReader(broker);
-  await eventually(() => assert.ok(newer.connection.connected && !old.connection.connected));
-  const takenAtMs = performance.now();
-  await eventually(() => assert.ok(!newer.connection.connected));
-  assert.ok(performance.now() - takenAtMs > 500, 'the session was taken back at once');
+  const startMs = performance.now();
+  for (let turn = 0; turn < 5; turn += 1) {
+    await eventually(() => assert.ok(newer.connection.connected && !old.connection.connected));
+    await eventually(() => assert.ok(old.connection.connected && !newer.connection.connected));
+  }
+  // The shortest waits of the two processes add up to 2.3 s. Without a back-off, the longest add up to 0.9 s.
+  assert.ok(performance.now() - startMs > 2000, 'sessions were taken back at once');
   await newer[Symbol.asyncDispose]();
   await assertTakesRest(broker, old);
 });
