@@ -29,7 +29,7 @@ export async function captureFirstSteps(
   await wear(page, 'light');
   await page.setViewport(DESKTOP);
   await press(page, 'Continue');
-  await waitForDemoEarthquake(page);
+  await waitForQuietHome(page);
   await press(page, 'Open fridge door');
   await page.waitForSelector('.chip[data-metric=temperature][data-level][data-beyond]');
   await page.screenshot({ path: pathOf('home') });
@@ -68,9 +68,11 @@ async function press(page: Page, name: string): Promise<void> {
   await page.locator(`button::-p-text(${name})`).click();
 }
 
-/** The demo simulates one earthquake after its start. Its card would hide what Home usually looks like. */
-async function waitForDemoEarthquake(page: Page): Promise<void> {
-  const countCards = async (): Promise<number> => (await visibleTexts(page, '.alert-card')).length;
-  await eventually(async () => assert.equal(await countCards(), 1), DEMO_DEADLINE_MS);
-  await eventually(async () => assert.equal(await countCards(), 0), DEMO_DEADLINE_MS);
+/**
+ * Choosing sensors ends the demo's earthquakes, but on a busy machine the first has already struck. Its card would hide
+ * what Home usually looks like.
+ */
+async function waitForQuietHome(page: Page): Promise<void> {
+  await page.waitForSelector('.setup.question', { hidden: true });
+  await eventually(async () => assert.deepEqual(await visibleTexts(page, '.alert-card'), []), DEMO_DEADLINE_MS);
 }

@@ -1,6 +1,7 @@
 import { copyFile, mkdir, mkdtemp, rm, readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import type { Page } from 'puppeteer-core';
 import { CommandFailure, runMain } from '../../runtime/process/failure.ts';
@@ -45,6 +46,7 @@ const VARIANTS = [
 ] as const;
 /** Delay after which the overview shows the wave past some places and approaching others. */
 const WAVE_PASSES_MS = 15_000;
+const PUBLIC_PATH = '/public?lat=19.43&lon=-99.13&place=Mexico+City';
 
 /**
  * Captures each page in each theme and size as `<page>-<variant>.png` during a new earthquake.
@@ -57,11 +59,11 @@ async function captureEarthquake(page: Page, folder: string, only?: readonly str
   await says(page, 'Earthquake near');
   // On a busy machine, the alert can end before the overview has been captured.
   const alert = await findAlertPath(page);
-  await new Promise((resolve) => setTimeout(resolve, WAVE_PASSES_MS));
+  await Promise.all([sleep(WAVE_PASSES_MS), only?.includes('public') !== false && captureCountdown(page, folder)]);
   await capture(page, 'now', folder);
   const device = '/devices/openeew-006';
   for (const [name, path] of [
-    ['public', '/public?lat=19.43&lon=-99.13&place=Mexico+City'],
+    ['public', PUBLIC_PATH],
     ['coverage', '/devices/blind-spots'],
     ['places', '/settings/places'],
     ['rule', '/rules/earthquake'],
@@ -78,6 +80,19 @@ async function captureEarthquake(page: Page, folder: string, only?: readonly str
     if (name === 'alert') await page.waitForSelector('.votes li svg path.trace');
     await capture(page, name, folder);
   }
+}
+
+/** Captures a resident's warning as `resident.png`. On a busy machine, the countdown ends before the page's turn. */
+async function captureCountdown(overview: Page, folder: string): Promise<void> {
+  await using page = await overview.browserContext().newPage();
+  await wear(page, 'light');
+  await page.setViewport({ width: 390, height: 844 });
+  await page.goto(new URL(PUBLIC_PATH, overview.url()).href);
+  // The first estimate is too low for a warning so far away.
+  await page.waitForSelector('.warning [role=timer]');
+  await says(page, 'Earthquake near');
+  await page.screenshot({ path: join(folder, 'resident.png') });
+  await overview.bringToFront();
 }
 
 /** Captures the page of the freezer's alert as `cold-store-<variant>.png`. */
@@ -130,12 +145,13 @@ const USAGE =
 /**
  * Takes console screenshots while replaying a recorded earthquake. Detectors need 20 s of quiet before it for their
  * baselines; anything earlier can be skipped. The manual's other images are written beside the README's.
+ * `--pages cold-store,first-steps` needs no recording.
  */
 await runMain(async () => {
   const text = { type: 'string' } as const;
   const { values } = parseArgs({ options: { replay: text, skip: text, out: text, readme: text, pages: text } });
   const { replay, skip = '0', readme = 'docs/images/now.png' } = values;
-  if (replay === undefined) throw new CommandFailure(USAGE);
+  if (replay === undefined && values.pages === undefined) throw new CommandFailure(USAGE);
   const pages = values.pages?.split(',');
   const isWanted = (name: string): boolean => pages?.includes(name) ?? true;
   const folder = await mkdtemp(join(tmpdir(), 'telltale-screenshots-'));
@@ -143,16 +159,16 @@ await runMain(async () => {
   await using guard = startOrphanProcessGuard();
   try {
     await mkdir(out, { recursive: true });
-    {
+    const images = dirname(readme);
+    await mkdir(images, { recursive: true });
+    if (replay !== undefined) {
       await using platform = await startPrivatePlatform(folder, guard);
       await using _replay = await startReplay(platform, replay, Number(skip), folder, guard);
       await inConsole(platform, (_browser, page) => captureEarthquake(page, out, pages));
+      await copyFile(join(out, 'now-light.png'), readme);
+      if (isWanted('alert')) await copyFile(join(out, 'alert-light.png'), join(images, 'earthquake.png'));
+      if (isWanted('public')) await copyFile(join(out, 'resident.png'), join(images, 'resident.png'));
     }
-    const images = dirname(readme);
-    await mkdir(images, { recursive: true });
-    await copyFile(join(out, 'now-light.png'), readme);
-    if (isWanted('alert')) await copyFile(join(out, 'alert-light.png'), join(images, 'earthquake.png'));
-    if (isWanted('public')) await copyFile(join(out, 'public-phone.png'), join(images, 'resident.png'));
     if (isWanted('cold-store')) {
       // A separate platform, so that the earthquake does not appear on the freezer's page.
       await using platform = await startPrivatePlatform(join(folder, 'cold-store'), guard);
