@@ -32,7 +32,11 @@ const SECTIONS: readonly ManualSection[] = [
       page('docs/get-started.md', 'Get started', 'From the installation to an alert on your phone.'),
       page('docs/first-alert.md', 'Your first alert', 'An alert from the command line, with the output.'),
       page('docs/concepts.md', 'Concepts', 'How a reading becomes a message.'),
-      page('docs/troubleshooting.md', 'Troubleshooting', 'No alert, no message on your phone, or too many.'),
+      page(
+        'docs/troubleshooting.md',
+        'Troubleshooting',
+        'No alert, no message or too many; passwords, logs and uninstalling.',
+      ),
       page('docs/tested.md', 'What has been tested', 'What has run, and on which systems.'),
       page('docs/glossary.md', 'Glossary', 'The terms that this manual uses.'),
     ],
@@ -68,7 +72,7 @@ const SECTIONS: readonly ManualSection[] = [
     title: 'Reference',
     entries: [
       page('docs/console.md', 'Console', 'What each page of the console shows.'),
-      page('docs/devices.md', 'Devices', 'Keys, sites, clocks, maintenance and readings.'),
+      page('docs/devices.md', 'Devices', 'Keys, sites, offline devices, maintenance, and replacing a sensor.'),
       page('docs/sensor-formats.md', 'Gateways', 'The message formats that a gateway reads.'),
       page('docs/updates.md', 'Remote updates', 'Roll out settings and firmware.'),
       page('docs/rules.md', 'Rules', 'Every kind of rule, for conditions that a limit cannot express.'),
@@ -84,7 +88,11 @@ const SECTIONS: readonly ManualSection[] = [
   {
     title: 'Operations',
     entries: [
-      page('docs/install.md', 'Run in production', 'Install on a small machine, or with Docker Compose.'),
+      page(
+        'docs/install.md',
+        'Run in production',
+        'Start at boot on a small machine or a Raspberry Pi, or use Docker Compose.',
+      ),
       page('docs/own-servers.md', 'Your own servers', 'Run the services with your own PostgreSQL and Redis.'),
       page('docs/three-machines.md', 'Three machines', 'Keep running when one machine fails.'),
       page('docs/kubernetes.md', 'Kubernetes', 'Deploy with Kustomize.'),

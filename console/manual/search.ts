@@ -44,6 +44,7 @@ const SYNONYMS = [
   ['mute', 'snooze', 'silence'],
   ['fridge', 'refrigerator'],
   ['delete', 'remove'],
+  ['boot', 'autostart'],
 ];
 const PREFERRED_STEMS = new Map(
   SYNONYMS.flatMap(([first = '', ...others]) => others.map((word) => [stemmer(word), stemmer(first)] as const)),

@@ -3,6 +3,7 @@ import type { Pool } from 'pg';
 import { lintRules } from '../../../control/alerting/rules/lint-rules.ts';
 import { loadQuorumTriggerRules } from '../../../control/alerting/rules/trigger-sources.ts';
 import { recommendEarthquakeFields } from '../../../core/detection/rules/earthquake-fields.ts';
+import { isLimit } from '../../../core/detection/rules/exceptions.ts';
 import { ruleValidationErrors } from '../../../core/detection/rules/rule-validation.ts';
 import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
 import { ignoringUnknownFields } from '../../../core/unknown-fields.ts';
@@ -208,7 +209,10 @@ async function checkRules(database: Pool): Promise<readonly DoctorFinding[]> {
   const rules: Rule[] = [];
   const findings: DoctorFinding[] = [];
   const warn = (id: string, found: string): void => {
-    findings.push(warningFinding('rules', `rule ${id}: ${found}`, 'correct it and run "telltale rules apply"'));
+    const fix = rules.some((rule) => rule.id === id && isLimit(rule))
+      ? 'correct it with "telltale limits set", or remove it with "telltale limits unset"'
+      : 'correct it and run "telltale rules apply"';
+    findings.push(warningFinding('rules', `rule ${id}: ${found}`, fix));
   };
   for (const { id, definition } of rows) {
     const parsed = ignoringUnknownFields(ruleSchema).safeParse(definition);

@@ -159,8 +159,11 @@ test('what does not exist yet is applied with a warning, and doctor has it too',
   ];
   for (const doubt of doubts) assert.match(stderr, doubt);
   assert.doesNotMatch(stderr, /rule meant:/);
+  await telltale('limits', 'set', 'presure', '--above', '1');
   const doctor = await telltale('doctor');
   for (const doubt of doubts) assert.match(doctor.stdout, doubt);
+  assert.match(doctor.stdout, /the metric presure yet.* -> correct it with "telltale limits set"/);
+  await telltale('limits', 'unset', 'presure');
 });
 
 test('a rule that was stored before goes on, and doctor warns of it', async () => {
