@@ -163,7 +163,7 @@ test('the container waits for logins, and a restart of their writer gives it not
   const writeLogins = async (): Promise<string> => {
     const adminPort = await findFreePort();
     await using _program = await keepLogins('--folder', logins, '--admin-port', String(adminPort));
-    await eventually(async () => assert.ok((await fetch(`http://127.0.0.1:${adminPort}/readyz`)).ok));
+    await eventually(async () => assert.ok((await fetch(`http://127.0.0.1:${adminPort}/readyz`)).ok, 'not ready'));
     return await readFile(join(logins, 'passwords'), 'utf8');
   };
   assert.equal(await writeLogins(), await writeLogins());

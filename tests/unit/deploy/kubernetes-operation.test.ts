@@ -28,9 +28,9 @@ test('the migrate container ends with 0 when its pod stops', async () => {
   const shell = spawn('sh', ['-c', script], { detached: true });
   await once(shell.stdout, 'data');
   shell.kill();
-  const [code] = await once(shell, 'exit');
+  await once(shell, 'exit');
   process.kill(-shell.pid!, 'SIGKILL');
-  assert.equal(code, 0);
+  assert.equal(shell.exitCode, 0);
 });
 
 test('small leaves more than half of two cores to the cluster and to rolling updates', () => {
