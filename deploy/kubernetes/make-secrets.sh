@@ -7,7 +7,10 @@ usage='Usage: make-secrets.sh small|large [component...] [--host name] [--image 
 # In the order in which they must be applied.
 known='monitoring mesh mesh-gateway ingress restricted large-storage failover backup managed-postgres managed-redis store-ca'
 host_name='([a-z0-9]([a-z0-9-]*[a-z0-9])?\.)+[a-z][a-z0-9-]*'
-untagged_image='([a-z0-9.-]+:[0-9]+/)?[a-z0-9][a-z0-9._/-]*'
+untagged_image='([a-z0-9.-]+:[0-9]+/)?[a-z0-9._/-]*[a-z0-9]'
+server='([A-Za-z0-9._-]+|\[[0-9a-f:]+\])(:[0-9]{1,5})?'
+after_scheme="://([^/?#@ ]*@)?$server(,$server)*([/?][^ ]*)?"
+redis_url_form="rediss?(\\+sentinel)?$after_scheme"
 
 fail() {
   echo "$1" >&2
@@ -17,6 +20,7 @@ contains() { case " $1 " in *" $2 "*) ;; *) return 1 ;; esac }
 require() { printf '%s\n' "$1" | grep -Eqx "$2" || fail "$3"; }
 
 overlay=${1:-}
+overlay=${overlay%/}
 folder="$(dirname "$0")/overlays/$overlay"
 [ -f "$folder/kustomization.yaml" ] || fail "$usage"
 shift
@@ -32,16 +36,16 @@ while [ $# -gt 0 ]; do
       require "$image" "$untagged_image" '--image needs a lowercase name without a tag, such as registry.example.org/telltale.'
       ;;
     --database-url)
-      database_url=${2:-} chosen="$chosen managed-postgres"
-      require "$database_url" 'postgres(ql)?://[^ ]+' '--database-url needs a URL that starts with postgres://.'
+      database_url=${2:-}
+      require "$database_url" "postgres(ql)?$after_scheme" '--database-url needs postgres://user:password@host/database, with the password percent-encoded.'
       ;;
     --redis-url)
-      redis_url=${2:-} chosen="$chosen managed-redis"
-      require "$redis_url" 'rediss?(\+sentinel)?://[^ ]+' '--redis-url needs a URL that starts with redis:// or rediss://.'
+      redis_url=${2:-}
+      require "$redis_url" "$redis_url_form(,$redis_url_form)*" '--redis-url needs redis://:password@host or rediss://, with the password percent-encoded.'
       ;;
     --ca-file)
       grep -qs -e 'BEGIN CERTIFICATE' -- "${2:-}" || fail '--ca-file needs a readable file with certificates in PEM format.'
-      ca=$(sed -n '/BEGIN CERTIFICATE/,/END CERTIFICATE/p' "$2") chosen="$chosen store-ca"
+      ca=$(sed -n '/BEGIN CERTIFICATE/,/END CERTIFICATE/p' "$2")
       ;;
     -* | managed-* | store-ca) fail "$usage" ;;
     *)
@@ -54,6 +58,10 @@ while [ $# -gt 0 ]; do
   shift 2
 done
 cd "$folder"
+# These components follow from the options, so that they cannot disagree with the secrets.
+if [ -n "$database_url" ] || [ -f secrets/database-url ]; then chosen="$chosen managed-postgres"; fi
+if [ -n "$redis_url" ] || [ -f secrets/redis-url ]; then chosen="$chosen managed-redis"; fi
+if [ -n "$ca" ] || [ -f secrets/ca.pem ]; then chosen="$chosen store-ca"; fi
 
 if contains "$chosen" failover; then
   [ "$overlay" = large ] || fail '"failover" needs the overlay "large".'
@@ -63,7 +71,7 @@ if contains "$chosen" failover; then
   fi
 fi
 if [ -f secrets/kustomization.yaml ]; then
-  chosen="$chosen $(sed -n 's|^ *- .*/components/||p' secrets/kustomization.yaml | tr '\n' ' ')"
+  chosen="$chosen $(sed -En '/managed-|store-ca/d; s|^ *- .*/components/||p' secrets/kustomization.yaml | tr '\n' ' ')"
 elif [ -f secrets/token-keys.yaml ]; then
   # Written by 0.3.0 or earlier, where every installation had both.
   chosen="$chosen monitoring mesh"
@@ -97,8 +105,8 @@ save() {
 save "$host" secrets/host
 save "$image" secrets/image
 save "$ca" secrets/ca.pem
-save "$database_url" secrets/*/database-url
-save "$redis_url" secrets/*/redis-url
+save "$database_url" secrets/database-url secrets/*/database-url
+save "$redis_url" secrets/redis-url secrets/*/redis-url
 if contains "$chosen" failover; then
   sentinels=redis-0:26379,redis-1:26379,redis-2:26379
   sed -i.old "s|^redis://:\(.*\)@redis:6379\$|redis+sentinel://:\1@$sentinels/telltale?sentinelPassword=\1|" secrets/*/redis-url
@@ -122,7 +130,7 @@ if contains "$chosen" mesh && contains "$chosen" failover; then components="$com
 # allow_ports <component> <file with its URL>
 allow_ports() {
   contains "$chosen" "$1" || return 0
-  for port in $(sed -E 's|://[^/]*@|://|g; s|\?.*||' "$2" | grep -Eo ':[0-9]+([,/]|$)' | tr -d ':,/' | sort -u); do
+  for port in $(sed -E 's|://[^/]*@|://|g; s|[?&]port=|:|' "$2" | grep -Eo ':[0-9]+([,/?&]|$)' | tr -d ':,/?&' | sort -u); do
     echo "  - target: { kind: NetworkPolicy, name: $1 }"
     echo "    patch: '- { op: add, path: /spec/egress/0/ports/-, value: { port: $port, protocol: TCP } }'"
   done
@@ -161,8 +169,8 @@ if [ -f secrets/host ]; then print_hosts | sed "s/telltale\.example\.org/$(cat s
   echo 'patches:'
   if contains "$chosen" mesh; then echo '  - path: token-keys.yaml'; fi
   if [ -f secrets/host ]; then echo '  - path: hosts.yaml'; fi
-  allow_ports managed-postgres secrets/worker/database-url
-  allow_ports managed-redis secrets/worker/redis-url
+  allow_ports managed-postgres secrets/database-url
+  allow_ports managed-redis secrets/redis-url
 } > secrets/kustomization.yaml
 
 if contains "$chosen" mesh; then
@@ -179,4 +187,7 @@ spec:
 PATCH
 fi
 echo "Components:$components."
+if [ ! -f secrets/host ] && grep -q telltale.example.org ../../base/api.yaml; then
+  echo 'The host name is still the example, telltale.example.org. Run this again with --host before you apply.' >&2
+fi
 echo "deploy/kubernetes/overlays/$overlay/secrets has all secrets: keep it out of the repository, and back it up."

@@ -219,12 +219,21 @@ describe(
       await openClone('managed');
       await copyManifests();
       const make = (options: string) => shell(`deploy/kubernetes/make-secrets.sh small ${options}`);
-      for (const wrong of ['--host https://a.test', '--host', '--image a:1', '--redis-url a', '--ca-file absent'])
+      for (const wrong of [
+        '--host https://a.test',
+        '--host',
+        '--image a:1',
+        '--redis-url rediss://:a/b@c',
+        '--ca-file absent',
+      ])
         await assert.rejects(make(wrong), { code: 2, stderr: new RegExp(`^${wrong.split(' ')[0]} needs`) });
+      assert.match(await make('2>&1'), /host name is still the example/);
       await writeFile(join(cwd, 'ca.pem'), rootCertificates[0] ?? '');
       const database = 'postgres://telltale:a$b&c:1,@db.test:25060/telltale?sslmode=verify-full';
       await make(`backup --host shop.test --image registry.test:5000/telltale --ca-file ca.pem \\
         --database-url '${database}' --redis-url rediss://:secret@redis.test:6380`);
+      // As after a rollback, whose script does not know these components.
+      await shell("sed -i '/managed-/d' deploy/kubernetes/overlays/small/secrets/kustomization.yaml");
       await make('');
       await apply('small');
 
@@ -233,10 +242,10 @@ describe(
       assert.doesNotMatch(text, /example\.org|"image":"telltale/);
       assert.equal(await get('ingress telltale', '.spec.rules[*].host'), 'shop.test ingest.shop.test alerts.shop.test');
       assert.equal(await get('statefulset postgres redis', '.items[*].spec.replicas'), '0 0');
-      assert.equal(await get('networkpolicy managed-postgres managed-redis', '..port'), '5432 25060 6379 6380');
+      assert.equal(await get('networkpolicy managed-postgres managed-redis', '..port'), '5432 25060 6379 26379 6380');
       assert.deepEqual(new Set(text.match(/(?<="database-url":")[^"]+/g)?.map(decodeSecret)), new Set([database]));
       assert.equal(text.match(/"NODE_EXTRA_CA_CERTS"/g)?.length, text.match(/5000\/telltale:/g)?.length);
-      await assert.rejects(shell(`deploy/kubernetes/make-secrets.sh large failover --redis-url redis://redis.test`), {
+      await assert.rejects(shell(`deploy/kubernetes/make-secrets.sh large/ failover --redis-url redis://redis.test`), {
         stderr: /excludes managed/,
       });
     });

@@ -8,4 +8,4 @@ spec:
   policyTypes: [Egress]
   egress:
     # To any address, because a managed server's can change.
-    - ports: [{ port: 6379, protocol: TCP }]
+    - ports: [{ port: 6379, protocol: TCP }, { port: 26379, protocol: TCP }]
