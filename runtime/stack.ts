@@ -37,6 +37,7 @@ import { stretchable } from '../platform/lifecycle/deadlines.ts';
 import { dozeBetweenCommits } from '../platform/lifecycle/solo.ts';
 
 const STOP_DEADLINE_MS = 10_000;
+const BROKER_CRASH_ADVICE = 'Mosquitto crashed. If it is older than 2.0.23, upgrade it: see docs/mqtt.md.';
 const STEP_RETRY_MS = 1000;
 
 interface StackOptions {
@@ -261,6 +262,9 @@ export class LocalStack {
     const broker = await this.patiently('the database', () => startBroker(options, this.#openGuard()));
     this.#supervise(broker.process);
     const { process: running, logins: target } = broker;
+    void running.exited.then(({ signal }) => {
+      if (signal === 'SIGSEGV' || signal === 'SIGABRT') this.#print(BROKER_CRASH_ADVICE);
+    });
     // Before 2.0.23, a reload crashes Mosquitto unless ingest has resumed its restored sessions.
     const reload = () => this.#haveServicesStarted && !running.hasExited && signalBrokerReload(running.pid);
     const logError = (line: string): void => {
@@ -308,7 +312,8 @@ export class LocalStack {
       [Symbol.asyncDispose]: async () => {
         const deadlineMs = this.#isKilling ? 0 : stretchable(stopDeadlineMs);
         const isPatient = mustStopCleanly && !this.#isKilling;
-        const status = await (isPatient ? stopPatiently(running, deadlineMs) : running.stop(deadlineMs));
+        const onBusy = () => this.#print(`${running.name} is still busy. To stop at once, press Ctrl-C again.`);
+        const status = await (isPatient ? stopPatiently(running, deadlineMs, onBusy) : running.stop(deadlineMs));
         if (mustStopCleanly && status.code !== 0)
           this.#uncleanStops.push(`${running.name} exited with ${describeExit(status)}`);
       },

@@ -14,13 +14,14 @@ async function readProcessorTime(pid: number): Promise<string> {
 }
 
 /** Sends SIGTERM, and SIGKILL once the process has done nothing for `idleMs`. A slow one thus gets to finish. */
-export async function stopPatiently(running: RunningProcess, idleMs: number): Promise<ExitStatus> {
+export async function stopPatiently(running: RunningProcess, idleMs: number, onBusy: () => void): Promise<ExitStatus> {
   running.kill('SIGTERM');
   for (let waitedMs = 0; waitedMs < LONGEST_STOP_MS; waitedMs += idleMs) {
     const before = await readProcessorTime(running.pid);
     const status = await awaitWithTimeout(idleMs, running.exited);
     if (status !== undefined) return status;
     if ((await readProcessorTime(running.pid)) === before) break;
+    onBusy();
   }
   return await running.stop(0, 'SIGKILL');
 }

@@ -18,14 +18,16 @@ async function startScript(script: string) {
 
 const computeFor = (ms: number): string => `for (const endMs = Date.now() + ${ms}; Date.now() < endMs; );`;
 
-test('a process that still computes at its stop deadline may finish', async () => {
+test('a process that still computes at its stop deadline may finish', async (t) => {
   const running = await startScript(`process.on('SIGTERM', () => { ${computeFor(3 * DEADLINE_MS)} process.exit(0); })`);
-  assert.equal((await stopPatiently(running, DEADLINE_MS)).code, 0);
+  const onBusy = t.mock.fn<() => void>();
+  assert.equal((await stopPatiently(running, DEADLINE_MS, onBusy)).code, 0);
+  assert.notEqual(onBusy.mock.callCount(), 0);
 });
 
 test('a process that hangs while it stops is killed', async () => {
   const running = await startScript(`process.on('SIGTERM', () => {})`);
-  assert.equal((await stopPatiently(running, DEADLINE_MS)).signal, 'SIGKILL');
+  assert.equal((await stopPatiently(running, DEADLINE_MS, () => undefined)).signal, 'SIGKILL');
 });
 
 test('a service stops cleanly although its own computing outlasts the drain deadline', async () => {
