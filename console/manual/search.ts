@@ -45,12 +45,24 @@ const SYNONYMS = [
   ['fridge', 'refrigerator'],
   ['delete', 'remove'],
   ['boot', 'autostart'],
+  ['kubernetes', 'k8s'],
 ];
 const PREFERRED_STEMS = new Map(
   SYNONYMS.flatMap(([first = '', ...others]) => others.map((word) => [stemmer(word), stemmer(first)] as const)),
 );
 
-const tokenize = (text: string): string[] => text.replaceAll('’', "'").match(/°?[\p{L}\p{N}]+(?:'t)?/gu) ?? [];
+/** Terms that people write as one word or as two. */
+const SPELLINGS = [
+  [/\b(?:log|sign)[ -]?in\b/gi, 'signin'],
+  [/\be-mail/gi, 'email'],
+  [/\bhomeassistant/gi, 'home assistant'],
+  [/’/g, "'"],
+] as const;
+
+function tokenize(text: string): string[] {
+  const normalised = SPELLINGS.reduce((result, [pattern, spelling]) => result.replaceAll(pattern, spelling), text);
+  return normalised.match(/°?[\p{L}\p{N}]+(?:'t)?/gu) ?? [];
+}
 
 function toTerm(word: string): string | undefined {
   if (STOP_WORDS.has(word.toLowerCase())) return undefined;

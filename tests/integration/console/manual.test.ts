@@ -16,7 +16,7 @@ test('the served manual redirects a moved section, and finds sections by a quest
   };
 
   await page.goto(`${api.url}/manual/contents.html#decision-records`);
-  await eventually(() => assert.equal(page.url(), `${api.url}/manual/adr/README.html`));
+  await eventually(() => assert.equal(page.url(), `${api.url}/manual/adr/README.html#decision-records`));
   await shows(page, 'Decision records', 'h1');
   assert.ok(!requested.some((url) => url.includes('/search')), 'the search is loaded only on use');
 

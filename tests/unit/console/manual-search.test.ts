@@ -11,7 +11,7 @@ const GUIDE = `# Guide
 
 ## No message arrives
 
-Test the channel of your phone.
+Sign in, and test the channel of your phone.
 
 ## Defrosting
 
@@ -40,6 +40,7 @@ test('questions, synonyms, other forms of a word, beginnings and typing errors f
   const expected = {
     'Why didn’t my phone ring?': 'No message arrives',
     notifications: 'No message arrives',
+    login: 'No message arrives',
     celsius: 'Defrosting',
     defrosted: 'Defrosting',
     teleg: 'Telegram',
