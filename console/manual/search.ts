@@ -53,7 +53,7 @@ const PREFERRED_STEMS = new Map(
 
 /** Terms that people write as one word or as two. */
 const SPELLINGS = [
-  [/\b(?:log|sign)[ -]?in\b/gi, 'signin'],
+  [/(?<!broker )\b(?:log|logging|sign|signing)[ -]?in\b/gi, 'signin'],
   [/\be-mail/gi, 'email'],
   [/\bhomeassistant/gi, 'home assistant'],
   [/’/g, "'"],

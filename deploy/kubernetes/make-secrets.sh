@@ -7,9 +7,9 @@ usage='Usage: make-secrets.sh small|large [component...] [--host name] [--image 
 # In the order in which they must be applied.
 known='monitoring mesh mesh-gateway ingress restricted large-storage failover backup managed-postgres managed-redis store-ca'
 host_name='([a-z0-9]([a-z0-9-]*[a-z0-9])?\.)+[a-z][a-z0-9-]*'
-untagged_image='([a-z0-9.-]+:[0-9]+/)?[a-z0-9._/-]*[a-z0-9]'
-server='([A-Za-z0-9._-]+|\[[0-9a-f:]+\])(:[0-9]{1,5})?'
-after_scheme="://([^/?#@ ]*@)?$server(,$server)*([/?][^ ]*)?"
+untagged_image='([a-z0-9.-]+:[0-9]+/)?([a-z0-9._-]+/)*[a-z0-9._-]+'
+server='([A-Za-z0-9._-]+|\[[0-9A-Fa-f:.]+\])(:[1-9][0-9]{0,4})?'
+after_scheme="://([^/?# ]*@)?$server(,$server)*([/?][^ ]*)?"
 redis_url_form="rediss?(\\+sentinel)?$after_scheme"
 
 fail() {
@@ -22,6 +22,7 @@ require() { printf '%s\n' "$1" | grep -Eqx "$2" || fail "$3"; }
 overlay=${1:-}
 overlay=${overlay%/}
 folder="$(dirname "$0")/overlays/$overlay"
+require "$overlay" '[^/]+' "$usage"
 [ -f "$folder/kustomization.yaml" ] || fail "$usage"
 shift
 chosen='' host='' image='' database_url='' redis_url='' ca=''
@@ -187,7 +188,7 @@ spec:
 PATCH
 fi
 echo "Components:$components."
-if [ ! -f secrets/host ] && grep -q telltale.example.org ../../base/api.yaml; then
-  echo 'The host name is still the example, telltale.example.org. Run this again with --host before you apply.' >&2
+if [ ! -f secrets/host ] && grep -q 'example\.org' ../../base/api.yaml; then
+  echo 'The host name is still the example. Run this again with --host before you apply.' >&2
 fi
 echo "deploy/kubernetes/overlays/$overlay/secrets has all secrets: keep it out of the repository, and back it up."
