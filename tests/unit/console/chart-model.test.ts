@@ -9,6 +9,7 @@ import {
   valueScaleOf,
   withSharedAxisSpans,
   type ChartLane,
+  timeTicksOf,
 } from '../../../console/components/chart/chart-model.ts';
 import { timeAxisOf } from '../../../console/components/chart/time-axis.ts';
 
@@ -101,4 +102,11 @@ test("the line of a counter's consumption has no spike at a dropout", () => {
     line.points.map(({ mean }) => Math.round(mean)),
     [10, 10, 10, 50],
   );
+});
+
+test('a week on a phone has at least two dates, whichever day it is', () => {
+  for (let day = 1; day <= 15; day += 1) {
+    const { ticks } = timeTicksOf([Date.UTC(2027, 0, day, 3), Date.UTC(2027, 0, day + 7, 3)], 3, 0);
+    assert.ok(ticks.length >= 2, `${ticks.length} from January ${day}`);
+  }
 });
