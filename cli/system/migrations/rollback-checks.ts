@@ -223,6 +223,7 @@ export const ROLLBACK_CHECKS: Record<RollbackTarget['release'], ReleaseChecks> =
     losses: LOSSES_OF_0_7,
     unknownSettings: [
       'TELLTALE_DEV_BACKUP_DIR',
+      'TELLTALE_IMAGE',
       'TELLTALE_NOTIFIER_OUTAGE_SETTLE_S',
       'TELLTALE_WORKER_RECURRENCE_WINDOW_S',
     ],

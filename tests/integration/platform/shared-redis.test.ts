@@ -106,6 +106,6 @@ test('without the right to publish nothing is half done, a worker says so in one
   narrow.disconnect();
   assertFinds(await diagnose({ REDIS_URL: url }), 'redis', 'problem', {
     found: /lacks permissions that Telltale needs: PUBLISH/,
-    fix: /docs\/install\.md/,
+    fix: /docs\/own-servers\.md/,
   });
 });
