@@ -8,22 +8,17 @@ import { homePath } from '../../app/front-page.ts';
 import { lazy } from '../../app/lazy.tsx';
 import { currentUrl } from '../../app/router.ts';
 import { AsyncContent, EmptyState } from '../../components/async-content.tsx';
+import { Icon } from '../../components/icon.tsx';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
+import { formatTimeOfDay } from '../../format/times.ts';
 import { homeTexts } from '../../i18n/home.ts';
 import { overviewTexts } from '../../i18n/overview.ts';
-import { texts } from '../../i18n/texts.ts';
+import { texts, userLocale } from '../../i18n/texts.ts';
 import { overview, showsSeismic } from '../../live/overview.ts';
 import { Attention, rankAlerts, type FrontPageProps } from '../overview/attention.tsx';
 import { PagingControls, usePaging } from '../overview/ranked-list.tsx';
-import {
-  FoldedSections,
-  MAX_OPEN_DEVICES,
-  OpenSections,
-  OutdatedNotice,
-  valueEdits,
-  type SensorFilter,
-} from './sensor-sections.tsx';
-import { POLL_INTERVAL_MS, useOutdatedSince } from './use-outdated-since.ts';
+import { outdatedSince, POLL_INTERVAL_MS, useFreshness } from './freshness.ts';
+import { FoldedSections, MAX_OPEN_DEVICES, OpenSections, valueEdits, type SensorFilter } from './sensor-sections.tsx';
 import './home.css';
 
 type Grouping = SensorFilter['group_by'];
@@ -52,8 +47,9 @@ export function HomePage({ active, platform, onSetupChange }: FrontPageProps) {
     query: { ...filter, limit: paging.limit, offset: paging.offset },
     intervalMs: POLL_INTERVAL_MS,
   });
-  const outdatedSince = useOutdatedSince(groups);
-  const isOutdated = outdatedSince !== undefined;
+  useFreshness(groups);
+  const outdatedSinceMs = outdatedSince.value;
+  const isOutdated = outdatedSinceMs !== undefined;
   const [opened, setOpened] = useState<{ readonly deviceId: string; readonly metric: string }>();
   const context = {
     alerts: rankAlerts(active) ?? [],
@@ -66,7 +62,7 @@ export function HomePage({ active, platform, onSetupChange }: FrontPageProps) {
   return (
     <main id="main" class="page home" tabIndex={-1}>
       <Attention {...{ active, platform, onSetupChange }} counts={isOutdated ? undefined : all} isOnHome />
-      {isOutdated && <OutdatedNotice sinceMs={outdatedSince} />}
+      {isOutdated && <OutdatedNotice sinceMs={outdatedSinceMs} />}
       <div class="toolbar">
         {zone !== undefined && (
           <p>
@@ -101,6 +97,14 @@ export function HomePage({ active, platform, onSetupChange }: FrontPageProps) {
         />
       )}
     </main>
+  );
+}
+
+function OutdatedNotice({ sinceMs }: { readonly sinceMs: number }) {
+  return (
+    <p class="outdated" role="alert">
+      <Icon name="silent" /> {homeTexts.value.outdated(formatTimeOfDay(sinceMs, userLocale.value))}
+    </p>
   );
 }
 

@@ -8,14 +8,12 @@ import { callApi } from '../../api/api.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { AsyncContent } from '../../components/async-content.tsx';
 import { Icon } from '../../components/icon.tsx';
-import { formatTimeOfDay } from '../../format/times.ts';
 import { homeTexts } from '../../i18n/home.ts';
-import { userLocale } from '../../i18n/texts.ts';
 import { Pager, usePaging } from '../overview/ranked-list.tsx';
 import { DeviceRow, type RowContext } from './device-row.tsx';
 import { StatusBar, StatusKey, useHourLabels } from './status-bar.tsx';
 import { describePresence } from './status-line.tsx';
-import { POLL_INTERVAL_MS, useOutdatedSince } from './use-outdated-since.ts';
+import { POLL_INTERVAL_MS, useFreshness } from './freshness.ts';
 
 /** Up to this many devices are all shown, from one request. A larger fleet loads only the sections that are open. */
 export const MAX_OPEN_DEVICES = 100;
@@ -44,35 +42,25 @@ function useDevices(query: SensorFilter & { limit: number; offset?: number; grou
   };
   const resource = useResource(JSON.stringify(query), load, POLL_INTERVAL_MS);
   useEffect(() => valueEdits.subscribe(() => resource.data.peek() && resource.reload()), []);
-  const outdatedSince = useOutdatedSince(resource);
-  return { resource, outdatedSince, hourLabels: useHourLabels(resource.data.value?.hours_from) };
-}
-
-export function OutdatedNotice({ sinceMs }: { readonly sinceMs: number }) {
-  return (
-    <p class="outdated" role="alert">
-      <Icon name="silent" /> {homeTexts.value.outdated(formatTimeOfDay(sinceMs, userLocale.value))}
-    </p>
-  );
+  useFreshness(resource);
+  return { resource, hourLabels: useHourLabels(resource.data.value?.hours_from) };
 }
 
 export function OpenSections({ groups, filter, context }: Props) {
-  const { resource, outdatedSince, hourLabels } = useDevices({ ...filter, limit: MAX_OPEN_DEVICES });
-  const isOutdated = context.isOutdated || outdatedSince !== undefined;
+  const { resource, hourLabels } = useDevices({ ...filter, limit: MAX_OPEN_DEVICES });
   const isIn = (name: string | null) => (device: SensorTile) => groupNamesOf(device, filter.group_by).includes(name);
   return (
     <AsyncContent from={resource}>
       {({ items }) => (
         <>
-          {outdatedSince !== undefined && !context.isOutdated && <OutdatedNotice sinceMs={outdatedSince} />}
           {groups.items.map((group) => (
             <Section
               key={group.name}
               heading={nameOf(group, groups, filter)}
-              summary={isOutdated ? undefined : summarise(group)}
+              summary={context.isOutdated ? undefined : summarise(group)}
               end={<Scale />}
             >
-              <Rows devices={items.filter(isIn(group.name))} context={{ ...context, hourLabels, isOutdated }} />
+              <Rows devices={items.filter(isIn(group.name))} context={{ ...context, hourLabels }} />
             </Section>
           ))}
           <StatusKey bars={items.map(({ hours }) => hours)} />
@@ -120,14 +108,12 @@ function PagedRows({ group, filter, context }: GroupProps) {
   const paging = usePaging(PAGE_SIZE);
   const member = group.name === null ? ({ ungrouped: 'true' } as const) : { group: group.name };
   const page = { limit: paging.limit, offset: paging.offset };
-  const { resource, outdatedSince, hourLabels } = useDevices({ ...filter, ...member, ...page });
-  const isOutdated = context.isOutdated || outdatedSince !== undefined;
+  const { resource, hourLabels } = useDevices({ ...filter, ...member, ...page });
   return (
     <AsyncContent from={resource} keepsPrevious>
       {({ items, total }) => (
         <>
-          {outdatedSince !== undefined && !context.isOutdated && <OutdatedNotice sinceMs={outdatedSince} />}
-          <Rows devices={items} context={{ ...context, hourLabels, isOutdated }} />
+          <Rows devices={items} context={{ ...context, hourLabels }} />
           <Pager paging={paging} total={total} />
         </>
       )}

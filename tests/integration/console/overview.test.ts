@@ -488,7 +488,7 @@ test("Home's bars show alerts, outages and maintenance in their hours, and its c
   assert.deepEqual(await count('?zone=garden', northToken), []);
 });
 
-test('Home fits 15 devices, an alert and the night on a laptop and 30 on a wall, starts its sensors on a phone, and shows that it has lost the server', async () => {
+test('Home fits 15 devices, an alert and the night on a laptop and 30 on a wall, starts its sensors on a phone, and says when the server does not answer', async () => {
   await api.signInAs({ handle: 'vera', role: 'viewer' });
   const night = ['room-4', 'room-5'].flatMap((subject) => {
     const id = seededUuid();
@@ -540,9 +540,21 @@ test('Home fits 15 devices, an alert and the night on a laptop and 30 on a wall,
 
   await region.send({ device: 'room-1', readings: [numberReading('humidity', Date.now() * 1000, 65, '%RH')] });
   await shows(viewer, 'Humidity 65', '[data-device=room-1]');
+  const assertOutdated = async () => {
+    await says(viewer, 'No answer from the server');
+    assert.equal(await viewer.$('.chip:not([data-stale]), .device[data-state]'), null);
+    assert.doesNotMatch(await textOf(viewer, 'main'), /online/);
+  };
+  // The rows and the counts are polled separately, so either request can be the first to fail.
+  const network = await viewer.createCDPSession();
+  await network.send('Network.enable');
+  await network.send('Network.setBlockedURLs', {
+    urlPatterns: [{ urlPattern: `${api.url}/v1/overview/sensors`, block: true }],
+  });
+  await assertOutdated();
+  await network.detach();
+  await shows(viewer, 'of 30 online', '.status-line');
   await viewer.setOfflineMode(true);
-  await says(viewer, 'No answer from the server');
-  assert.equal(await viewer.$('.chip:not([data-stale]), .device[data-state]'), null);
-  assert.doesNotMatch(await textOf(viewer, 'main'), /online/);
+  await assertOutdated();
   await assertForEverybody(viewer);
 });

@@ -1,3 +1,4 @@
+import { computed, signal } from '@preact/signals';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { serverNowMs } from '../../api/clock.ts';
 import type { AsyncResource } from '../../api/use-resource.ts';
@@ -9,13 +10,16 @@ const OUTDATED_AFTER_MS = 3 * POLL_INTERVAL_MS;
 /** Delay of the reload after an alert changes: it lets the alert be stored, and merges a burst of changes. */
 const ALERT_RELOAD_MS = 500;
 
-/**
- * Reloads a polled resource when an alert changes or the stream's connection does.
- * Returns the time of its last answer while that is outdated, and otherwise undefined.
- */
-export function useOutdatedSince(
-  resource: Pick<AsyncResource<unknown>, 'data' | 'error' | 'refresh'>,
-): number | undefined {
+/** The time of the last answer to each of Home's requests that is outdated. */
+const lastAnswers = signal<readonly { readonly atMs: number }[]>([]);
+
+/** Undefined while all of Home is current. One outdated request marks the whole page, so that its parts never disagree. */
+export const outdatedSince = computed(() =>
+  lastAnswers.value.length === 0 ? undefined : Math.min(...lastAnswers.value.map(({ atMs }) => atMs)),
+);
+
+/** Reloads a polled resource when an alert changes or the stream's connection does, and includes it in `outdatedSince`. */
+export function useFreshness(resource: Pick<AsyncResource<unknown>, 'data' | 'error' | 'refresh'>): void {
   const data = resource.data.value;
   const loadedMs = useMemo(serverNowMs, [data]);
   const [expired, setExpired] = useState<unknown>();
@@ -28,5 +32,12 @@ export function useOutdatedSince(
     return () => clearTimeout(timer);
   }, [alertChangeCount.value, alertStreamStatus.value.state === 'disconnected']);
   const isOutdated = data !== undefined && (resource.error.value !== undefined || expired === data);
-  return isOutdated ? loadedMs : undefined;
+  useEffect(() => {
+    if (!isOutdated) return undefined;
+    const answer = { atMs: loadedMs };
+    lastAnswers.value = [...lastAnswers.value, answer];
+    return () => {
+      lastAnswers.value = lastAnswers.value.filter((other) => other !== answer);
+    };
+  }, [isOutdated, loadedMs]);
 }
