@@ -90,14 +90,16 @@ test('two processes with one client id take turns ever more slowly, and the one 
   await using broker = await startMosquitto();
   await using old = new HoldingReader(broker);
   old.release();
-  const newer = new HoldingReader(broker);
-  const startMs = performance.now();
-  for (let turn = 0; turn < 5; turn += 1) {
-    await eventually(() => assert.ok(newer.connection.connected && !old.connection.connected, 'not taken over'));
-    await eventually(() => assert.ok(old.connection.connected && !newer.connection.connected, 'not taken back'));
+  await eventually(() => assert.ok(old.connection.connected, 'not connected'));
+  {
+    const startMs = performance.now();
+    await using newer = new HoldingReader(broker);
+    for (let turn = 0; turn < 5; turn += 1) {
+      await eventually(() => assert.ok(newer.connection.connected && !old.connection.connected, 'not taken over'));
+      await eventually(() => assert.ok(old.connection.connected && !newer.connection.connected, 'not taken back'));
+    }
+    // The shortest waits of the two processes add up to 2.3 s. Without a back-off, the longest add up to 0.9 s.
+    assert.ok(performance.now() - startMs > 2000, 'sessions were taken back at once');
   }
-  // The shortest waits of the two processes add up to 2.3 s. Without a back-off, the longest add up to 0.9 s.
-  assert.ok(performance.now() - startMs > 2000, 'sessions were taken back at once');
-  await newer[Symbol.asyncDispose]();
   await assertTakesRest(broker, old);
 });
