@@ -11,6 +11,7 @@ const RECONNECT_MS = 500;
 
 interface PendingReceipt {
   readonly nonce: string;
+  readonly payload: Buffer;
   readonly settle: (delivery: DeliveryResult) => void;
 }
 
@@ -25,6 +26,7 @@ export class MqttTransport implements Transport {
   readonly #receiptTimeoutMs: number;
   readonly #client: MqttClient;
   #pending: PendingReceipt | undefined;
+  #isSubscribed = false;
   #lastError = 'the broker does not answer';
 
   constructor(brokerUrl: URL, device: Pick<FleetDevice, 'id' | 'api_key'>, receiptTimeoutMs = REPLY_TIMEOUT_MS) {
@@ -38,9 +40,10 @@ export class MqttTransport implements Transport {
       reconnectPeriod: RECONNECT_MS,
       // The broker loads a device's credentials half a second after registration, so the first login can fail.
       reconnectOnConnackError: true,
+      resubscribe: false,
     });
-    // The client resubscribes automatically if the session is lost.
-    this.#client.subscribe(mqttTopics.receipts(device.id), { qos: 1 }, (error) => this.#recordError(error));
+    this.#client.on('connect', () => this.#subscribe());
+    this.#client.on('close', () => (this.#isSubscribed = false));
     this.#client.on('error', (error) => this.#recordError(error));
     this.#client.on('message', (_topic, payload) => this.#onReceipt(payload));
   }
@@ -58,15 +61,25 @@ export class MqttTransport implements Transport {
       const onAbort = () => fail('connection-lost');
       const timer = setTimeout(() => fail('timeout'), this.#receiptTimeoutMs);
       signal.addEventListener('abort', onAbort, { once: true });
-      this.#pending = { nonce: String(nonce), settle: end };
-      this.#client.publish(mqttTopics.telemetry(this.#deviceId), Buffer.from(content), { qos: 1 }, (error) =>
-        this.#recordError(error),
-      );
+      this.#pending = { nonce: String(nonce), payload: Buffer.from(content), settle: end };
+      if (this.#isSubscribed) this.#publish(this.#pending);
     });
   }
 
   [Symbol.dispose](): void {
     this.#client.end(true);
+  }
+
+  /** The client would send what it has queued before any subscription, and a quick receipt would reach nobody. */
+  #subscribe(): void {
+    this.#client.subscribe(mqttTopics.receipts(this.#deviceId), { qos: 1 }, (error) => this.#recordError(error));
+    this.#isSubscribed = true;
+    if (this.#pending !== undefined) this.#publish(this.#pending);
+  }
+
+  #publish({ payload }: PendingReceipt): void {
+    const topic = mqttTopics.telemetry(this.#deviceId);
+    this.#client.publish(topic, payload, { qos: 1 }, (error) => this.#recordError(error));
   }
 
   #recordError(error: Error | null | undefined): void {

@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { connectAsync } from 'mqtt';
+import { mqttTopics } from '../../../contracts/protocol/mqtt-topics.ts';
+import { MqttTransport } from '../../../firmware-sim/transport/mqtt-transport.ts';
 import { startMosquitto } from '../../support/mosquitto.ts';
 import { runSimulator } from '../../support/simulator-run.ts';
+
+const RECEIPT_DEADLINE_MS = 30_000;
 
 for (const [transport, encoding] of [
   ['mqtt', 'cose'],
@@ -22,3 +27,20 @@ for (const [transport, encoding] of [
     assert.ok((summary.by_code['replay-detected'] ?? 0) > 0);
   });
 }
+
+test('a device that sends before it is connected gets the receipt, however quickly that comes', async () => {
+  await using broker = await startMosquitto();
+  const platform = await connectAsync(broker.url, { protocolVersion: 5 });
+  await using _platform = { [Symbol.asyncDispose]: () => platform.endAsync(true) };
+  platform.on('message', (_topic, deviceId) => {
+    platform.publish(mqttTopics.receipts(deviceId.toString()), '{"nonce":"1","status":202,"accepted":1}');
+  });
+  await platform.subscribeAsync(mqttTopics.telemetry('+'));
+  for (let index = 0; index < 20; index += 1) {
+    const id = `dev-${index}`;
+    using transport = new MqttTransport(new URL(broker.url), { id, api_key: 'any' }, RECEIPT_DEADLINE_MS);
+    const envelope = { nonce: 1, createdS: 0, headers: {}, content: Buffer.from(id) };
+    const delivery = await transport.deliver(envelope, new AbortController().signal);
+    assert.equal(delivery.kind, 'accepted', id);
+  }
+});
