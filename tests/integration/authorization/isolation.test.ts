@@ -397,6 +397,9 @@ test("streams, routes and channels of a site get only its devices' alerts, and a
     await succeed(south, `GET /v1/alerts/${alerts[0]}`);
   });
   await moveTo('The north');
+  // Detection may have ended the seeded alert, which no reading supports. The sweep needs one that it can cancel.
+  const own = [...(targets['alerts']?.own ?? []), ...alerts.slice(0, 1)];
+  targets = { ...targets, alerts: { ...targets['alerts'], own } };
 });
 
 test('no operation reveals or changes anything outside the site', async () => {
