@@ -11,6 +11,7 @@ import type { Page } from 'puppeteer-core';
 import { openChromium } from '../../testbed/browser/chromium.ts';
 import { ConsoleBrowser } from '../../testbed/browser/console-browser.ts';
 import { startLoopbackServer } from '../../testbed/stack/loopback-server.ts';
+import { ntfyArguments } from '../../testbed/stack/ntfy-arguments.ts';
 import { openScratchFolder } from '../../testbed/stack/scratch-folder.ts';
 import { Authenticator } from './authenticator.ts';
 import { assertForEverybody, click, fill, openConsoleBrowser, press, shows, textOf } from './console-browser.ts';
@@ -54,7 +55,7 @@ test('an admin sets up a phone without editing a file or restarting by hand', as
   await using phoneBrowser = await openPhone(folder.path);
   await using ntfy = await startLoopbackServer({
     program: findProgram('ntfy'),
-    args: (address) => ['serve', '--config', '/dev/null', '--listen-http', address.replace('127.0.0.1', '')],
+    args: (address) => ntfyArguments(address.replace('127.0.0.1', '')),
     env: { NTFY_VISITOR_REQUEST_LIMIT_EXEMPT_HOSTS: '192.168.77.0/24' },
     readyPath: '/v1/health',
   });

@@ -3,6 +3,7 @@ import { get, type IncomingMessage } from 'node:http';
 import { createInterface } from 'node:readline';
 import { z } from 'zod';
 import { startLoopbackServer } from '../../../testbed/stack/loopback-server.ts';
+import { ntfyArguments } from '../../../testbed/stack/ntfy-arguments.ts';
 
 const eventSchema = z.object({ event: z.string(), title: z.string().default(''), message: z.string().default('') });
 
@@ -16,7 +17,7 @@ export interface PhoneMessage {
 export async function openPhone(program: string) {
   const server = await startLoopbackServer({
     program,
-    args: (address) => ['serve', '--config', '/dev/null', '--listen-http', address],
+    args: ntfyArguments,
     env: { NTFY_VISITOR_REQUEST_LIMIT_EXEMPT_HOSTS: '127.0.0.1' },
     readyPath: '/v1/health',
   });

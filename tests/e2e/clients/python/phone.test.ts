@@ -16,6 +16,7 @@ import {
 } from '../../../support/console-browser.ts';
 import { eventually } from '../../../support/eventually.ts';
 import { startLoopbackServer } from '../../../../testbed/stack/loopback-server.ts';
+import { ntfyArguments } from '../../../../testbed/stack/ntfy-arguments.ts';
 import { npmStart } from '../../../support/npm-start.ts';
 import { findProgram } from '../../../support/other-programs.ts';
 import { paste } from '../../../support/paste.ts';
@@ -38,7 +39,7 @@ test(
   async (t) => {
     await using ntfy = await startLoopbackServer({
       program: NTFY,
-      args: (address) => ['serve', '--config', '/dev/null', '--listen-http', address],
+      args: ntfyArguments,
       env: { NTFY_VISITOR_REQUEST_LIMIT_EXEMPT_HOSTS: '127.0.0.1' },
       readyPath: '/v1/health',
     });

@@ -6,6 +6,7 @@ import { test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { startLoopbackServer } from '../../../../testbed/stack/loopback-server.ts';
+import { ntfyArguments } from '../../../../testbed/stack/ntfy-arguments.ts';
 import { openScratchFolder } from '../../../../testbed/stack/scratch-folder.ts';
 import { readTopic, untilMessage } from '../../../support/channels/ntfy-phone.ts';
 import { openNotifying } from '../../../support/notifying.ts';
@@ -30,7 +31,7 @@ test(
     const socket = join(folder.path, 'ntfy.sock');
     await using ntfy = await startLoopbackServer({
       program: NTFY,
-      args: (address) => ['serve', '--config', '/dev/null', '--listen-http', address, '--listen-unix', socket],
+      args: (address) => [...ntfyArguments(address), '--listen-unix', socket],
       env: { NTFY_VISITOR_REQUEST_LIMIT_EXEMPT_HOSTS: '127.0.0.1' },
       readyPath: '/v1/health',
     });

@@ -7,6 +7,7 @@ import { changeChannel } from '../../../../control/notifications/channels/change
 import { ADMIN, valueOf } from '../../../../testbed/registry/control.ts';
 import { eventually } from '../../../support/eventually.ts';
 import { startLoopbackServer, type LoopbackServer } from '../../../../testbed/stack/loopback-server.ts';
+import { ntfyArguments } from '../../../../testbed/stack/ntfy-arguments.ts';
 import { openNotifying, type Notifying } from '../../../support/notifying.ts';
 import { findProgram } from '../../../support/other-programs.ts';
 
@@ -32,7 +33,7 @@ before(async () => {
   if (skip) return;
   ntfy = await startLoopbackServer({
     program: NTFY,
-    args: (address) => ['serve', '--config', '/dev/null', '--listen-http', address],
+    args: ntfyArguments,
     env: { NTFY_VISITOR_REQUEST_LIMIT_EXEMPT_HOSTS: '127.0.0.1' },
     readyPath: '/v1/health',
   });

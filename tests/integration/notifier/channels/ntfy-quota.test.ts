@@ -8,6 +8,7 @@ import { HealthMonitor } from '../../../../control/system/health/monitor.ts';
 import { describeFinding } from '../../../../core/health/describe-finding.ts';
 import { MINUTE_MS } from '../../../../core/time/units.ts';
 import { startLoopbackServer } from '../../../../testbed/stack/loopback-server.ts';
+import { ntfyArguments } from '../../../../testbed/stack/ntfy-arguments.ts';
 import { openScratchFolder } from '../../../../testbed/stack/scratch-folder.ts';
 import { channelOf, contentOf, failureOf, messageOf, openTestSenders } from '../../../support/channels/senders.ts';
 import { eventually } from '../../../support/eventually.ts';
@@ -24,7 +25,7 @@ const REMINDER = { purpose: 'reminder' } as const;
 const startNtfy = (dailyLimit: number, env: NodeJS.ProcessEnv = {}) =>
   startLoopbackServer({
     program: NTFY,
-    args: (address) => ['serve', '--config', '/dev/null', '--listen-http', address],
+    args: ntfyArguments,
     env: { NTFY_VISITOR_MESSAGE_DAILY_LIMIT: String(dailyLimit), NTFY_VISITOR_REQUEST_LIMIT_BURST: '5000', ...env },
     readyPath: '/v1/health',
   });

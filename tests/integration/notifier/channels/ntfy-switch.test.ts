@@ -7,6 +7,7 @@ import { HealthMonitor } from '../../../../control/system/health/monitor.ts';
 import { findFreePort } from '../../../../runtime/process/free-port.ts';
 import { ADMIN, valueOf } from '../../../../testbed/registry/control.ts';
 import { startLoopbackServer } from '../../../../testbed/stack/loopback-server.ts';
+import { ntfyArguments } from '../../../../testbed/stack/ntfy-arguments.ts';
 import { channelOf, messageOf, openTestSenders } from '../../../support/channels/senders.ts';
 import { eventually } from '../../../support/eventually.ts';
 import { openNotifying } from '../../../support/notifying.ts';
@@ -31,7 +32,7 @@ const WITHIN_MS = 60_000;
 const startNtfy = () =>
   startLoopbackServer({
     program: NTFY,
-    args: (address) => ['serve', '--config', '/dev/null', '--listen-http', address],
+    args: ntfyArguments,
     env: { NTFY_VISITOR_REQUEST_LIMIT_EXEMPT_HOSTS: '127.0.0.1' },
     readyPath: '/v1/health',
   });

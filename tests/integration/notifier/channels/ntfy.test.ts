@@ -8,6 +8,7 @@ import { EPICENTRE, QUORUM_RULES, quorumOf } from '../../../../testbed/alerts/qu
 import { channelOf, contentOf, failureOf, messageOf, openTestSenders } from '../../../support/channels/senders.ts';
 import { compose, track, type Setting } from '../../../support/composed-alert.ts';
 import { startLoopbackServer, type LoopbackServer } from '../../../../testbed/stack/loopback-server.ts';
+import { ntfyArguments } from '../../../../testbed/stack/ntfy-arguments.ts';
 import { findProgram } from '../../../support/other-programs.ts';
 import { shakingOfMagnitude } from '../../../../testbed/alerts/shaking.ts';
 
@@ -21,7 +22,7 @@ const PASSWORD_HASH = '$2a$10$DLL5EeqOJRemJyg7Y/D9bOTnwD3OlXkCkK75AramPoqJqmwukY
 const startNtfy = (env: NodeJS.ProcessEnv = {}) =>
   startLoopbackServer({
     program: NTFY,
-    args: (address) => ['serve', '--config', '/dev/null', '--listen-http', address],
+    args: ntfyArguments,
     env: {
       NTFY_AUTH_FILE: 'users.db',
       NTFY_AUTH_DEFAULT_ACCESS: 'read-only',

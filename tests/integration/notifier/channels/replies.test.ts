@@ -15,6 +15,7 @@ import { listDeliveries } from '../../../../control/notifications/deliveries/del
 import { HealthMonitor } from '../../../../control/system/health/monitor.ts';
 import { ADMIN, valueOf } from '../../../../testbed/registry/control.ts';
 import { startLoopbackServer, type LoopbackServer } from '../../../../testbed/stack/loopback-server.ts';
+import { ntfyArguments } from '../../../../testbed/stack/ntfy-arguments.ts';
 import { buttonOf, press, readTopic, untilMessage } from '../../../support/channels/ntfy-phone.ts';
 import { PROVIDERS } from '../../../support/channels/providers.ts';
 import { PushoverApp, TelegramBot } from '../../../support/channels/reply-models.ts';
@@ -65,7 +66,7 @@ describe('replies on ntfy', { skip }, () => {
   before(async () => {
     ntfy = await startLoopbackServer({
       program: NTFY,
-      args: (address) => ['serve', '--config', '/dev/null', '--listen-http', address],
+      args: ntfyArguments,
       env: { NTFY_VISITOR_REQUEST_LIMIT_EXEMPT_HOSTS: '127.0.0.1' },
       readyPath: '/v1/health',
     });
@@ -77,7 +78,7 @@ describe('replies on ntfy', { skip }, () => {
     const token = `tk_${'a'.repeat(29)}`;
     await using locked = await startLoopbackServer({
       program: NTFY,
-      args: (address) => ['serve', '--config', '/dev/null', '--listen-http', address, '--auth-file', 'users.db'],
+      args: (address) => [...ntfyArguments(address), '--auth-file', 'users.db'],
       env: {
         NTFY_VISITOR_REQUEST_LIMIT_EXEMPT_HOSTS: '127.0.0.1',
         NTFY_AUTH_DEFAULT_ACCESS: 'deny-all',
