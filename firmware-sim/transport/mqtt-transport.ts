@@ -70,7 +70,7 @@ export class MqttTransport implements Transport {
     this.#client.end(true);
   }
 
-  /** The client would send what it has queued before any subscription, and a quick receipt would reach nobody. */
+  /** Subscribes, then publishes. MQTT.js sends queued publishes before queued subscriptions, so a fast receipt could be missed. */
   #subscribe(): void {
     this.#client.subscribe(mqttTopics.receipts(this.#deviceId), { qos: 1 }, (error) => this.#recordError(error));
     this.#isSubscribed = true;

@@ -79,7 +79,7 @@ export class MqttConnection {
     };
     this.#client = connect(clientOptions);
     this.#client.on('connect', () => this.#handleConnect());
-    // The client's own listener starts the wait before the next attempt, so this one must set that wait first.
+    // MQTT.js reads `reconnectPeriod` in its own close listener, so ours must run first to set it.
     this.#client.prependListener('close', () => this.#handleClose());
     // An unhandled error event would end the process. The close handler deals with the failure.
     this.#client.on('error', (error) => options.log.debug({ err: error, client: options.clientId }, 'MQTT error'));

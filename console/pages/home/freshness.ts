@@ -10,7 +10,7 @@ const OUTDATED_AFTER_MS = 3 * POLL_INTERVAL_MS;
 /** Delay of the reload after an alert changes: it lets the alert be stored, and merges a burst of changes. */
 const ALERT_RELOAD_MS = 500;
 
-/** The time of the last answer to each of Home's requests that is outdated. */
+/** One entry for each outdated request on Home, with the time of its last successful response. */
 const lastAnswers = signal<readonly { readonly atMs: number }[]>([]);
 
 /** Undefined while all of Home is current. One outdated request marks the whole page, so that its parts never disagree. */

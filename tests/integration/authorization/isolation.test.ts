@@ -397,7 +397,7 @@ test("streams, routes and channels of a site get only its devices' alerts, and a
     await succeed(south, `GET /v1/alerts/${alerts[0]}`);
   });
   await moveTo('The north');
-  // Detection may have ended the seeded alert, which no reading supports. The sweep needs one that it can cancel.
+  // Detection may have cleared the seeded alert, because no reading exceeds its limit. The sweep needs an active one.
   const own = [...(targets['alerts']?.own ?? []), ...alerts.slice(0, 1)];
   targets = { ...targets, alerts: { ...targets['alerts'], own } };
 });
