@@ -1,6 +1,6 @@
 /** The step after every decoder. It gives each field of a message one outcome: stored, ignored on purpose, or lost. */
 import { chooseUnit } from './choose-unit.ts';
-import type { DiscoveredDevice, DropReason, FieldOutcome } from './decoder.ts';
+import { isPlainSource, type DiscoveredDevice, type DropReason, type FieldOutcome } from './decoder.ts';
 import type { DeviceState } from './device-state.ts';
 import { traitsOf, type DropCode } from './drop-codes.ts';
 import { normalizeWaveform } from './normalize-waveform.ts';
@@ -22,6 +22,7 @@ import { withStoredUnit } from './stored-units.ts';
 import { UnreadValue } from './unread-value.ts';
 import type { NamedValue, NormalizeContext } from './verdict.ts';
 
+/** Plain senders upload backlogs, and have limits of their own. */
 const MAX_VALUES_PER_DEVICE = 1000;
 const MAX_OFFERED_FIELDS = 64;
 const MAX_FIELD_LENGTH = 100;
@@ -106,7 +107,7 @@ export class FieldAccount {
   /** @param skipped receives the texts that are no readings */
   #nameValues(values: readonly SourceValue[], skipped: SkippedField[], context: NormalizeContext): NamedValue[] {
     const { table, device, dropped } = context;
-    const maxValues = this.#result.source === 'line-protocol' ? Infinity : MAX_VALUES_PER_DEVICE;
+    const maxValues = isPlainSource(this.#result.source) ? Infinity : MAX_VALUES_PER_DEVICE;
     const named: NamedValue[] = [];
     const newKeys = new Set<string>();
     for (const [index, each] of values.entries()) {

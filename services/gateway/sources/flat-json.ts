@@ -3,11 +3,11 @@ import { readCollectdJson } from './collectd-json.ts';
 import { deviceOfPath } from './decoder.ts';
 import { configuredFields } from './field-mapping.ts';
 import { decodePoints } from './influx-write.ts';
-import { formatFieldPath, isObject, leavesOf, parseTime } from './json-fields.ts';
+import { formatFieldPath, isObject, leavesOf, parseTime, type JsonObject } from './json-fields.ts';
 import { isInList, readLists, TIME_FIELD, type Leaf } from './json-lists.ts';
 import { findSender } from './json-sender.ts';
 import { readPlainFields, suggestMetric, type PlainField } from './plain-fields.ts';
-import { explainSizeLimit, MAX_MESSAGE_BYTES } from './size-limits.ts';
+import { explainSizeLimit, MAX_MESSAGE_BYTES, MAX_VALUES } from './size-limits.ts';
 import { dropMessage, type SkippedField, type Source } from './source.ts';
 import { readTelegrafJson } from './telegraf-json.ts';
 import { explainUnreadFormat } from './unread-formats.ts';
@@ -39,7 +39,7 @@ export const decodeFlatJson: Source = (message, context) => {
   const given: PlainField[] = [];
   const metadata: SkippedField[] = [];
   const listed: Leaf[] = [];
-  for (const leaf of leavesOf(json)) {
+  for (const leaf of leavesOfMessage(json)) {
     const { path, value } = leaf;
     const field = formatFieldPath(path);
     if (isInList(leaf)) listed.push(leaf);
@@ -59,3 +59,10 @@ export const decodeFlatJson: Source = (message, context) => {
   const report = { hardwareId, timeField, values, skipped: [...metadata, ...skipped], misreadings };
   return { source: SOURCE, reports: [report], dropped: warnings };
 };
+
+/** A list of dated entries is a backlog, which repeats a few fields many times. */
+function leavesOfMessage(json: JsonObject): readonly Leaf[] {
+  const leaves = leavesOf(json);
+  const isBacklog = leaves.some((leaf) => isInList(leaf) && TIME_FIELD.test(String(leaf.path.at(-1))));
+  return isBacklog ? leavesOf(json, MAX_VALUES) : leaves;
+}

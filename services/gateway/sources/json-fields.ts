@@ -7,7 +7,7 @@ export type FieldPath = readonly (string | number)[];
 const MAX_DEPTH = 6;
 const MAX_LEAVES = 512;
 const TOO_DEEP = new UnreadValue('limit', `Fields that are nested more than ${MAX_DEPTH} levels deep are not read.`);
-/** Stands for all fields beyond `MAX_LEAVES`. */
+/** Stands for all fields beyond the limit. */
 const EXCESS_FIELD = '…';
 /** Unix seconds stay below this until the year 5138, and milliseconds have been above it since 1973. */
 const MAX_UNIX_S = 1e11;
@@ -56,7 +56,10 @@ export function textAt(root: unknown, ...path: FieldPath): string | undefined {
 }
 
 /** The scalar values below `root`, in document order. An `UnreadValue` stands for what is too deep, or too much. */
-export function leavesOf(root: unknown): readonly { readonly path: FieldPath; readonly value: unknown }[] {
+export function leavesOf(
+  root: unknown,
+  maxLeaves = MAX_LEAVES,
+): readonly { readonly path: FieldPath; readonly value: unknown }[] {
   const leaves: { path: FieldPath; value: unknown }[] = [];
   let excess = 0;
   const count = (value: unknown, depth: number): void => {
@@ -68,14 +71,14 @@ export function leavesOf(root: unknown): readonly { readonly path: FieldPath; re
     else if (path.length === MAX_DEPTH) leaves.push({ path, value: TOO_DEEP });
     else {
       for (const [step, child] of Array.isArray(value) ? value.entries() : Object.entries(value)) {
-        if (leaves.length < MAX_LEAVES) visit(child, [...path, step]);
+        if (leaves.length < maxLeaves) visit(child, [...path, step]);
         else count(child, path.length + 1);
       }
     }
   };
   visit(root, []);
   if (excess === 0) return leaves;
-  const reason = `The message has ${MAX_LEAVES + excess} fields. Only the first ${MAX_LEAVES} are read.`;
+  const reason = `The message has ${maxLeaves + excess} fields. Only the first ${maxLeaves} are read.`;
   return [...leaves, { path: [EXCESS_FIELD], value: new UnreadValue('limit', reason) }];
 }
 

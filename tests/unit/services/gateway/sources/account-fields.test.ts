@@ -177,6 +177,18 @@ test('fields and reasons beyond the limits are counted', () => {
   assert.ok(send('/write', [...repeats, 'm,device=b v="err"'].join('\n')).dropped.some(({ code }) => code === 'text'));
 });
 
+test('a dated list of a whole day is read to its end', () => {
+  const { send } = openDecoder();
+  const minutes = Array.from({ length: 1440 }, (_, minute) => minute);
+  const log = minutes.map((minute) => ({ ts: START_S - 86_400 + 60 * minute, level: minute, humidity: 50 }));
+  const { readings, dropped } = send('/sensors/a', { log });
+  assert.deepEqual(dropped, []);
+  assert.deepEqual(
+    readings.filter(({ metric }) => metric === 'level').map(({ value }) => value),
+    minutes,
+  );
+});
+
 test('a mapping without a unit keeps the stated one, and a rename gets a guess', () => {
   const thermostat = 'climate.a,domain=climate,entity_id=a min_temp=45,max_temp=95,current_temperature=50';
   for (const [body, field, metric, expected] of [
