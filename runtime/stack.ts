@@ -19,7 +19,7 @@ import { listOwnPorts, requireFreePorts } from './servers/check-ports.ts';
 import { compiledProgramPath } from './settings/compiled.ts';
 import { StartMigration } from './database/start-migration.ts';
 import { withoutTelltaleSettings, type IngestBrokerConfig, type StackConnections } from './settings/environment.ts';
-import { lockFolder } from './settings/lock-folder.ts';
+import { lockFolder } from '../platform/files/lock-folder.ts';
 import { BrokerLoginSync } from '../services/broker-logins/broker-login-sync.ts';
 import { loadOrCreateKeyRing, loadOrCreateSecret } from './settings/secrets.ts';
 import type { StackSettings } from './settings/settings.ts';

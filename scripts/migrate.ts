@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs';
 import { migrateDatabase } from '../cli/system/migrations/migrate-database.ts';
+import { explainFailure } from '../cli/explain-failure.ts';
 import { readDatabaseUrl } from '../cli/stores/find-stores.ts';
-import { runMain } from '../runtime/process/failure.ts';
+import { CommandFailure, runMain } from '../runtime/process/failure.ts';
 
 /** Includes a bare release, which is all that npm passes on of `npm run migrate --to 0.6.0`. That must not upgrade. */
 const ROLLBACK_ARGUMENT = /^(--to\b|--dry-run$|v?\d+\.\d+)/;
@@ -10,7 +11,9 @@ const ROLLBACK_ARGUMENT = /^(--to\b|--dry-run$|v?\d+\.\d+)/;
 // so the command line is loaded only for a rollback.
 if (!process.argv.slice(2).some((arg) => ROLLBACK_ARGUMENT.test(arg))) {
   await runMain(async () => {
-    await migrateDatabase(readDatabaseUrl(), {});
+    await migrateDatabase(readDatabaseUrl(), {}).catch((error: unknown) => {
+      throw error instanceof CommandFailure ? error : new CommandFailure(explainFailure(error));
+    });
     return 0;
   });
 } else {

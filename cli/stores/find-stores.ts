@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { archiveSettings, hostListSetting, redisUrlSetting } from '../../platform/config/fragments.ts';
 import { ConfigError, loadConfig } from '../../platform/config/load-config.ts';
 import { loadLocalRuntimeInfo, type LocalRuntimeInfo } from '../../platform/config/run-file.ts';
+import { findFolderHolder } from '../../platform/files/lock-folder.ts';
 import { CommandFailure } from '../../platform/lifecycle/command-failure.ts';
 import { isProcessAlive } from '../../platform/lifecycle/is-alive.ts';
 import { commandEnvironment } from '../terminal.ts';
@@ -69,13 +70,21 @@ function readSettings(): z.infer<z.ZodObject<typeof settings>> {
   }
 }
 
+/** A start locks the data folder long before it writes its addresses there. So does a backup of a stopped installation. */
+async function explainNoPlatform(missingSettings: string): Promise<string> {
+  const holder = await findFolderHolder(resolve(readSettings().TELLTALE_DEV_DIR));
+  return holder === undefined
+    ? `no platform is running here: start one with "telltale start", or set ${missingSettings}`
+    : `Telltale (process ${holder}) is still starting here, or is busy with its data: try again when it is ready`;
+}
+
 /** Resolves the store URLs. Throws if no database is configured. */
 export async function requireStoreUrls(): Promise<StoreUrls & { readonly databaseUrl: string }> {
   const { databaseUrl, redisUrl: redis, ...others } = await resolveStoreUrls();
   if (databaseUrl !== undefined) return { databaseUrl, redisUrl: redis, ...others };
   throw new CommandFailure(
     redis === undefined
-      ? 'no platform is running here: start one with "telltale start", or set DATABASE_URL (and REDIS_URL)'
+      ? await explainNoPlatform('DATABASE_URL (and REDIS_URL)')
       : 'this command needs the database: set DATABASE_URL as well as REDIS_URL',
   );
 }
@@ -86,7 +95,7 @@ export async function requireRedisUrl(): Promise<string> {
   if (redis !== undefined) return redis;
   throw new CommandFailure(
     databaseUrl === undefined
-      ? 'no platform is running here: start one with "telltale start", or set REDIS_URL (and DATABASE_URL)'
+      ? await explainNoPlatform('REDIS_URL (and DATABASE_URL)')
       : 'this command needs Redis: set REDIS_URL as well as DATABASE_URL',
   );
 }

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { severitySchema } from '../../core/alerts/alert.ts';
+import { weeklyScheduleSchema } from '../../core/detection/rules/active-hours.ts';
 import { limitLevelSchema, limitPeriodSchema } from '../../core/detection/rules/limit-fields.ts';
 import { METRIC_NAME_PATTERN, UNIT_ADVICE } from '../../core/detection/rules/rule-parts.ts';
 import { isKnownUnit, suggestUnit } from '../../core/telemetry/unit-conversion.ts';
@@ -117,6 +118,7 @@ export const limitSchema = z.object({
   headline: z.string(),
   instruction: z.string().optional().describe('What to do.'),
   enabled: z.boolean(),
+  schedule: weeklyScheduleSchema.optional().describe('Present if it alerts only at certain hours.'),
   muted_until: z.iso
     .datetime()
     .optional()

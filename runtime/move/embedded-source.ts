@@ -4,7 +4,7 @@ import type { PGlite } from '@electric-sql/pglite';
 import { Redis } from 'ioredis';
 import { INITIALISED_MARKER_FILE } from '../database/database-folder.ts';
 import { openPgliteFolder } from '../database/embedded-database.ts';
-import { lockFolder } from '../settings/lock-folder.ts';
+import { lockFolder } from '../../platform/files/lock-folder.ts';
 import { loadOrCreateSecret } from '../settings/secrets.ts';
 import type { StackSettings } from '../settings/settings.ts';
 import { startRedis } from '../servers/start-redis.ts';

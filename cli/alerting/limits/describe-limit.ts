@@ -1,4 +1,5 @@
 import type { Limit } from '../../../contracts/api/limits.ts';
+import { DAYS } from '../../../core/detection/rules/active-hours.ts';
 import { formatDuration } from '../../options/duration.ts';
 
 const WINDOW_NAMES = { hour: 'hour', day: '24 hours' };
@@ -12,17 +13,18 @@ export function describeTarget({
   return site ? `site ${site}` : 'all devices';
 }
 
-/** Such as `below 2 or above 8 Cel for 10m`. */
-export function describeCondition({
-  above,
-  below,
-  per,
-  state,
-  unit,
-  exempt,
-  offline,
-  duration_s: durationS,
-}: Limit): string {
+/** Such as `below 2 or above 8 Cel for 10m, only sat, sun 22:00-06:00 (Europe/Madrid)`. */
+export function describeCondition(limit: Limit): string {
+  const { schedule, exempt } = limit;
+  if (schedule === undefined || exempt) return describeTrigger(limit);
+  const windows = schedule.windows.map(({ days, from, to }) => {
+    const isDaily = DAYS.every((day) => days.includes(day));
+    return `${isDaily ? 'daily' : days.join(', ')} ${from}-${to}`;
+  });
+  return `${describeTrigger(limit)}, only ${windows.join(' and ')} (${schedule.time_zone})`;
+}
+
+function describeTrigger({ above, below, per, state, unit, exempt, offline, duration_s: durationS }: Limit): string {
   if (exempt) return 'never (exempt)';
   const delay = durationS === 0 ? '' : ` for ${formatDuration(durationS * 1000)}`;
   if (offline) return `no readings for three intervals and at least ${formatDuration(durationS * 1000)}`;

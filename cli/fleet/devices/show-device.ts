@@ -9,9 +9,9 @@ import {
 } from '../../../control/fleet/devices/sensor-health.ts';
 import { findDeviceRecord, type DeviceRecord } from '../../../control/fleet/devices/device-directory.ts';
 import { listDeviceRejections, type DeviceRejectionSummary } from '../../../control/fleet/devices/device-rejections.ts';
+import { PresenceReader } from '../../../control/fleet/devices/presence.ts';
 import { readReportedStatuses } from '../../../control/fleet/devices/reported-status.ts';
 import { listGatewayDrops } from '../../../control/fleet/gateways/gateway-drops.ts';
-import { SensorHealthMonitor } from '../../../core/sensor-health/sensor-monitor.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
 import { printResult, type OutputOptions } from '../../output/print.ts';
@@ -71,9 +71,8 @@ export async function showDevice(deviceId: string, options: OutputOptions): Prom
     const device = await findDeviceRecord(stores, localOperator(), deviceId);
     if (!device.ok)
       throw new CommandFailure(`${device.error.detail}: see "telltale devices list"`, { code: device.error.code });
-    const { refusals, sensor, drops, status } = (await loadFromRedis(stores, deviceId)) ?? {};
+    const { refusals, sensor, drops, status, learnedUs } = (await loadFromRedis(stores, deviceId)) ?? {};
     const [health, problems] = [sensor && toApiSensorHealth(sensor), toApiSensorProblems(sensor?.problems ?? [])];
-    const learnedUs = sensor && new SensorHealthMonitor(sensor).intervalUs;
     printResult(
       options,
       {
@@ -103,7 +102,9 @@ async function loadFromRedis({ database, redisUrl }: CommandStores, id: string) 
       const refusals = await listDeviceRejections({ database, redis }, localOperator(), id);
       const drops = await listGatewayDrops({ database, redis }, id);
       const status = (await readReportedStatuses(redis, [id])).get(id);
-      return { refusals: refusals.ok ? refusals.value : [], drops, status, sensor: await readSensorState(redis, id) };
+      const sensor = await readSensorState(redis, id);
+      const learnedUs = (await new PresenceReader(redis).read()).reportIntervalUs(id);
+      return { refusals: refusals.ok ? refusals.value : [], drops, status, sensor, learnedUs };
     });
   } catch {
     return undefined;
@@ -130,7 +131,7 @@ function formatGatewayDrops(drops: DeviceRejections['gateway_drops'] = []): read
 
 function formatInterval(configuredS: number | null, learnedUs: number | undefined): string {
   if (configuredS !== null) return `${configuredS} s`;
-  return learnedUs === undefined ? '-' : `${Number((learnedUs / 1e6).toFixed(1))} s (automatic)`;
+  return learnedUs === undefined ? 'not known yet' : `${Number((learnedUs / 1e6).toFixed(1))} s (automatic)`;
 }
 
 function formatServiceStatus({ status, disabled, retired_at: retiredAt }: DeviceRecord): string {

@@ -88,7 +88,7 @@ const PREFIXES = { problem: '', warning: '', setup: 'setup step: ', unknown: 'un
 
 function toFinding(finding: HealthFinding, ruleNames: RuleNames, isDatabaseDown: boolean): DoctorFinding {
   const { title, cause, fix } = describeFinding(finding, 'en', ruleNames);
-  if (finding.level === 'info') return okFinding(checkOf(finding), `${title}: ${cause}`);
+  if (finding.level === 'info') return okFinding(checkOf(finding), `note: ${title}: ${cause}`);
   const found = finding.code in CHECK_OF ? cause : `${PREFIXES[finding.level]}${title}: ${cause}`;
   const check = checkOf(finding);
   const advice = isDatabaseDown && check === 'backlog' ? 'fix the database first; workers then store the backlog' : fix;

@@ -97,6 +97,7 @@ export function toLimit(rule: LimitLike, listed?: { readonly metric: string; rea
     headline: rule.headline,
     ...(rule.cap?.instruction !== undefined && { instruction: rule.cap.instruction }),
     enabled: rule.enabled,
+    ...(rule.schedule && { schedule: rule.schedule }),
     ...mutedUntilField(rule.mutes, listed?.device ?? rule.scope.devices?.[0]),
     shared: rule.limit_for === undefined,
     overrides: rule.overrides ?? [],

@@ -166,6 +166,16 @@ test('what does not exist yet is applied with a warning, and doctor has it too',
   await telltale('limits', 'unset', 'presure');
 });
 
+test('a limit that alerts only at certain hours says so', async () => {
+  const windows = [{ days: ['sat', 'sun'], from: '22:00', to: '06:00' }];
+  const schedule = { time_zone: 'Europe/Madrid', windows };
+  await apply({ ...RULE, id: 'night', scope: { metrics: ['flow'] }, limit_for: 'all', schedule });
+  const hours = /above 5, only sat, sun 22:00-06:00 \(Europe\/Madrid\)/;
+  assert.match((await telltale('limits', 'set', 'flow', '--above', '5')).stderr, hours);
+  assert.match((await telltale('limits', 'list')).stdout, hours);
+  await telltale('limits', 'unset', 'flow');
+});
+
 test('a rule that was stored before goes on, and doctor warns of it', async () => {
   const definition = {
     ...RULE,

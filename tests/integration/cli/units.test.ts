@@ -52,6 +52,7 @@ const metrics = async (): Promise<Readonly<Record<string, unknown>>> => {
 test('a limit counts in the unit in which people write it, live and in a dry run', async () => {
   assert.equal(await send('co2', '900', 'ppm'), '202');
   await eventually(async () => assert.deepEqual(await metrics(), { co2: ['/', 0.0009] }));
+  assert.match((await telltale('devices', 'show', 'room')).stdout, /^interval +not known yet$/m);
   const file = join(folder, 'rule.json');
   await writeFile(file, JSON.stringify(RULE));
   assert.match((await telltale('rules', 'apply', file)).stderr, /co2 is sent in ppm, .* give it "unit": "ppm"/);

@@ -7,7 +7,8 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { startProcess } from '../../../runtime/process/running-process.ts';
 import { requireFreePorts } from '../../../runtime/servers/check-ports.ts';
-import { lockFolder } from '../../../runtime/settings/lock-folder.ts';
+import { runTelltale } from '../../support/command-line.ts';
+import { lockFolder } from '../../../platform/files/lock-folder.ts';
 import { loadOrCreateSecret } from '../../../runtime/settings/secrets.ts';
 import { parseStackSettings } from '../../../runtime/settings/settings.ts';
 import { findPlatformPorts } from '../../support/platform-ports.ts';
@@ -58,6 +59,14 @@ test('a locked folder is refused, also if its path is too long for a socket, and
       await (await lockFolder(folder))[Symbol.asyncDispose]();
       assert.deepEqual(await readdir(folder), []);
     }
+  }));
+
+test('a command during a start says that Telltale is starting', () =>
+  withFolder(async (folder) => {
+    await using _lock = await lockFolder(folder);
+    const { code, stderr } = await runTelltale(['devices', 'list'], { TELLTALE_DEV_DIR: folder });
+    assert.equal(code, 1);
+    assert.match(stderr, new RegExp(`Telltale \\(process ${process.pid}\\) is still starting here`));
   }));
 
 test('a pid holds the folder only if it is an earlier Telltale that wrote it', () =>

@@ -2,8 +2,8 @@ import { execFile } from 'node:child_process';
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { isSocketLocked, takeSocketLock } from '../../platform/files/socket-lock.ts';
-import { CommandFailure } from '../process/failure.ts';
+import { CommandFailure } from '../lifecycle/command-failure.ts';
+import { isSocketLocked, takeSocketLock } from './socket-lock.ts';
 
 const SOCKET = 'start.socket';
 /** Names the holder. It is the only lock of releases up to 0.7.0, and on file systems without sockets. */
