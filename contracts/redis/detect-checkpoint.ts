@@ -26,6 +26,7 @@ const untilUs = z.number();
 const gapSchema = z.object({ metric: z.string(), fromUs: z.number(), toUs: z.number(), value: z.number() });
 
 const limitsSchema = z.object({
+  severity: severitySchema.optional(),
   version: z.int(),
   when: z.enum(['above', 'below', 'beyond', 'inside', 'outside']).optional(),
   limit: z.number().optional(),

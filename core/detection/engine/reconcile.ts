@@ -55,6 +55,7 @@ export function reconcile(
   const outdated: TimerCausedTransition[] = [];
   for (const record of records) {
     const rule = rules.find(record.rule);
+    keepToldSeverity(record, rule);
     const { breaches, cancelled } = endWatches(tracker, record, rule, target, { valueOf, nowUs });
     for (const { sinceUs, ofAlert: _ofAlert, ...breach } of breaches) {
       const held = valueOf(breach.metric);
@@ -86,6 +87,14 @@ export function reconcile(
   const suspended = suspendForMaintenance(tracker, device, rules, nowUs);
   for (const record of records) tracker.resetTimer(record, rules.find(record.rule));
   return [...offline, ...handedOver, ...outdated, ...suspended];
+}
+
+/** A state implies that its alert was published with the rule's severity, which an edit may have changed. */
+function keepToldSeverity(record: RuleStateRecord, rule: DeviceRule | undefined): void {
+  const { state, limits } = record;
+  const former = limits?.severity;
+  if (!isCondition(state) || former === undefined || former === rule?.severity) return;
+  if (state.raised && state.held !== true) record.state = { ...state, toldSeverity: state.toldSeverity ?? former };
 }
 
 function compare(

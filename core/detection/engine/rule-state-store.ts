@@ -173,8 +173,8 @@ function limitsToSave(state: RuleState, limits: WatchedLimits | undefined): Watc
   if (limits === undefined || !hasTrait(state, 'holdsMeasure')) return undefined;
   const hasValue = Object.values(state.metrics).some(({ lasting }) => lasting !== undefined);
   if (!hasValue && !(state.raised && Object.keys(state.metrics).length > 0)) return undefined;
-  const { version, when, limit, or_below: lower, zone } = limits;
-  return { version, when, limit, or_below: lower, zone };
+  const { version, severity, when, limit, or_below: lower, zone } = limits;
+  return { version, severity, when, limit, or_below: lower, zone };
 }
 
 function recordOf({ byRule }: DeviceRecords, rule: string, device: string): RuleStateRecord {

@@ -32,20 +32,21 @@ export function withLevels(
   state: ConditionRuleState,
   measure: ObservedValue,
 ): ConditionRuleState {
-  if (!hasTrait(rule, 'hasLimit')) return state;
-  const hasLevels = rule.levels.length > 0;
-  if (!hasLevels && state.levels === undefined) return state;
+  const untoldUs = updateDueUs(state, measure.timeUs);
+  if (!hasTrait(rule, 'hasLimit') || rule.levels.length === 0)
+    return state.levels === undefined && untoldUs === state.untoldUs
+      ? state
+      : { ...state, levels: undefined, untoldUs };
   const levels = rule.levels.map((level, index) => {
     const before = state.levels?.[index] ?? NOT_RAISED;
     const limits = { ...rule, ...level, or_below: undefined };
     return withMetric(before, measure.metric, observe(limits, before, measure).metric);
   });
-  return { ...state, levels: hasLevels ? levels : undefined, untoldUs: updateDueUs(state, measure.timeUs) };
+  return { ...state, levels, untoldUs };
 }
 
-/** A level that was removed has no timer, so an alert that was published at a level is checked as if an update were due. */
+/** An edit of a severity or a level has no timer, so an alert that was published with another severity is checked at once. */
 function updateDueUs({ untoldUs, toldSeverity }: ConditionRuleState, nowUs: number): number | undefined {
   if (untoldUs !== undefined) return untoldUs;
-  const isPublishedAtLevel = toldSeverity !== undefined;
-  return isPublishedAtLevel ? nowUs : undefined;
+  return toldSeverity === undefined ? undefined : nowUs;
 }

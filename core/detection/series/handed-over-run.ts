@@ -1,4 +1,5 @@
 /** A watch that ends while its series is beyond the limit leaves its run there, for the next watch on that side. */
+import type { Severity } from '../../alerts/alert.ts';
 import { isBeyond, sideOf, type Side } from '../../alerts/limit-side.ts';
 import { converterBetween } from '../../telemetry/unit-conversion.ts';
 import type { Peak } from '../state/breach.ts';
@@ -22,6 +23,7 @@ export interface HandedOverRun {
 /** The part of a rule that its runs depend on. A state keeps it, because an edit replaces the rule that began the run. */
 export interface WatchedLimits {
   readonly version: number;
+  readonly severity?: Severity | undefined;
   readonly when?: 'above' | 'below' | 'beyond' | 'inside' | 'outside' | undefined;
   readonly limit?: number | undefined;
   readonly or_below?: { readonly limit: number; readonly clear_limit: number } | undefined;

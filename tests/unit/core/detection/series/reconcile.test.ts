@@ -25,6 +25,11 @@ test('a level that is added or removed changes the severity without a reading', 
   await assertTold(steps, ['raised@2', 'updated@10 Severe', 'updated@20']);
 });
 
+test("an edit of the rule's severity updates its alert without a reading, and only once", async () => {
+  const steps = [edit(1), send(2, 30), edit(10, { severity: 'Extreme' }), { at: 15 }, send(16, 31), send(20, 1)];
+  await assertTold(steps, ['raised@2', 'updated@10 Extreme', 'cleared@20 Extreme']);
+});
+
 test('an alert over two metrics lasts while the one that raised it is in the rule', async () => {
   const scoped = (...metrics: string[]) => ({ scope: { metrics } });
   const start = [edit(1, scoped('x', 'y')), send(2, 1, 'y'), send(3, 30)];
