@@ -21,6 +21,8 @@ export interface AdmittedPack extends PackColumns {
   readonly received_us: number;
   /** For each of `metrics`, the secondary unit that it was sent in. Omitted if there is none, and by release 0.7.0. */
   readonly stated?: readonly (string | null)[] | undefined;
+  /** A gateway repeats the device's states, so the message does not show that the device is alive. Release 0.7.0 ignores it. */
+  readonly restated?: true | undefined;
 }
 
 interface ChunkJson {

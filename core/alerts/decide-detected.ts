@@ -33,6 +33,8 @@ export interface DetectedTransition<Version extends RequestedVersion> {
   readonly isSingleEvent?: boolean;
   /** Maintenance cancels the alert, or its end raises it again. */
   readonly isByMaintenance?: boolean;
+  /** When the device last got new hardware. */
+  readonly replacedUs?: number;
 }
 
 interface KnownAlert {
@@ -75,7 +77,7 @@ export function decideDetectedTransition<Version extends RequestedVersion>(
   nowUs: number,
   windowS = DEFAULT_RECURRENCE_WINDOW_S,
 ): { readonly next: NextTransition; readonly transition: Version } | undefined {
-  const { cause, isByMaintenance = false } = request;
+  const { cause, isByMaintenance = false, replacedUs } = request;
   const { state, previous } = known;
   const requestCase = classifyRequest(request, known);
   if (requestCase === 'covered-by-cleared') return undefined;
@@ -92,7 +94,7 @@ export function decideDetectedTransition<Version extends RequestedVersion>(
   const isPausedByMaintenance = isByMaintenance && !isRaise && previous !== undefined;
   const paused = isPausedByMaintenance ? pausedAlertSchema.parse({ ...previous, incident }) : undefined;
   const { alertId, beganUs = decided.at_us } = next.state;
-  const context = { alertId, beganUs, before: state?.recurrence, previous, windowS, nowUs };
+  const context = { alertId, beganUs, before: state?.recurrence, previous, windowS, nowUs, replacedUs };
   const { state: recurrence, fields } = decideRecurrence(decided, context);
   return {
     next: { ...next, state: { ...next.state, paused, incident, recurrence } },

@@ -43,6 +43,8 @@ interface CrossingContext {
   readonly previous: { readonly at_us: number; readonly decided_us: number } | undefined;
   readonly windowS: number;
   readonly nowUs: number;
+  /** When the device last got new hardware. */
+  readonly replacedUs: number | undefined;
 }
 
 /** Detection reads true and false as 1 and 0, so only the rule's form and the readings together identify them. */
@@ -68,13 +70,16 @@ export function decideRecurrence(
   return { state, fields: fieldsOf(state, nowUs, nowUs + state.window_s * 1e6) };
 }
 
-function linkRaise(raise: Crossing, { alertId, before, previous, windowS, nowUs }: CrossingContext): RecurrenceState {
+function linkRaise(raise: Crossing, context: CrossingContext): RecurrenceState {
+  const { alertId, before, previous, windowS, nowUs, replacedUs = -Infinity } = context;
   const { severity, status, evidence, at_us: atUs } = raise;
   const condition = [status, evidence.side, evidence.peak?.metric].join('|');
   if (before?.condition === condition && previous !== undefined && raise.follows === undefined) {
     const windowUs = before.window_s * 1e6;
     const gapUs = Math.max(nowUs - previous.decided_us, atUs - previous.at_us);
-    if (gapUs <= windowUs) return { ...before, crossing: before.crossing + 1, lasts_us: nowUs + windowUs };
+    const isSameHardware = before.first_us >= replacedUs || atUs < replacedUs;
+    if (gapUs <= windowUs && isSameHardware)
+      return { ...before, crossing: before.crossing + 1, lasts_us: nowUs + windowUs };
   }
   const ownS = isOnOff(evidence) ? Math.min(windowS, ON_OFF_WINDOW_S) : windowS;
   return {

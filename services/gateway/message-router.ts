@@ -134,13 +134,14 @@ export class MessageRouter {
     const result = this.#options.decoder.decode({ ...message, storedStateOf: this.#storedStateOf });
     // A wrong clock must not cost an alarm. The drop reason stays, since it tells the operator about the clock.
     const readings = [...result.readings, ...(result.futureAlarms ?? [])];
-    return { ...result, readings: readings.map((reading) => this.#afterStoredState(reading)) };
+    return { ...result, readings: readings.map((reading) => this.#afterStoredState(reading, message)) };
   }
 
-  /** The decoder forgets values at a restart, so it cannot date a change after a stored state that has the same time. */
-  #afterStoredState(reading: DecodedReading): DecodedReading {
+  /** The decoder forgets values at a restart, so it can neither recognise a stored state nor date a change after it. */
+  #afterStoredState(reading: DecodedReading, { retained }: SourceMessage): DecodedReading {
     const { device, metric, value, time } = reading;
     const stored = typeof value === 'boolean' ? this.#storedStateOf(device, metric) : undefined;
+    if (retained === true && stored?.value === value) return { ...reading, isRestated: true };
     return stored?.time === time && stored.value !== value ? { ...reading, time: time + 0.001 } : reading;
   }
 

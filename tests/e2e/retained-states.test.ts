@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { Redis } from 'ioredis';
 import { connectAsync } from 'mqtt';
+import { PresenceReader } from '../../control/fleet/devices/presence.ts';
 import { eventually } from '../support/eventually.ts';
 import { addGatewayAndApi } from '../support/gateway-platform.ts';
 import { startMosquitto } from '../support/mosquitto.ts';
@@ -109,6 +111,24 @@ test('a change during an outage is stored, and a superseded alarm is not, in eve
     hatch: 'false,true',
   };
   await expectStates(after);
+
+  // The broker's copy of an alarm is stored again, but does not show that its sensor is alive.
+  const redis = new Redis(platform.stores.redisUrl);
+  using _redis = { [Symbol.dispose]: () => redis.disconnect() };
+  const contactOf = async (device: string) => (await new PresenceReader(redis).read()).find(device);
+  const lastSeen = async () => (await contactOf('sink'))?.atUs;
+  const countReadings = async () =>
+    (await database.query(`SELECT FROM all_readings WHERE device_id = 'sink'`)).rowCount;
+  const markSeen = async () => (await contactOf('mark'))?.packs ?? 0;
+  const untilCounted = () => eventually(async () => assert.ok((await markSeen()) > marks));
+  await untilCounted();
+  const [seenUs, count] = [await lastSeen(), await countReadings()];
+  await site[Symbol.asyncDispose]();
+  await site.start();
+  await eventually(async () => assert.notEqual(await countReadings(), count));
+  await expectStates(after);
+  await untilCounted();
+  assert.equal(await lastSeen(), seenUs);
 
   await site[Symbol.asyncDispose]();
   assert.equal((await world.telltale('gateways', 'revoke', 'home', '--yes')).code, 0);

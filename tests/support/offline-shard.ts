@@ -61,7 +61,7 @@ export class OfflineShard {
   }
 
   /** Sends at `minute` the values that were measured at `measured`. A gateway signs them when it uploads them. */
-  async upload(values: Values, measured: number, minute: number, signed = minute): Promise<void> {
+  async upload(values: Values, measured: number, minute: number, signed = minute, restated?: true): Promise<void> {
     await this.until(minute);
     const { detector } = this.#worker;
     const atUs = minuteUs(minute);
@@ -70,7 +70,7 @@ export class OfflineShard {
       timeUs: minuteUs(measured),
       value,
     }));
-    const pack = packOf({ device: DEVICE, receivedUs: atUs, createdUs: minuteUs(signed), readings });
+    const pack = { ...packOf({ device: DEVICE, receivedUs: atUs, createdUs: minuteUs(signed), readings }), restated };
     const id = `${Math.floor(atUs / 1000)}-${(this.#entries += 1)}`;
     this.#publish(detector.evaluate(id, pack, this.#cache.record, this.#cache.rules()));
     this.#stats.count(pack, [], atUs / 1000, undefined);

@@ -35,6 +35,8 @@ export interface IncomingPack extends OfflineMessage {
   /** The metrics that have a boolean value. */
   readonly switches?: readonly string[] | undefined;
   readonly isMobile?: boolean | undefined;
+  /** A gateway repeats states that the device has not sent again. */
+  readonly isRestated?: boolean | undefined;
   readonly skips?: Pick<SensorHealthMonitor['skips'], 'skip'> | undefined;
 }
 
@@ -112,9 +114,11 @@ export class Detector {
     this.states.discountOutage(target.device, rules, arrivedUs);
     const live = { readings, derived: derived?.measured, fromUs, untilUs: reachedUs };
     const { caused, reports } = this.motion.observe(target, rules, live, evaluated);
-    this.#monitorHealth(sensor, target, rules, derived === undefined ? pack : { ...pack, derived });
+    const isOwn = pack.isRestated !== true;
+    if (isOwn) this.#monitorHealth(sensor, target, rules, derived === undefined ? pack : { ...pack, derived });
     // An envelope that waited in a queue does not show that its device is still there.
-    const offline = isDelayedEnvelope(pack) ? NO_TRANSITIONS : this.states.evaluateOffline(target, rules, pack, sensor);
+    const isSignOfLife = isOwn && !isDelayedEnvelope(pack);
+    const offline = isSignOfLife ? this.states.evaluateOffline(target, rules, pack, sensor) : NO_TRANSITIONS;
     const timed = reset.length === 0 ? reconciled : [...reconciled, ...reset];
     return {
       timed,

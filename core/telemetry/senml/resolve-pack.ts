@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { boundingLists } from '../../bounded-lists.ts';
 import type { DeviceId } from '../../identity/ids.ts';
-import { failureResult, type Result } from '../../result.ts';
+import { failureResult, successResult, type Result } from '../../result.ts';
 import { MAX_READINGS_PER_PACK } from '../reading.ts';
 import { explainFieldTypeError } from './errors/field-type-error.ts';
 import { metricOfName, nameMetric } from './errors/name-metric.ts';
@@ -76,8 +76,12 @@ export function resolveSenmlPack(
     const unknownLabels = labels.filter((label) => label !== '__proto__' && !Object.hasOwn(recordSchema.shape, label));
     resolver.add(Object.assign(new SenmlRecord(), fields, unknownLabels.length > 0 && { unknownLabels }));
   }
-  return resolver.finish();
+  const resolved = resolver.finish();
+  const isRestated = resolved.ok && (input as object[]).every(isRestatedState);
+  return isRestated ? successResult({ ...resolved.value, isRestated }) : resolved;
 }
+
+const isRestatedState = (record: object): boolean => 'vb' in record && 'restated' in record && record.restated === true;
 
 const namesSchema = z.object({ bn: z.string().optional(), n: z.string().optional() });
 

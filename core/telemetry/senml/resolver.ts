@@ -40,6 +40,8 @@ export interface ResolvedSenmlPack {
   readonly warnings: ReadonlyMap<number, ReadingWarning>;
   /** Metric name to the secondary unit that it was sent in. */
   readonly secondaryUnits: ReadonlyMap<string, string>;
+  /** Every record has `"restated": true`. */
+  readonly isRestated?: true | undefined;
 }
 
 export const MAX_REPORTED_PACK_ERRORS = 16;

@@ -8,6 +8,8 @@ export const binaryStateSchema = z.object({
   timeUs: z.number(),
   /** Time of the last restatement of this metric, whatever its value was. */
   restatedUs: z.number().optional(),
+  /** The platform has already had this value, and the sensor has not sent it again. */
+  isRepeat: z.literal(true).optional(),
   /** `live`: on its way. `missed`: delayed, so it must be restated. */
   delivery: z.enum(['live', 'delivered', 'missed']),
 });
@@ -57,7 +59,7 @@ export class BinaryStates {
       // Rules skip a reading that is dated before a restatement, so it needs its own.
       const isMasked = restatedUs !== undefined && each.t < restatedUs && restatedUs <= nowUs + 30e6;
       if (known?.timeUs === each.t && (isMasked || known.delivery !== 'live')) continue;
-      const state = { device, metric: each.n, value: each.v, timeUs: each.t, restatedUs };
+      const state = { device, metric: each.n, value: each.v, timeUs: each.t, restatedUs, isRepeat: each.restated };
       this.#states.set(key, { ...state, delivery: isMasked ? 'missed' : delivery });
     }
   }
@@ -80,7 +82,7 @@ export class BinaryStates {
       state.restatedUs = stampUs();
       entries.push({
         device: state.device,
-        series: [{ n: state.metric, u: null, t: state.restatedUs, v: state.value }],
+        series: [{ n: state.metric, u: null, t: state.restatedUs, v: state.value, restated: state.isRepeat }],
       });
     }
     return entries;
@@ -88,8 +90,11 @@ export class BinaryStates {
 
   /** Marks the values of these metrics that are on for restating: a rule saved after they were sent has not seen them. */
   restateAlarms(metrics: readonly string[]): void {
-    for (const state of this.#states.values())
-      if (state.value && metrics.includes(state.metric)) state.delivery = 'missed';
+    for (const state of this.#states.values()) {
+      if (!state.value || !metrics.includes(state.metric)) continue;
+      if (state.delivery === 'delivered') state.isRepeat = true;
+      state.delivery = 'missed';
+    }
   }
 
   find(device: string, metric: string): BinaryState | undefined {

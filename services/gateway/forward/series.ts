@@ -21,6 +21,7 @@ export const toScalarSeries = (readings: readonly DecodedReading[]): Series[] =>
     t: timeUsOf(reading),
     v: reading.value,
     r: reading.raw,
+    restated: reading.isRestated,
   }));
 
 /** Converts the samples of one channel. Samples that do not fit the compact form become single readings. */
@@ -78,7 +79,7 @@ export function encodePack(series: readonly Series[]): string {
       const t = each.t / 1e6;
       if ('vi' in each) return { n, u, t, dt_: each.dt / 1e6, e_: each.e, vi_: each.vi };
       if (typeof each.v === 'string') return { n, t, vs: each.v };
-      return typeof each.v === 'boolean' ? { n, u, t, vb: each.v } : { n, u, t, v: each.v };
+      return typeof each.v === 'boolean' ? { n, u, t, vb: each.v, restated: each.restated } : { n, u, t, v: each.v };
     }),
   );
 }

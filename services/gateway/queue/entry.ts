@@ -6,6 +6,8 @@ export interface ScalarSeries {
   readonly v: number | boolean | string;
   /** See `DecodedReading.raw`. */
   readonly r?: number | undefined;
+  /** The gateway repeats a state that the sensor has not sent again. */
+  readonly restated?: true | undefined;
 }
 
 /** Evenly spaced samples `vi` × 10^`e`, `dt` microseconds apart. */

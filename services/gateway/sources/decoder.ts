@@ -138,6 +138,8 @@ export interface DecodedReading {
   readonly time: number;
   /** `arrival` if the message has no usable timestamp: its age is unknown when it comes from a broker's backlog. */
   readonly timeSource: 'source' | 'arrival';
+  /** A retained copy of the stored state. */
+  readonly isRestated?: true;
 }
 
 export interface DropReason {

@@ -54,6 +54,7 @@ function verified(envelope: EnvelopeToVerify, pack: ResolvedSenmlPack, chunksEna
       received_us: receivedUs,
       ...columns,
       stated,
+      restated: pack.isRestated,
     }),
     readings: metric.length,
     newestUs: newestReadingTimeUs(columns),

@@ -140,6 +140,7 @@ export class ShardDetector {
       newestUs: nonNumeric && newestReadingTimeUs(pack),
       switches: booleanMetricsOf(pack),
       isMobile: device.class === 'mobile',
+      isRestated: pack.restated,
     };
     const { timed, caused, reports, usedGeophone } = this.#detector.receive(target, rules, arrived);
     this.#recordPresence(device, arrived, rules, usedGeophone);
@@ -395,6 +396,7 @@ function toOutput(
         cause,
         transition: toAlertTransition(rule, device, transition),
         ...(transition.pausedUs !== undefined && { isByMaintenance: true }),
+        ...(device.replaced_ms !== undefined && { replacedUs: device.replaced_ms * 1000 }),
       })),
     triggers: caused
       .filter(({ rule }) => rule.emits === 'trigger')

@@ -50,8 +50,10 @@ export class ShardIngestStats {
     const readings = countReadings(pack);
     const isLearning = sensor && !sensor.hasShownInterval;
     const received = { receivedUs, newestUs, readings, periodUs: sensor?.intervalUs, isLearning };
-    this.#contacts.set(device, updateLastSeen(this.#contacts.get(device), received));
-    this.#changedContacts.add(device);
+    if (pack.restated !== true || !this.#contacts.has(device)) {
+      this.#contacts.set(device, updateLastSeen(this.#contacts.get(device), received));
+      this.#changedContacts.add(device);
+    }
 
     const fromS = quarterHourStartS(Math.max(receivedUs / 1000, nowMs - MAX_BACKDATING_MS));
     const field = ingestCountsField(fromS, zones);

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { BinaryStates } from '../../../../services/gateway/forward/binary-states.ts';
+import { encodePack } from '../../../../services/gateway/forward/series.ts';
 
 const restated = (states: BinaryStates, nowUs: number): string[] =>
   states
@@ -17,6 +18,25 @@ test('after a crash an alarm is restated, but no all-clear', () => {
   states.skipOffValues();
   states.record({ device: 'd', series: [{ n: 'door', u: null, t: 1, v: false }] }, 'missed', 100e6);
   assert.deepEqual(restated(states, 100e6), ['smoke true']);
+});
+
+test('only an alarm that the platform has had is marked as restated', () => {
+  const leak = (device: string) => ({ device, series: [{ n: 'leak', u: null, t: 1e6, v: true }] });
+  const states = new BinaryStates();
+  states.record(leak('known'), 'delivered', 1e6);
+  states.record(leak('delayed'), 'missed', 1e6);
+  states.restateAlarms(['leak']);
+  const entries = states.takeRestatements(
+    () => 100e6,
+    () => true,
+  );
+  assert.deepEqual(
+    entries.map(({ device, series }) => [device, JSON.parse(encodePack(series))[0].restated]),
+    [
+      ['known', true],
+      ['delayed', undefined],
+    ],
+  );
 });
 
 test('a change that is dated before the last restatement is restated too', () => {
