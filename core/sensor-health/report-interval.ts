@@ -30,6 +30,7 @@ interface SlowerRhythm {
 }
 
 const MAX_GAPS = 9;
+const PARTS_PER_REPORT = [2, 3];
 /** Messages closer together than this are parts of one report. */
 const BURST_US = 500_000;
 /**
@@ -63,9 +64,20 @@ export function updateReportCadence(before: ReportCadence | undefined, newestUs:
 const countRun = (gapsUs: readonly number[], gapUs: number): number =>
   gapsUs.slice(-MIN_RUN).filter((each) => isSimilar(each, gapUs)).length;
 
+/** Whether the device sends each report in several parts, so that its intervals repeat in a cycle. */
+function repeatsCycle(gapsUs: readonly number[]): boolean {
+  return PARTS_PER_REPORT.some((parts) => {
+    const cyclesUs = gapsUs.slice(-parts * MIN_RUN);
+    const longestUs = Math.max(...cyclesUs);
+    const isRepeat = (gapUs: number, index: number): boolean =>
+      isSimilar(longestUs + gapUs - (cyclesUs[index % parts] ?? 0), longestUs);
+    return cyclesUs.length === parts * MIN_RUN && cyclesUs.every(isRepeat);
+  });
+}
+
 /** What the last of the intervals adds. A single pause counts only as much as the longest interval before it. */
 function progressFrom(gapsUs: readonly number[], gapUs: number): number {
-  if (countRun(gapsUs, gapUs) === MIN_RUN) return gapUs / LEARNING_US.regular;
+  if (countRun(gapsUs, gapUs) === MIN_RUN || repeatsCycle(gapsUs)) return gapUs / LEARNING_US.regular;
   return Math.min(gapUs, Math.max(0, ...gapsUs.slice(0, -1))) / LEARNING_US.irregular;
 }
 

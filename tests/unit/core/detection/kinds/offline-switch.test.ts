@@ -48,6 +48,30 @@ history(
 );
 
 history(
+  'a state that a gateway restates neither delays nor ends the alert of a dead sensor',
+  [ALL],
+  async (shard) => {
+    await shard.send({ leak: true }, 0, 8);
+    for (const minute of [10, 20]) await shard.upload({ leak: true }, minute, minute, minute, true);
+    await shard.until(60);
+  },
+  ['13 all raised offline since 8'],
+);
+
+history(
+  'a device that sends each report in parts, some seconds apart, shows its interval as soon as any other',
+  [ALL],
+  async (shard) => {
+    for (let minute = 0; minute <= 6; minute += 1) {
+      await shard.send(TEMPERATURE, minute);
+      await shard.send({ load: 1 }, minute + (minute % 2 === 0 ? 0.05 : 0.1));
+    }
+    await shard.until(20);
+  },
+  ['11.05 all raised offline since 6.05'],
+);
+
+history(
   'a watched value that stops is named, also after an outage of its device, until it returns',
   [ALL, limitOn('humidity')],
   async (shard) => {
