@@ -229,6 +229,6 @@ function needsReadings(alert: ExcursionRequest, outline: ExcursionOutline): bool
   const mayStartEarlier =
     outline.isRaiseDelayed || outline.startedMs < alert.began_ms || startsAtEdit(outline.raise) || isAged(alert);
   const mayHaveEndedByEdit = alert.state !== 'active' && alert.isRuleChanged;
-  if (isAboutEnd(alert) || mayHaveEndedByEdit) return true;
+  if (isAboutEnd(alert) || mayHaveEndedByEdit || (alert.isFollowUp && outline.measure === 'rate')) return true;
   return (outline.measure === 'value' && mayStartEarlier) || mayBeBoolean(outline);
 }

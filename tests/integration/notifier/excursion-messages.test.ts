@@ -9,6 +9,7 @@ import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
 import { readDevice } from '../../support/projecting.ts';
 import { compose as composeForPeople, FOR_PROGRAMS, track } from '../../support/composed-alert.ts';
+import { consumptionLimit } from '../../support/consumption-limit.ts';
 import { readTransitions } from '../../support/detecting.ts';
 import { eventually } from '../../support/eventually.ts';
 import { differenceRule } from '../../support/formula-alerts.ts';
@@ -32,6 +33,7 @@ const range = thresholdRule({
   scope: { metrics: ['probe'] },
   or_below: { limit: 2, clear_limit: 3 },
 });
+const burst = consumptionLimit({ above: 500, per: 'day', unit: 'l' });
 
 let stores: WorkerStores;
 let region: ObservedRegion;
@@ -39,7 +41,7 @@ let storing: AsyncDisposable;
 
 before(async () => {
   stores = await openWorkerStores();
-  region = await ObservedRegion.open(stores, [rule, range]);
+  region = await ObservedRegion.open(stores, [rule, range, burst]);
   await new Registry(stores.database).registerDevices(
     [
       'steady-1',
@@ -57,6 +59,7 @@ before(async () => {
       'boiler-2',
       'tested-1',
       'tested-2',
+      'meter-1',
     ].map((id) => deviceRegistration(id)),
   );
   await region.project();
@@ -199,6 +202,17 @@ test('an escalation, and a first message that was held back, give the latest val
       const { title, text } = (await composeForPeople(tracked, { ...live(), reason })).content;
       assert.match(`${title}\n${text}`, /^steady-1: temperature 12\b.*\nIt was first above 12 at .+ Peak so far: 16/);
     }
+  });
+});
+
+test('an escalation about a burst pipe gives what has been used by then', async () => {
+  const totals = [1000, 1520, 2400, 3600];
+  const readings = totals.map((litres, index) => numberReading('water', agoMs(40 - 10 * index) * 1000, litres, 'l'));
+  await region.send({ device: 'meter-1', readings });
+  const { tracked } = await alertOf('meter-1');
+  await eventually(async () => {
+    const { title } = (await composeForPeople(tracked, { ...live(), rule: burst, reason: 'escalation' })).content;
+    assert.match(title, /meter-1: used 2,600 l in 24 hours/);
   });
 });
 

@@ -5,6 +5,7 @@ import { COMPUTED_DIGITS } from '../../../../core/text/shown-numbers.ts';
 import { ALERT_TEXTS } from '../alert-texts.ts';
 import { isBooleanExcursion } from '../describe-boolean.ts';
 import { silentSinceMsOf } from '../describe-evidence.ts';
+import { isFollowUpReason } from '../describe-state.ts';
 import { formatDuration, formatValue, READING_DIGITS } from '../format.ts';
 import { describeThreshold } from './describe-level.ts';
 import { describeResult } from './describe-result.ts';
@@ -46,6 +47,10 @@ export function describeCondition(headline: string, scene: Scene): Description |
   }
 }
 
+/** Only a message that repeats an active alert has a peak from the stored readings. */
+const peakSoFar = (peak: number | undefined, { measurement, context }: Scene): number | undefined =>
+  isFollowUpReason(context.reason) && measurement.storedPeak !== undefined ? peak : undefined;
+
 function describeRate(scene: Scene): Description | undefined {
   const { facts, measurement, texts } = scene;
   const { side, limit, peak, show, format } = showNumbers('rate', scene);
@@ -56,9 +61,10 @@ function describeRate(scene: Scene): Description | undefined {
   const period = describePeriod(condition, scene);
   if (facts.end === undefined) {
     const change = texts[rate < 0 ? 'falling' : 'rising'](format(Math.abs(rate)));
+    const worst = isTooFast && peak !== rate ? peakSoFar(peak, scene) : undefined;
     return {
       statement: dateIfOld(withMetricName(change, scene), measuredMsOf(measurement), scene),
-      sentences: [period],
+      sentences: [period, worst === undefined ? undefined : texts.reached(format(Math.abs(worst)))],
     };
   }
   const worst = peak ?? rate;
@@ -79,6 +85,9 @@ function describeConsumption(scene: Scene): Description | undefined {
     const statement = named(texts.consumptionBack);
     return { statement, sentences: [period, texts.reached(inWindow(peak ?? show(measure)))] };
   }
+  // A burst pipe has gone on since the alert's last update.
+  const most = peakSoFar(peak, scene);
+  if (most !== undefined) return { statement: named(texts.used(inWindow(most))), sentences: [period] };
   const statement = named(texts.used(inWindow(show(measure))));
   return { statement: dateIfOld(statement, measuredMsOf(measurement), scene), sentences: [period] };
 }
