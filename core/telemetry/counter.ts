@@ -17,7 +17,7 @@ interface Candidate extends CounterChoices {
 const METER_UNITS: ReadonlySet<string | null> = new Set(['J', 'm3', 'VAs', 'vars']);
 /** Stored units that are as often a level or a head count. */
 const AMBIGUOUS_UNITS: ReadonlySet<string | null> = new Set(['l', 'count']);
-const METER_NAME = /total|meter|pulse/i;
+const METER_NAME = /total|meter|pulse|^water$/i;
 const LEVEL_NAME = /level|remain|left|capacity|stored|available|content|charge_state|forecast|estimate/i;
 /** What a tank or a battery holds, unless the name also says that it is a total. */
 const STORE_NAME = /tank|batt/i;

@@ -2,6 +2,8 @@ import type { Limit } from '../../../contracts/api/limits.ts';
 import { DAYS } from '../../../core/detection/rules/active-hours.ts';
 import { formatDuration } from '../../options/duration.ts';
 
+/** A margin that was converted from another unit has endless digits. */
+const END_DIGITS = 6;
 const WINDOW_NAMES = { hour: 'hour', day: '24 hours' };
 
 /** Such as `all devices` or `site north`. */
@@ -38,7 +40,8 @@ function describeTrigger({ above, below, per, state, unit, exempt, offline, dura
 }
 
 /** Such as `; an alert ends at 7.5 Cel or less`. Empty unless the limit compares numbers. */
-export function describeEnd({ recovers_above: lowest, recovers_below: highest, unit }: Limit): string {
+export function describeEnd({ recovers_above: above, recovers_below: below, unit }: Limit): string {
+  const [lowest, highest] = [above, below].map((end) => end && Number(end.toPrecision(END_DIGITS)));
   const suffix = unit === null ? '' : ` ${unit}`;
   if (highest === undefined) return lowest === undefined ? '' : `; an alert ends at ${lowest}${suffix} or more`;
   return `; an alert ends ${lowest === undefined ? `at ${highest}${suffix} or less` : `between ${lowest} and ${highest}${suffix}`}`;

@@ -37,10 +37,11 @@ export async function replaceDevice(id: string, options: ReplaceOptions): Promis
   if (sensor === undefined) {
     const token = parseInput(newEnrolmentTokenSchema, { ttl_s: parseDurationMs(options.ttl) / 1000 });
     const { ttl_s: ttlS } = unwrapOutcome(token, OPTION_NAMES);
-    await applyRegistryChange(
+    const { warnings } = await applyRegistryChange(
       (stores) => replaceHardware(stores, localOperator(), id, ttlS),
       (created) => printResult(options, created, [created.token]),
     );
+    printWarnings(warnings);
   } else {
     const written = await withGatewayStores((stores) =>
       replaceSensor(stores, localOperator(), id, { ...input, sensor }),

@@ -31,7 +31,7 @@ export const credentialsApi = {
       ...issued,
       params,
       body: replaceHardwareSchema,
-      reply: issuedEnrolmentTokenSchema,
+      reply: issuedEnrolmentTokenSchema.extend({ warnings: replacedSensorSchema.shape.warnings }),
       otherReply: replacedSensorSchema,
       warns: true,
     },

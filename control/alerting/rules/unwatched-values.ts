@@ -8,6 +8,7 @@ import { isLimit, isRangeOfDevices } from '../../../core/detection/rules/excepti
 import { ANY_METRIC } from '../../../core/detection/rules/rule-parts.ts';
 import type { DeviceRule, Rule } from '../../../core/detection/rules/rule.ts';
 import { formatTruncatedList } from '../../../core/health/texts/catalogue.ts';
+import { hasHash } from '../../../core/identity/name-hash.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { changeRegistry, type RegistryChangeOptions } from '../../change-registry.ts';
 import { deviceZonesSql } from '../../fleet/zones/device-in-zone.ts';
@@ -23,7 +24,12 @@ interface Affected {
   readonly site?: string | null | undefined;
 }
 
-type Target = RuleTargetDevice & { readonly name: string; readonly metrics: ReadonlyMap<string, string | null> };
+interface Target extends RuleTargetDevice {
+  readonly name: string;
+  readonly metrics: ReadonlyMap<string, string | null>;
+  /** By metric: the text that its sensor sent, where the name is a hash. */
+  readonly labels: Readonly<Record<string, string | null>> | null;
+}
 
 /** Alerts may share this event loop. */
 const DEVICES_PER_TURN = 250;
@@ -93,7 +99,8 @@ type WatchState = Awaited<ReturnType<typeof loadWatchState>>;
 async function loadWatchState(database: Pool, zones: Actor['zones'], devices: Affected['devices']) {
   const { rows } = await database.query<Omit<Target, 'metrics'> & { units: Record<string, string | null> | null }>(
     `SELECT d.id AS device, coalesce(d.name, d.id) AS name, d.tags, d.status, ${deviceZonesSql()} AS zones,
-       (SELECT json_object_agg(m.name, m.unit) FROM metrics m WHERE m.device_id = d.id AND m.merged_into IS NULL) AS units
+       (SELECT json_object_agg(m.name, m.unit) FROM metrics m WHERE m.device_id = d.id AND m.merged_into IS NULL) AS units,
+       (SELECT json_object_agg(l.name, l.shown) FROM sent_labels l WHERE l.device_id = d.id) AS labels
      FROM devices d WHERE NOT d.disabled AND ${deviceVisibleSql('$1')} AND ($2::text[] IS NULL OR d.id = ANY($2)) ORDER BY d.id`,
     [zones, devices ?? null],
   );
@@ -126,10 +133,11 @@ async function describeLosses(before: WatchState, after: WatchState, t: (typeof 
       const wanted = former.filter(isStillWanted);
       const loss = wanted.length === 0 ? undefined : decideLoss(wanted, present, metric);
       if (loss === undefined && !isNewlyMuted(former, present, now.device)) continue;
+      const label = (hasHash(metric) ? now.labels?.[metric] : undefined) ?? metric;
       const text =
         loss === undefined
-          ? t.muted(metric === ANY_METRIC ? t.switch : metric)
-          : `${t[loss](metric)}, ${t[decideCause(earlier, now, metric)]}`;
+          ? t.muted(metric === ANY_METRIC ? t.switch : label)
+          : `${t[loss](label)}, ${t[decideCause(earlier, now, metric)]}`;
       const names = namesByText.get(text) ?? [];
       names.push(now.name);
       namesByText.set(text, names);

@@ -2,6 +2,7 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
 import { MAX_METRICS_PER_DEVICE } from '../../../core/telemetry/reading.ts';
 import { archivedMetricName } from '../../../core/telemetry/archived-metric.ts';
+import { familiarUnitOf } from '../../../core/telemetry/value-unit.ts';
 import { successResult } from '../../../core/result.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { Actor } from '../../actor.ts';
@@ -11,7 +12,8 @@ import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { findDeviceAndCheckVersion } from './change-device.ts';
 import { touchDevices } from './write-devices.ts';
-import { changeRegistryAndWarn, type Warned } from '../../alerting/rules/unwatched-values.ts';
+import { changeRegistryAndWarn, warningsOf, type Warned } from '../../alerting/rules/unwatched-values.ts';
+import { warnOfUnitlessLimits } from '../gateways/unitless-limits.ts';
 
 export interface CorrectedUnit {
   readonly device: string;
@@ -76,8 +78,10 @@ export async function correctMetricUnit(
     await client.query('DELETE FROM metric_descriptions WHERE device_id = $1 AND metric = $2', [device, metric]);
     await touchDevices(client, [device], version);
     const [before, after] = [{ unit: current.unit }, { unit, metric, stored_before_is_now: archiveName }];
+    const stated = new Map(unit === null ? [] : [[metric, familiarUnitOf(unit, metric)]]);
     return successResult({
       result: {
+        ...warningsOf({ warnings: await warnOfUnitlessLimits(client, device, stated) }),
         device,
         metric,
         unit,

@@ -3,6 +3,7 @@ import type { PoolClient } from 'pg';
 import { createEnrolmentToken } from '../../../core/identity/enrolment-token.ts';
 import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
+import { warningsOf } from '../../alerting/rules/unwatched-values.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
 import type { AuditedChange } from '../../change-with-audit.ts';
 import { errorOutcome, type Outcome } from '../../outcome.ts';
@@ -13,7 +14,7 @@ import { findDeviceAndCheckVersion } from '../devices/change-device.ts';
 import { rejectRetiredDevice } from '../devices/stored-device.ts';
 import { touchDevices } from '../devices/write-devices.ts';
 import { findAdoptionOf } from '../gateways/stored-gateway.ts';
-import { expireEnrolmentTokens, forgetHardware } from '../devices/forget-hardware.ts';
+import { expireEnrolmentTokens, forgetHardware, warnOfMutes } from '../devices/forget-hardware.ts';
 
 export const DEVICE_TOKEN_TTL_S = 7 * 86_400;
 
@@ -22,6 +23,7 @@ export interface DeviceEnrolmentToken {
   /** Plaintext enrolment token; never stored. */
   readonly token: string;
   readonly expires_at: string;
+  readonly warnings?: string[] | undefined;
 }
 
 /** Revokes all credentials of a device at once, and issues a token with which new hardware enrols under the same id. */
@@ -94,7 +96,8 @@ async function writeReplacement(
   const before = { keys: keys.rows.map((key) => key.id), api_keys: apiKeys.rows.map((key) => key.id) };
   const event: AuditEvent = { action: 'device.replace', subject: deviceAuditSubject(id), before, after: null };
   const isChanged = replaced.rowCount !== 0 || keys.rows.length + apiKeys.rows.length > 0;
-  return successResult({ result, audit: isChanged ? [event, ...audit] : audit });
+  const warned = { ...result, ...warningsOf({ warnings: await warnOfMutes(client, id) }) };
+  return successResult({ result: warned, audit: isChanged ? [event, ...audit] : audit });
 }
 
 /** Issues a token that only this registered device can use. */

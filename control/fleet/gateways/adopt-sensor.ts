@@ -27,7 +27,7 @@ import {
   revokeDeviceCredentials,
   type StoredAdoption,
 } from './stored-gateway.ts';
-import { expireEnrolmentTokens, forgetHardware } from '../devices/forget-hardware.ts';
+import { expireEnrolmentTokens, forgetHardware, warnOfMutes } from '../devices/forget-hardware.ts';
 import { ignoreReplacedSensor } from './ignore-sensors.ts';
 import { planReplacement } from './plan-replacement.ts';
 import { isOlderGateway } from './rule-revisions.ts';
@@ -165,7 +165,7 @@ export async function adoptSensor(
     const change = { heard, before: kept?.fields ?? {}, after: settings.fields ?? {} };
     const warnings = [
       ...faults,
-      ...(replacement?.warnings ?? []),
+      ...(replacement === undefined ? [] : [...replacement.warnings, ...(await warnOfMutes(client, id))]),
       ...(kept === undefined ? [] : await warnOfRenamedMetrics(client, id, change)),
       ...(await warnOfUnitlessLimits(client, id, stated)),
       ...warnOfRemovedEntries(change.before, change.after),

@@ -4,12 +4,14 @@ import type { ContinuedValue } from '../../../contracts/api/replacements.ts';
 import type { FieldMapping, HeardSensor } from '../../../contracts/protocol/gateway.ts';
 import { proposeUnit } from '../../../core/telemetry/proposed-unit.ts';
 import { parseSourceUnit } from '../../../core/telemetry/source-units.ts';
-import { displayUnitOf, type ValueUnit } from '../../../core/telemetry/value-unit.ts';
+import { displayIn, displayUnitOf, type ValueUnit } from '../../../core/telemetry/value-unit.ts';
 import type { OfferedValue } from './offered-values.ts';
 
 export interface StoredValue extends ValueUnit {
   readonly isNumber: boolean;
   readonly isWatched: boolean;
+  /** The latest reading, in the stored unit. */
+  readonly latest?: unknown;
 }
 
 interface MatchInput {
@@ -37,6 +39,7 @@ const KINDS: readonly (readonly [name: RegExp, kind: string])[] = [
 /** A set point or a chip's temperature has the unit of a probe's, and never replaces one unasked. */
 const OTHER_MEANING =
   /set_?point|target|device|chip|cpu|mcu|internal|dew|feels|apparent|index|offset|(?:^|_)(?:set|min|max)(?:_|$)/i;
+const MAX_STEP_DEGF = 10;
 const RATIO_UNITS: ReadonlySet<string> = new Set(['%', '/']);
 /** The Things Stack's normalized payload, which a mapping cannot rename. */
 const FIXED_NAME = /^normalized_payload\b/;
@@ -50,6 +53,14 @@ const storedUnitOf = (unit: string | null | undefined): string | null => parseSo
 /** Whether a mapping with this unit, or with state texts, gives the stored unit. The gateway reads a humidity's % as %RH. */
 const givesStoredUnit = (unit: string, stored: StoredValue): boolean =>
   storedUnitOf(unit === '%' && /humidity/i.test(stored.name) ? '%RH' : unit) === stored.unit;
+
+/** A spare sensor may still lie on a desk, so only a number close to the old sensor's last one is taken as °F. */
+function continuesFahrenheit(value: number, stored: StoredValue): boolean {
+  if (typeof stored.latest !== 'number' || displayUnitOf(stored) !== 'degF') return false;
+  const distanceFrom = (latest: number): number => Math.abs(value - latest);
+  const inFahrenheit = distanceFrom(displayIn(stored.unit, 'degF').convert(stored.latest));
+  return inFahrenheit <= MAX_STEP_DEGF && inFahrenheit < distanceFrom(stored.latest);
+}
 
 /** The unit with which a mapping makes the field continue the stored value. Undefined if it does not fit. */
 function chooseUnit(
@@ -66,6 +77,7 @@ function chooseUnit(
   if (typeof value === 'string' && stored.isNumber) return undefined;
   if (stored.unit === null) return guessedUnit === undefined || stored.isNumber ? null : undefined;
   if (typeof value !== 'number') return undefined;
+  if (continuesFahrenheit(value, stored)) return 'degF';
   const usual = stored.unit === 'Cel' ? stored.unit : displayUnitOf(stored);
   const guess = guessedUnit ?? proposeUnit(nameOf(offer), value) ?? usual ?? stored.unit;
   return givesStoredUnit(guess, stored) ? guess : undefined;

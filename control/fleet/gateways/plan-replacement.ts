@@ -5,9 +5,11 @@ import { RuleIndex } from '../../../core/detection/engine/rule-index.ts';
 import { proposeUnit } from '../../../core/telemetry/proposed-unit.ts';
 import { parseSourceUnit } from '../../../core/telemetry/source-units.ts';
 import { escapeControlChars } from '../../../core/text/printable.ts';
+import { readLatestReadings } from '../../../platform/postgres/readings/read-series.ts';
 import { loadRulesSelecting, type Queryable } from '../../alerting/limits/load-limits.ts';
 import { loadTargetsWithSeries } from '../../alerting/rules/watched-devices.ts';
 import { listConfiguredSeries } from '../metrics/metric-settings.ts';
+import { loadSeriesAs } from '../readings/series-views.ts';
 import { matchValues, type StoredValue } from './match-values.ts';
 import { listOfferedValues } from './offered-values.ts';
 import { mayBeSameSensor } from './sensor-origins.ts';
@@ -90,6 +92,10 @@ export async function planReplacement(
       .filter((field) => !offers.some((offer) => offer.field === field))
       .map((field) => `${heard.sensor} has not sent ${field} yet: check its spelling`),
   ];
+  if (hasSameId)
+    warnings.push(
+      `the fields are those that the gateway last reported for ${heard.sensor}: if the new hardware was not yet sending half a minute ago, replace it again once it is`,
+    );
   return { values, fields, faults, warnings };
 }
 
@@ -121,7 +127,9 @@ async function loadStoredValues(database: Queryable, device: string, former: Fie
   const unsent = Object.values(former)
     .filter(([metric]) => !series.some(({ name }) => name === metric))
     .map(([name, spelling]) => ({ name, unit: parseSourceUnit(spelling ?? '')?.unit ?? null, isNumber: false }));
-  return [...series.filter(({ mergedInto }) => mergedInto === null), ...unsent].map((each) => ({
+  const latest = await readLatestReadings(database, await loadSeriesAs(database, series, 'kept'));
+  const stored = series.map((each, index) => ({ ...each, latest: latest[index]?.value }));
+  return [...stored.filter(({ mergedInto }) => mergedInto === null), ...unsent].map((each) => ({
     ...each,
     isWatched: rules.rulesFor(each.name, target).length > 0,
   }));

@@ -1,6 +1,7 @@
 import type { PoolClient } from 'pg';
 import type { FieldMapping, HeardSensor } from '../../../contracts/protocol/gateway.ts';
 import { namedMetricsOf } from '../../../core/detection/rules/rule-metrics.ts';
+import { KEEP_AS_TEXT } from '../../../core/telemetry/state-texts.ts';
 import { loadRulesSelecting } from '../../alerting/limits/load-limits.ts';
 import { loadTargetsWithSeries } from '../../alerting/rules/watched-devices.ts';
 
@@ -23,6 +24,8 @@ export async function warnOfRenamedMetrics(
   return renames.flatMap(({ from, to }) => {
     const ids = rules.filter((rule) => namedMetricsOf(rule).includes(from)).map(({ id }) => id);
     if (ids.length === 0 || !target.series.some(({ name }) => name === from)) return [];
+    if (to === from)
+      return `${from} is now kept as text, so these rules cannot alert on it: ${ids.join(', ')}. Map it as a state, such as on=Leak,off=Dry`;
     const cause = to === undefined ? `${from} is no longer mapped` : `${from} is now ${to}`;
     const effect = `these rules get no more readings of it from ${device}: ${ids.join(', ')}`;
     return [
@@ -31,6 +34,7 @@ export async function warnOfRenamedMetrics(
   });
 }
 
+/** `to` equals `from` if the metric has become a text. */
 function findRenames({ heard, before, after }: MappingChange): { from: string; to: string | undefined }[] {
   const mappedName = (fields: FieldMapping, field: string) =>
     Object.hasOwn(fields, field) ? fields[field]?.[0] : undefined;
@@ -38,6 +42,7 @@ function findRenames({ heard, before, after }: MappingChange): { from: string; t
   return Object.keys({ ...before, ...after }).flatMap((field) => {
     const from = mappedName(before, field) ?? heard?.values.find((value) => value.field === field)?.metric ?? field;
     const to = mappedName(after, field);
+    if (to === from && after[field]?.[1] === KEEP_AS_TEXT && before[field]?.[1] !== KEEP_AS_TEXT) return [{ from, to }];
     // Without a mapping, a field continues under its own name.
     return stillMapped.has(from) || (to === undefined && from === field) ? [] : [{ from, to }];
   });

@@ -20,7 +20,7 @@ export async function findMeter(
   if (seen.rows.length === 0) return deviceNotFound(id);
   const all = await listConfiguredSeries(database, [id]);
   const meter = all.find(({ name }) => name === metric);
-  const names = all.map(({ name }) => name).join(', ') || 'none yet';
+  const names = all.map(({ name, label }) => (label === null ? name : `${name} (${label})`)).join(', ') || 'none yet';
   if (meter === undefined) return errorOutcome('metric-unknown', `${id} has no metric ${metric}: it has ${names}`);
   if (meter.isNumber) return successResult({ meter, all });
   return fieldErrorOutcome('metric', `must be a number, but ${metric} is an on/off value or a text`);

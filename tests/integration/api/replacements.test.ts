@@ -196,10 +196,40 @@ test('new hardware under the same id loses the old mapping, and the values that 
     String((await replace('board', { sensor: 'board' })).body['detail']),
     /^a limit or rule watches water_leak, but the last message of board did not have it/,
   );
-  await replace('board', { sensor: 'board', without: ['water_leak'] });
+  const { body } = await replace('board', { sensor: 'board', without: ['water_leak'] });
+  assert.match(String(body['warnings']), /last reported for board: .* replace it again/);
   const [adoption] = (await syncOf(gateway)).adopted ?? [];
   assert.deepEqual([adoption?.fields?.['temp'], adoption?.key_id], [['temperature', 'Cel'], null]);
   assert.deepEqual(await statesAt('board'), []);
+});
+
+test('a number near the last one in °F continues it in °F, and one from a desk does not', async () => {
+  const gateway = await setUp('cooler', {});
+  const pack = rowPack({ device: 'cooler', timesUs: [Date.now() * 1000 - 60e6], metrics: { temperature: () => 3.3 } });
+  await createReadingsStore(api.stores.database).store([{ ...pack, units: ['Cel'] }]);
+  await api.stores.database.query(`UPDATE metrics SET display_unit = 'degF' WHERE device_id = 'cooler'`);
+  await gateway.announce(plain('inside', guessed('temp', 38.2)), plain('desk', guessed('temp', 21)));
+  const unitOf = async (sensor: string) => (await check('cooler', { sensor })).values?.[0]?.unit;
+  assert.deepEqual([await unitOf('inside'), await unitOf('desk')], ['degF', 'Cel']);
+});
+
+test('a replacement warns that a mute silences the new hardware too, with a sensor or a token', async () => {
+  await (await setUp('noisy', { temperature: 'Cel' })).announce(plain('calm', guessed('temp', 4)));
+  await ask('POST', '/v1/devices', { id: 'signer' });
+  const mutes = [{ until: new Date(Date.now() + 8 * 3600_000).toISOString() }];
+  const scope = { devices: ['noisy', 'signer'], metrics: ['temperature'] };
+  await new Registry(api.stores.database).applyRules([thresholdRule({ id: 'muted', scope, mutes })]);
+  for (const { body } of [await replace('noisy', { sensor: 'calm' }), await replace('signer', {})])
+    assert.match(String(body['warnings']), /is muted until .+, also for the new hardware/);
+});
+
+test('keeping a watched state as text warns that its rule cannot alert', async () => {
+  await setUp('drain', { water_leak: null }, { status: ['water_leak', 'on=Leak,off=Dry'] });
+  const { body } = await adopt('drain', { sensor: 'drain', fields: { status: ['water_leak', 'text'] } });
+  assert.match(
+    String(body['warnings']),
+    /water_leak is now kept as text, so these rules cannot alert on it: water-leak/,
+  );
 });
 
 test('the new sensor may be at another gateway, and the same sensor only moves there', async () => {

@@ -154,3 +154,11 @@ test("a formula's inputs are checked when it is saved, and health follows what d
     ),
   );
 });
+
+test('a correction to a fraction names the limit that has no unit', async () => {
+  assert.equal(await send('voc_ppm', '400'), '202');
+  await eventually(async () => assert.deepEqual((await metrics())['voc_ppm'], [null, 400]));
+  await telltale('limits', 'set', 'voc_ppm', '--device', 'room', '--above', '1000');
+  const { stderr } = await telltale('devices', 'correct-unit', 'room', 'voc_ppm', 'ppm');
+  assert.match(stderr, /warning: the limit limit-voc-ppm-room has no unit, so its numbers count as \/,/);
+});

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { isCounter } from '../../../../core/telemetry/counter.ts';
 
 test('energy and cubic metres are counters unless named otherwise, and litres and counts only by their name', () => {
-  const counters = ['energy J', 'Total J', 'gas m3', 'tank_total m3', 'water_meter l', 'pulses count'];
+  const counters = ['energy J', 'Total J', 'gas m3', 'tank_total m3', 'water_meter l', 'water l', 'pulses count'];
   const others = [
     'tank m3',
     'water_level m3',
