@@ -17,7 +17,8 @@ const SCANS = {
 } as const;
 /** Keys that describe running processes or current alerts. The services rebuild them, as after a loss of Redis. */
 const LEFT_OUT = [
-  /^tt:\{alerts\}:/,
+  // Outages are restored with the database, so the record of their notices must be too.
+  /^tt:\{alerts\}:(?!downtime-notice:)/,
   /^tt:\{(triggers|jobs|demo|firmware)\}|^\{tt:jobs\}/,
   // A new epoch rejects replays of messages that were accepted after the backup.
   /^tt:\{\w+\}:(lease|epoch|trust|barrier|detect-lag|heard|heard-version)$/,

@@ -290,6 +290,7 @@ test('Redis is restored into a cluster, and backed up from it, without the entri
   }
   await site.redis.zadd(redisKeys.blocksEnd, 1.5, 'a', 2, 'b');
   await site.redis.set(redisKeys.requestState('r'), 'done', 'EX', 3600);
+  await site.redis.set(redisKeys.downtimeNotice('cut'), '', 'EX', 3600);
   const states = {
     'state:a|d': JSON.stringify({ kind: 'deviation' }),
     'state:b|d': JSON.stringify({ kind: 'threshold' }),
@@ -307,6 +308,7 @@ test('Redis is restored into a cluster, and backed up from it, without the entri
   }
   assert.equal(await site.redis.zscore(redisKeys.blocksEnd, 'a'), '1.5');
   assert.ok((await site.redis.ttl(redisKeys.requestState('r'))) > 0);
+  assert.equal(await site.redis.get(redisKeys.downtimeNotice('cut')), '', 'a restore repeats no notice of a power cut');
   assert.deepEqual(await site.redis.hkeys(redisKeys.detect(0)), ['state:a|d']);
   const service = openRedis(
     { url: cluster.url, name: 'worker', mode: 'offline-queue' },
