@@ -26,8 +26,8 @@ export interface HealthNoticeState {
   readonly isRelapse: boolean;
   /** Checks without an outage since the last one that admins know of. */
   readonly checksSinceOutage?: number | undefined;
-  /** The recipients who have had no notice of the open incident, because it holds nothing new for them. */
-  readonly spared?: readonly string[] | undefined;
+  /** The recipients who have had a notice of the open incident. Release 0.7.0 does not store them. */
+  readonly told?: readonly string[] | undefined;
 }
 
 export const INITIAL_HEALTH_NOTICE_STATE: HealthNoticeState = {

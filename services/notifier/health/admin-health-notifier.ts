@@ -41,7 +41,7 @@ const stateSchema = z.object({
   checksSinceNotice: z.int().nullable(),
   isRelapse: z.boolean(),
   checksSinceOutage: z.int().optional(),
-  spared: z.array(z.string()).optional(),
+  told: z.array(z.string()).optional(),
 });
 
 export interface AdminHealthNotifierContext extends AdminSenderContext {
@@ -89,8 +89,11 @@ export class AdminHealthNotifier {
     const { state, notice } = advanceHealthNoticeState(this.#state, problems.flatMap(problemKeysOf), isCertain);
     const listed = notice?.kind === 'recovered' ? warningAndSetupFindings(findings, this.#state) : problems;
     const all = findNoticeRecipients(this.#context.directory);
-    const { spared = [], reported } = this.#state;
-    const skipped = notice?.kind === 'degraded' ? this.#findSpared(all, problems, state, snapshot) : spared;
+    const keys = all.map(({ key }) => key);
+    const told = this.#state.reported.length === 0 ? [] : (this.#state.told ?? keys);
+    // To somebody who never heard of the problem, its recovery would read as the all-clear of an alert.
+    const untold = keys.filter((key) => !told.includes(key));
+    const skipped = notice?.kind === 'degraded' ? this.#findSpared(all, problems, state, snapshot) : untold;
     const recipients = all.filter(({ key }) => !skipped.includes(key));
     const isNeedless = recipients.length === 0 && skipped.length > 0;
     const isSent =
@@ -99,8 +102,8 @@ export class AdminHealthNotifier {
     else if (notice !== undefined && !this.#isUnreachable)
       log.warn({ problems: problems.map(findingKey) }, 'no admin can be notified about health');
     this.#isUnreachable = notice !== undefined && !isSent;
-    const stillSpared = skipped.filter((key) => reported.length === 0 || spared.includes(key));
-    this.#state = isSent ? { ...notice.state, spared: notice.kind === 'degraded' ? stillSpared : undefined } : state;
+    const nowTold = [...new Set([...told, ...recipients.map(({ key }) => key)])];
+    this.#state = isSent ? { ...notice.state, told: notice.kind === 'degraded' ? nowTold : undefined } : state;
     if (!isRedisUp) return;
     await this.#save(this.#state, !isSent && checksSinceStart % CHECKS_PER_LASTING_SAVE !== 0);
     await this.#notifyOverdue(snapshot).catch(() => undefined);

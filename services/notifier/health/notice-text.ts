@@ -15,6 +15,7 @@ const TEXTS = {
     degraded: (title: string) => `Telltale needs attention: ${title}`,
     recovered: 'Telltale has recovered',
     recoveredText: 'The problems reported earlier are resolved.',
+    endsNoAlert: 'This is about Telltale itself, and ends no alert.',
     improved: (title: string) => `Telltale has partly recovered: ${title}`,
     improvedText: 'No urgent problem is left, but these findings remain:',
     fix: 'Fix',
@@ -33,6 +34,7 @@ const TEXTS = {
     degraded: (title: string) => `Telltale requiere atención: ${title}`,
     recovered: 'Telltale se ha recuperado',
     recoveredText: 'Los problemas notificados antes están resueltos.',
+    endsNoAlert: 'Esto se refiere al propio Telltale, y no termina ninguna alerta.',
     improved: (title: string) => `Telltale se ha recuperado en parte: ${title}`,
     improvedText: 'No queda ningún problema urgente, pero sigue pendiente lo siguiente:',
     fix: 'Solución',
@@ -65,7 +67,8 @@ export function buildHealthNotice(
   const listed = findings
     .slice(0, MAX_LISTED)
     .map((finding) => ({ ...describeFinding(finding, language, ruleNames), names: deviceNamesIn(finding) }));
-  if (listed[0] === undefined) return { title: texts.recovered, text: texts.recoveredText, action };
+  const recovery = isMachine ? texts.recoveredText : `${texts.recoveredText} ${texts.endsNoAlert}`;
+  if (listed[0] === undefined) return { title: texts.recovered, text: recovery, action };
   const paragraphs = [...Map.groupBy(listed, ({ fix }) => fix)].map(([fix, sharing]) => {
     const statements = sharing.map(
       ({ title, cause, names }) => `${capitaliseClause(title, names)}. ${capitaliseClause(cause, names)}.`,
