@@ -103,7 +103,7 @@ const en = {
   unwatched: 'No enabled rule watches these readings at the time of this report.',
   method:
     'The mean and the mean kinetic temperature (MKT, ΔH = 83.144 kJ/mol) are weighted by time. Time out of range uses ' +
-    'the limits of the time, in whole minutes. A reading counts until the next. After three reporting intervals without one, ' +
+    'the limits of the time, and each minute with such a reading counts whole. A reading counts until the next. After three reporting intervals without one, ' +
     'it counts for one interval, and the rest is a data gap, which counts in no figure. Excursions are the alerts that rules ' +
     'raised: they last until the alert’s recovery limit is reached. Values include any calibration offset that was in force. ' +
     'A day is incomplete if it has a data gap or is not over yet. ' +

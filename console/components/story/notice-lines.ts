@@ -63,7 +63,10 @@ export const hasArrived = (notice: Notice): boolean => isDelivered(notice) || no
 /** `Notified Ana by email.` Undefined if nobody was told that the alert has ended. */
 export function describeEndNotices({ notices = [] }: Incident, alertId: string, wording: Wording): string | undefined {
   const told = notices.filter((each) => each.alert === alertId && each.occasion === 'end' && isDelivered(each));
-  return told.length === 0 ? undefined : wording.words.notifiedList(describeWhoAndHow(told, wording));
+  if (told.length === 0) return undefined;
+  const last = describeLast(told, wording);
+  const whoAndHow = describeWhoAndHow(told, wording);
+  return wording.words.notifiedList(last === undefined ? whoAndHow : `${whoAndHow}, ${last}`);
 }
 
 /** Sirens and residents' pushes leave no deliveries, so an earthquake may have reached people without a route. */

@@ -1,7 +1,9 @@
 import { useState } from 'preact/hooks';
 import type { Report, ReportDevice, ReportExcursion } from '../../../contracts/api/records.ts';
+import { offlineHeadlineOf } from '../../../core/detection/rules/limit-headline.ts';
 import { probesOfExcursion } from '../../../core/records/excursion-mkt.ts';
 import { END_REASON_WORDS } from '../../../core/text/end-reason-words.ts';
+import { ruleTitleOf } from '../../components/rule-title.ts';
 import { reportTextsFor } from '../../i18n/plain-report.ts';
 import { language, texts, userLocale } from '../../i18n/texts.ts';
 import { MeterRecord, MetricRecord } from './metric-record.tsx';
@@ -103,7 +105,7 @@ export function DeviceRecord(props: DeviceRecordProps & { readonly startsOpen: b
                 <li key={`${rule} ${from}`}>
                   <UnbrokenDates>
                     {t.range(clock.time(from), clock.time(to))}
-                    {to > report.generated_at && ` (${t.plannedEnd})`}: {headline}
+                    {to > report.generated_at && ` (${t.plannedEnd})`}: {ruleTitleOf(headline)}
                   </UnbrokenDates>
                 </li>
               ))}
@@ -170,11 +172,12 @@ function ExcursionRecord({ excursion, device, clock, isColdStore }: ExcursionPro
     excursion.formula?.text,
   ];
   const [startMs, endMs] = [Date.parse(excursion.started_at), Date.parse(excursion.ended_at ?? '')];
+  const headline = offlineHeadlineOf(excursion.headline, excursion.metric ?? '', language.value) ?? excursion.headline;
   const spansGap = metric?.gaps.some(({ from, to }) => Date.parse(from) < endMs && Date.parse(to) > startMs);
   return (
     <div class="excursion">
       <h4>
-        {device.name ?? device.id}: <a href={`/alerts/${excursion.alert}`}>{excursion.headline}</a>{' '}
+        {device.name ?? device.id}: <a href={`/alerts/${excursion.alert}`}>{headline}</a>{' '}
         <span class="soft">{labels.filter(Boolean).join(' · ')}</span>
       </h4>
       <Facts class="figures" facts={measure === 'boolean' || measure === 'silence' ? facts.slice(0, 3) : facts} />

@@ -87,12 +87,13 @@ function ValueLimits({ title, listed, names, reload }: ValueLimitsProps) {
           const { limit, rule } = row;
           const device = devices.find(row.device);
           const path = limit ? limitPath(limit.rule) : offlineSwitchPath(row.site);
+          const unset = row.site === undefined ? t.notSet : t.inherits;
           return (
             <RuleRow
               key={path}
               {...{ rule, path, reload }}
               title={titleOfTarget(row, names, device)}
-              condition={limit ? capitalise(describeLimit(limit, probeOf(row, names, device))) : t.notSet}
+              condition={limit ? capitalise(describeLimit(limit, probeOf(row, names, device))) : unset}
             />
           );
         })}
