@@ -255,7 +255,7 @@ const es: typeof en = {
   unwatched: 'Ninguna regla activa vigila estas lecturas al generar este informe.',
   method:
     'La media y la temperatura cinética media (MKT, ΔH = 83,144 kJ/mol) se ponderan por tiempo. El tiempo fuera de rango ' +
-    'usa los límites de cada momento, en minutos enteros. Una lectura cuenta hasta la siguiente. Tras tres intervalos de envío sin lecturas, ' +
+    'usa los límites de cada momento, y cada minuto con una lectura así cuenta entero. Una lectura cuenta hasta la siguiente. Tras tres intervalos de envío sin lecturas, ' +
     'cuenta un intervalo, y el resto es una interrupción, que no cuenta en ninguna cifra. Las desviaciones son las alertas ' +
     'de las reglas: duran hasta alcanzar el límite de recuperación. Los valores incluyen la corrección de calibración, si había alguna vigente. ' +
     'Un día está incompleto si tiene una interrupción o aún no ha terminado. ' +
