@@ -3,7 +3,7 @@ import { parseInput } from '../../control/outcome.ts';
 import { changePageSettings, publishPageSettings } from '../../control/residents/settings.ts';
 import type { Stores } from '../../control/stores.ts';
 import { localOperator } from '../operator.ts';
-import { printResult, type OutputOptions } from '../output/print.ts';
+import { printNotice, printResult, type OutputOptions } from '../output/print.ts';
 import { requireRedisUrl } from '../stores/find-stores.ts';
 import { withCommandStores, withRedis } from '../stores/with-stores.ts';
 import { unwrapOutcome } from '../unwrap-outcome.ts';
@@ -44,6 +44,7 @@ export async function runChangePublicPage(options: PublicPageOptions, enabled?: 
   );
   await withStores(async (stores) => {
     unwrapOutcome(await changePageSettings(stores, localOperator(), change));
+    if (enabled === undefined && options.json !== true) printNotice('The settings are saved.');
     print(options, await publishPageSettings(stores));
   });
 }

@@ -1,6 +1,7 @@
 import { alertStartedAt, periodOf } from '../../../contracts/alerts/alert-period.ts';
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import { listAlerts } from '../../../control/alerting/alerts/list-alerts.ts';
+import { offlineHeadlineOf } from '../../../core/detection/rules/limit-headline.ts';
 import { END_REASON_WORDS } from '../../../core/text/end-reason-words.ts';
 import { showExcursion } from '../../../core/text/shown-numbers.ts';
 import { localOperator } from '../../operator.ts';
@@ -31,7 +32,7 @@ export async function printAlertHistory(options: HistoryOptions): Promise<void> 
     periodOf(alert)?.ended_at ?? alert.ended_at ?? '',
     alert.past === true ? 'past' : alert.state,
     alert.status === 'Actual' ? alert.severity : `${alert.severity} (${alert.status})`,
-    alert.headline,
+    offlineHeadlineOf(alert.headline, alert.excursion?.metric ?? '') ?? alert.headline,
     alert.device?.id ?? '',
     alert.id,
     alert.end_reason === undefined ? '' : END_REASON_WORDS.en[alert.end_reason],

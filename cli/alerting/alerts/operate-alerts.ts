@@ -7,6 +7,7 @@ import { addComment } from '../../../control/alerting/alerts/comments.ts';
 import { setAlertCause as explain } from '../../../control/alerting/alerts/set-alert-cause.ts';
 import { parseInput, type Outcome } from '../../../control/outcome.ts';
 import type { Stores } from '../../../control/stores.ts';
+import { offlineHeadlineOf } from '../../../core/detection/rules/limit-headline.ts';
 import { CommandFailure, UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { readDevices } from '../../../platform/redis/read-projection.ts';
 import { localOperator } from '../../operator.ts';
@@ -66,7 +67,9 @@ export async function printAlerts(options: OutputOptions): Promise<void> {
     const who = by === undefined ? '' : `, acknowledged by ${by}`;
     const device = devices.get(alert.subject);
     const site = device?.site_id === undefined ? '' : `  site: ${device.site}`;
-    return `${id}  ${severity} (${status})  ${headline}: ${describeAlertSubject(alert)}${size}${who}${site}`;
+    const stale = evidence.offline_since_us === undefined ? evidence.silent_metrics?.[0]?.metric : undefined;
+    const title = offlineHeadlineOf(headline, stale ?? '') ?? headline;
+    return `${id}  ${severity} (${status})  ${title}: ${describeAlertSubject(alert)}${size}${who}${site}`;
   });
   printResult(options, { alerts: active }, lines.length === 0 ? ['no active alerts'] : lines);
 }

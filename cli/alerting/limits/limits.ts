@@ -6,6 +6,7 @@ import { deleteRule } from '../../../control/alerting/rules/delete-rule.ts';
 import { findLabelledMetrics } from '../../../control/fleet/metrics/metric-labels.ts';
 import { parseInput } from '../../../control/outcome.ts';
 import type { DatabaseStore } from '../../../control/stores.ts';
+import { offlineHeadlineOf } from '../../../core/detection/rules/limit-headline.ts';
 import { levelOf } from '../../../core/detection/rules/plan-limits.ts';
 import { ANY_METRIC } from '../../../core/detection/rules/rule-parts.ts';
 import { formatUtcMinute } from '../../../core/health/texts/catalogue.ts';
@@ -139,7 +140,7 @@ export async function listLimits(options: TargetOptions): Promise<void> {
     describeTarget(limit),
     limit.enabled ? `${describeCondition(limit)}${describeMute(limit)}${describeEnd(limit)}` : 'never (disabled)',
     limit.exempt ? '' : limit.severity,
-    limit.headline,
+    offlineHeadlineOf(limit.headline, '') ?? limit.headline,
     limit.rule,
   ]);
   const headers = ['value', 'set for', 'alerts when', 'severity', 'headline', 'rule'];

@@ -6,6 +6,7 @@ import {
   IS_OFFLINE_SWITCH_SQL,
 } from '../../../control/system/demo/demo-belongings.ts';
 import { ROLLBACK_TARGETS, type RollbackTarget } from '../../../platform/postgres/rollback-target.ts';
+import { FIRST_GROUPED_CROSSING } from '../../../core/alerts/recurrence.ts';
 import { COMMON_UNITS } from '../../../core/telemetry/unit-conversion.ts';
 import { KEEP_AS_TEXT } from '../../../core/telemetry/state-texts.ts';
 
@@ -107,6 +108,12 @@ const LOSSES_OF_0_7: readonly RollbackLoss[] = [
   {
     migration: '0095_value_units',
     sql: `SELECT 'the units that were chosen for showing values' AS object WHERE EXISTS (SELECT FROM metrics WHERE display_unit IS NOT NULL)`,
+  },
+  {
+    migration: '0098_recurrences',
+    sql: `SELECT 'the open outages and the values that keep crossing, with their acknowledgements, so phones will get single alerts and earlier all-clears: wait for their end if you can' AS object
+          WHERE EXISTS (SELECT FROM outages WHERE ended_at IS NULL) OR EXISTS (
+            SELECT FROM alerts WHERE crossing >= ${FIRST_GROUPED_CROSSING} AND (state = 'active' OR settles_at > now()))`,
   },
   {
     migration: '0101_sent_labels',

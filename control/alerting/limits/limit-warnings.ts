@@ -24,7 +24,7 @@ const TEXTS = {
     limitsTotal:
       'This value is a counter, and the limit is on its total reading, not on consumption. Fix: set the limit per hour or per day',
     isNoCounter:
-      'This value is not marked as a counter, so every rise counts as consumption. Fix: mark it as a counter, or limit the reading itself',
+      'This value is not marked as a counter, so every rise counts as consumption. Fix: mark it as a counter in its panel or with "telltale metrics set --counter", or limit the reading itself',
     muted: (title: string) => `The rule “${title}” is muted, but this limit is not`,
     stillAlerts: (title: string) =>
       `The rule “${title}” also watches this value, and still alerts at its own limits. Fix: change or delete that rule`,
@@ -45,7 +45,7 @@ const TEXTS = {
     limitsTotal:
       'Este valor es un contador, y el límite se aplica a su lectura total, no al consumo. Solución: fije el límite por hora o por día',
     isNoCounter:
-      'Este valor no está marcado como contador, así que toda subida cuenta como consumo. Solución: márquelo como contador, o limite la propia lectura',
+      'Este valor no está marcado como contador, así que toda subida cuenta como consumo. Solución: márquelo como contador en su panel o con "telltale metrics set --counter", o limite la propia lectura',
     muted: (title: string) => `La regla «${title}» está silenciada, pero este límite no`,
     stillAlerts: (title: string) =>
       `La regla «${title}» también vigila este valor, y sigue avisando con sus propios límites. Solución: cambie o elimine esa regla`,

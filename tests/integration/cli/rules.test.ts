@@ -353,3 +353,18 @@ test('gateways learn that a formula watches its inputs', async () => {
     assert.ok(revisions?.['pump'] && revisions['flow'], 'both inputs have a revision');
   });
 });
+
+test('a rollback warns of an outage while it is open', async () => {
+  const warnings = async () => (await planRollbackTo('0.7.0', stores.database)).warnings.join();
+  await stores.database.query(`INSERT INTO outages (id, cause, began_at) VALUES (gen_random_uuid(), 'network', now())`);
+  assert.match(await warnings(), /drops the open outages .* with their acknowledgements/);
+  await stores.database.query('UPDATE outages SET ended_at = now()');
+  assert.doesNotMatch(await warnings(), /outages/);
+});
+
+test('the list of limits calls the offline switch what the console calls it', async () => {
+  await telltale('limits', 'set', '--offline');
+  assert.match((await telltale('limits', 'list')).stdout, /Severe +Device offline /);
+  assert.match((await telltale('limits', 'list', '--json')).stdout, /"Sensor silent"/);
+  await telltale('limits', 'unset', '--offline');
+});
