@@ -113,22 +113,18 @@ test('a change during an outage is stored, and a superseded alarm is not, in eve
   await expectStates(after);
 
   // The broker's copy of an alarm is stored again, but does not show that its sensor is alive.
+  await site[Symbol.asyncDispose]();
+  const restartedAt = new Date();
+  await site.start();
+  const repeated = `SELECT FROM all_readings WHERE device_id = 'sink' AND time > $1`;
+  await eventually(async () => assert.notEqual((await database.query(repeated, [restartedAt])).rowCount, 0));
+  await expectStates(after);
   const redis = new Redis(platform.stores.redisUrl);
   using _redis = { [Symbol.dispose]: () => redis.disconnect() };
-  const contactOf = async (device: string) => (await new PresenceReader(redis).read()).find(device);
-  const lastSeen = async () => (await contactOf('sink'))?.atUs;
-  const countReadings = async () =>
-    (await database.query(`SELECT FROM all_readings WHERE device_id = 'sink'`)).rowCount;
-  const markSeen = async () => (await contactOf('mark'))?.packs ?? 0;
-  const untilCounted = () => eventually(async () => assert.ok((await markSeen()) > marks));
-  await untilCounted();
-  const [seenUs, count] = [await lastSeen(), await countReadings()];
-  await site[Symbol.asyncDispose]();
-  await site.start();
-  await eventually(async () => assert.notEqual(await countReadings(), count));
-  await expectStates(after);
-  await untilCounted();
-  assert.equal(await lastSeen(), seenUs);
+  const wasSeenSince = async (device: string) =>
+    ((await new PresenceReader(redis).read()).find(device)?.atUs ?? 0) > restartedAt.getTime() * 1000;
+  await eventually(async () => assert.equal(await wasSeenSince('mark'), true));
+  assert.equal(await wasSeenSince('sink'), false);
 
   await site[Symbol.asyncDispose]();
   assert.equal((await world.telltale('gateways', 'revoke', 'home', '--yes')).code, 0);

@@ -108,8 +108,8 @@ test('only other channels are told that a channel is failing, and that it has re
 test('a phone that is added after a notice is not told of its recovery', async () => {
   const checkBefore = await start();
   assert.equal((await checkBefore(5, [NO_WORKER])).length, 2);
-  const state = JSON.parse((await platform.stores.redis.get(redisKeys.healthNotices)) ?? '');
-  const told = state.told.filter((key: string) => !key.includes('tablet'));
+  const state = JSON.parse((await platform.stores.redis.get(redisKeys.healthNotices)) ?? '') as { told: string[] };
+  const told = state.told.filter((key) => !key.includes('tablet'));
   await platform.stores.redis.set(redisKeys.healthNotices, JSON.stringify({ ...state, told }));
   const [recovery = '', ...others] = await (await start())(12, []);
   assert.match(recovery, /^phone \| Telltale has recovered \| .* ends no alert/);

@@ -31,10 +31,10 @@ test('only an alarm that the platform has had is marked as restated', () => {
     () => true,
   );
   assert.deepEqual(
-    entries.map(({ device, series }) => [device, JSON.parse(encodePack(series))[0].restated]),
+    entries.map(({ device, series }) => [device, encodePack(series).includes('"restated":true')]),
     [
       ['known', true],
-      ['delayed', undefined],
+      ['delayed', false],
     ],
   );
 });
