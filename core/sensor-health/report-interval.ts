@@ -30,7 +30,6 @@ interface SlowerRhythm {
 }
 
 const MAX_GAPS = 9;
-const PARTS_PER_REPORT = [2, 3];
 /** Messages closer together than this are parts of one report. */
 const BURST_US = 500_000;
 /**
@@ -64,15 +63,10 @@ export function updateReportCadence(before: ReportCadence | undefined, newestUs:
 const countRun = (gapsUs: readonly number[], gapUs: number): number =>
   gapsUs.slice(-MIN_RUN).filter((each) => isSimilar(each, gapUs)).length;
 
-/** Whether the device sends each report in several parts, so that its intervals repeat in a cycle. */
+/** A device that sends its report in parts, or has several timers, has unequal intervals, of which the longest recurs. */
 function repeatsCycle(gapsUs: readonly number[]): boolean {
-  return PARTS_PER_REPORT.some((parts) => {
-    const cyclesUs = gapsUs.slice(-parts * MIN_RUN);
-    const longestUs = Math.max(...cyclesUs);
-    const isRepeat = (gapUs: number, index: number): boolean =>
-      isSimilar(longestUs + gapUs - (cyclesUs[index % parts] ?? 0), longestUs);
-    return cyclesUs.length === parts * MIN_RUN && cyclesUs.every(isRepeat);
-  });
+  const longestUs = Math.max(...gapsUs);
+  return gapsUs.length === MAX_GAPS && gapsUs.filter((gapUs) => isSimilar(gapUs, longestUs)).length >= MIN_RUN;
 }
 
 /** What the last of the intervals adds. A single pause counts only as much as the longest interval before it. */

@@ -15,7 +15,7 @@ import type { Stores } from '../../stores.ts';
 import { writeDeviceRegistrations } from '../devices/register-devices.ts';
 import { findMergedSensor, findRefusedDevices, readGatewayReports, watchGatewayInventory } from './gateway-reports.ts';
 import { warnOfRemovedEntries } from './removed-entries.ts';
-import { warnOfRenamedMetrics } from './rename-warnings.ts';
+import { warnOfRenamedMetrics, warnOfRescaledCounters } from './rename-warnings.ts';
 import { warnOfUnitlessLimits } from './unitless-limits.ts';
 import { withStoredMetricNames } from './resumed-metric-names.ts';
 import { findResumable, mayBeSameSensor } from './sensor-origins.ts';
@@ -167,6 +167,7 @@ export async function adoptSensor(
       ...faults,
       ...(replacement === undefined ? [] : [...replacement.warnings, ...(await warnOfMutes(client, id))]),
       ...(kept === undefined ? [] : await warnOfRenamedMetrics(client, id, change)),
+      ...(kept === undefined ? [] : await warnOfRescaledCounters(client, id, change)),
       ...(await warnOfUnitlessLimits(client, id, stated)),
       ...warnOfRemovedEntries(change.before, change.after),
     ];

@@ -39,7 +39,9 @@ const KINDS: readonly (readonly [name: RegExp, kind: string])[] = [
 /** A set point or a chip's temperature has the unit of a probe's, and never replaces one unasked. */
 const OTHER_MEANING =
   /set_?point|target|device|chip|cpu|mcu|internal|dew|feels|apparent|index|offset|(?:^|_)(?:set|min|max)(?:_|$)/i;
-const MAX_STEP_DEGF = 10;
+const ROOM_CEL = 21;
+/** Most units of one quantity differ by far more. */
+const MAX_STEP_RATIO = 5;
 const RATIO_UNITS: ReadonlySet<string> = new Set(['%', '/']);
 /** The Things Stack's normalized payload, which a mapping cannot rename. */
 const FIXED_NAME = /^normalized_payload\b/;
@@ -54,12 +56,18 @@ const storedUnitOf = (unit: string | null | undefined): string | null => parseSo
 const givesStoredUnit = (unit: string, stored: StoredValue): boolean =>
   storedUnitOf(unit === '%' && /humidity/i.test(stored.name) ? '%RH' : unit) === stored.unit;
 
-/** A spare sensor may still lie on a desk, so only a number close to the old sensor's last one is taken as °F. */
-function continuesFahrenheit(value: number, stored: StoredValue): boolean {
-  if (typeof stored.latest !== 'number' || displayUnitOf(stored) !== 'degF') return false;
-  const distanceFrom = (latest: number): number => Math.abs(value - latest);
-  const inFahrenheit = distanceFrom(displayIn(stored.unit, 'degF').convert(stored.latest));
-  return inFahrenheit <= MAX_STEP_DEGF && inFahrenheit < distanceFrom(stored.latest);
+/** The old sensor's unit, if the number fits it better than the guess. A spare thermometer may still lie on a desk. */
+function findContinuedUnit(value: number, stored: StoredValue): string | undefined {
+  const { latest, unit } = stored;
+  const shown = displayUnitOf(stored);
+  if (typeof latest !== 'number' || shown === null || shown === unit) return undefined;
+  const { convert } = displayIn(unit, shown);
+  if (unit !== 'Cel') {
+    const ratio = value / convert(latest);
+    return ratio > 1 / MAX_STEP_RATIO && ratio < MAX_STEP_RATIO ? shown : undefined;
+  }
+  const distanceOf = (celsius: number): number => Math.min(Math.abs(celsius - latest), Math.abs(celsius - ROOM_CEL));
+  return distanceOf(displayIn(shown, unit).convert(value)) < distanceOf(value) ? shown : undefined;
 }
 
 /** The unit with which a mapping makes the field continue the stored value. Undefined if it does not fit. */
@@ -77,9 +85,9 @@ function chooseUnit(
   if (typeof value === 'string' && stored.isNumber) return undefined;
   if (stored.unit === null) return guessedUnit === undefined || stored.isNumber ? null : undefined;
   if (typeof value !== 'number') return undefined;
-  if (continuesFahrenheit(value, stored)) return 'degF';
   const usual = stored.unit === 'Cel' ? stored.unit : displayUnitOf(stored);
-  const guess = guessedUnit ?? proposeUnit(nameOf(offer), value) ?? usual ?? stored.unit;
+  const guess =
+    findContinuedUnit(value, stored) ?? guessedUnit ?? proposeUnit(nameOf(offer), value) ?? usual ?? stored.unit;
   return givesStoredUnit(guess, stored) ? guess : undefined;
 }
 

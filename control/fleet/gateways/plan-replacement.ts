@@ -4,6 +4,7 @@ import type { FieldMapping, HeardSensor, HeardTopic } from '../../../contracts/p
 import { RuleIndex } from '../../../core/detection/engine/rule-index.ts';
 import { proposeUnit } from '../../../core/telemetry/proposed-unit.ts';
 import { parseSourceUnit } from '../../../core/telemetry/source-units.ts';
+import { namesStateTexts, stateOfText } from '../../../core/telemetry/state-texts.ts';
 import { escapeControlChars } from '../../../core/text/printable.ts';
 import { readLatestReadings } from '../../../platform/postgres/readings/read-series.ts';
 import { loadRulesSelecting, type Queryable } from '../../alerting/limits/load-limits.ts';
@@ -11,7 +12,7 @@ import { loadTargetsWithSeries } from '../../alerting/rules/watched-devices.ts';
 import { listConfiguredSeries } from '../metrics/metric-settings.ts';
 import { loadSeriesAs } from '../readings/series-views.ts';
 import { matchValues, type StoredValue } from './match-values.ts';
-import { listOfferedValues } from './offered-values.ts';
+import { listOfferedValues, type OfferedValue } from './offered-values.ts';
 import { mayBeSameSensor } from './sensor-origins.ts';
 import type { StoredAdoption } from './stored-gateway.ts';
 
@@ -88,6 +89,7 @@ export async function planReplacement(
           `${field} continues ${metric} in ${unit}, which is a guess: if that is wrong, change the sensor's mapping`,
       ),
     ...values.flatMap((value) => warnOfUnknownUnit(value, stored)),
+    ...values.flatMap((value) => warnOfUnknownWords(value, offers, former)),
     ...Object.keys(given)
       .filter((field) => !offers.some((offer) => offer.field === field))
       .map((field) => `${heard.sensor} has not sent ${field} yet: check its spelling`),
@@ -106,6 +108,16 @@ function warnOfUnknownUnit({ metric, field, watched, options }: ContinuedValue, 
   const likely = watched && isUnitless ? proposeUnit(metric, value) : undefined;
   if (likely === undefined) return [];
   return `${metric} is stored without a unit, and its new value ${value} seems to be in ${likely}: check that its limit still fits`;
+}
+
+/** The old sensor needed its words mapped, and nothing shows the new one's word for an alarm before it is too late. */
+function warnOfUnknownWords(value: ContinuedValue, offers: readonly OfferedValue[], former: FieldMapping) {
+  const { metric, field, unit, watched } = value;
+  const hadWords = Object.values(former).some(([name, words]) => name === metric && namesStateTexts(words));
+  const sent = offers.find((each) => each.field === field)?.value;
+  const isMapped = namesStateTexts(unit) && (typeof sent !== 'string' || stateOfText(unit ?? '', sent) !== undefined);
+  if (!watched || !hadWords || field === null || isMapped) return [];
+  return `the old sensor's words for ${metric} do not apply to ${field}: if the new one sends words too, map them, as in on=Flooding,off=Normal, or its alarm may be lost`;
 }
 
 const listFields = (options: ContinuedValue['options']): string =>

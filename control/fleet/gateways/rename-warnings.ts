@@ -1,9 +1,11 @@
 import type { PoolClient } from 'pg';
 import type { FieldMapping, HeardSensor } from '../../../contracts/protocol/gateway.ts';
 import { namedMetricsOf } from '../../../core/detection/rules/rule-metrics.ts';
+import { isCounter } from '../../../core/telemetry/counter.ts';
 import { KEEP_AS_TEXT } from '../../../core/telemetry/state-texts.ts';
 import { loadRulesSelecting } from '../../alerting/limits/load-limits.ts';
 import { loadTargetsWithSeries } from '../../alerting/rules/watched-devices.ts';
+import { listConfiguredSeries } from '../metrics/metric-settings.ts';
 
 interface MappingChange {
   readonly heard: HeardSensor | undefined;
@@ -32,6 +34,24 @@ export async function warnOfRenamedMetrics(
       `${cause}, so ${effect}. Watch the new name, and end an alert that stays active with "telltale alerts cancel"`,
     ];
   });
+}
+
+/** A counter's reading jumps when its unit is corrected, and the jump would count as consumption. */
+export async function warnOfRescaledCounters(
+  client: PoolClient,
+  device: string,
+  { before, after }: MappingChange,
+): Promise<string[]> {
+  const rescaled = Object.entries(after).flatMap(([field, [metric, unit]]) =>
+    unit === (before[field]?.[1] ?? null) ? [] : metric,
+  );
+  const series = rescaled.length === 0 ? [] : await listConfiguredSeries(client, [device]);
+  return series
+    .filter((each) => rescaled.includes(each.name) && isCounter(each))
+    .map(
+      ({ name }) =>
+        `${name} is a counter, so a jump to the new unit would count as consumption: press New meter now, or run "telltale metrics new-meter ${device} ${name}"`,
+    );
 }
 
 /** `to` equals `from` if the metric has become a text. */

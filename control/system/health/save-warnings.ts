@@ -85,8 +85,9 @@ export async function findRuleWarnings(
     const triggers = rule.kind === 'quorum' ? rule.triggers : [];
     const cause = [rule.id, ...triggers].find((id) => ids.has(id));
     const shown = findings.filter(
-      ({ code, level }) =>
+      ({ code, level, isPremature }) =>
         (level === 'problem' || level === 'warning') &&
+        isPremature !== true &&
         code !== 'rule-muted' &&
         code !== omitted &&
         !NAME_CODES.has(code),

@@ -203,14 +203,44 @@ test('new hardware under the same id loses the old mapping, and the values that 
   assert.deepEqual(await statesAt('board'), []);
 });
 
-test('a number near the last one in °F continues it in °F, and one from a desk does not', async () => {
+test("a number continues in the old sensor's unit if it fits that better than the guess", async () => {
   const gateway = await setUp('cooler', {});
-  const pack = rowPack({ device: 'cooler', timesUs: [Date.now() * 1000 - 60e6], metrics: { temperature: () => 3.3 } });
-  await createReadingsStore(api.stores.database).store([{ ...pack, units: ['Cel'] }]);
-  await api.stores.database.query(`UPDATE metrics SET display_unit = 'degF' WHERE device_id = 'cooler'`);
-  await gateway.announce(plain('inside', guessed('temp', 38.2)), plain('desk', guessed('temp', 21)));
-  const unitOf = async (sensor: string) => (await check('cooler', { sensor })).values?.[0]?.unit;
-  assert.deepEqual([await unitOf('inside'), await unitOf('desk')], ['degF', 'Cel']);
+  const pack = rowPack({
+    device: 'cooler',
+    timesUs: [Date.now() * 1000 - 60e6],
+    metrics: { temperature: () => 3.3, power: () => 2200 },
+  });
+  await createReadingsStore(api.stores.database).store([{ ...pack, units: ['Cel', 'W'] }]);
+  await api.stores.database.query(
+    `UPDATE metrics SET display_unit = 'degF' WHERE device_id = 'cooler' AND name = 'temperature'`,
+  );
+  await api.stores.database.query(
+    `UPDATE metrics SET display_unit = 'kW' WHERE device_id = 'cooler' AND name = 'power'`,
+  );
+  const cases = [
+    [38.2, 2.15, 'degF kW'],
+    [70, 2150, 'degF W'],
+    [21, 2150, 'Cel W'],
+    [4, 1, 'Cel kW'],
+  ] as const;
+  await gateway.announce(
+    ...cases.map(([temp, power], at) => plain(`s${at}`, guessed('temp', temp), bare('power', power))),
+  );
+  for (const [at, [, , expected]] of cases.entries()) {
+    const { values } = await check('cooler', { sensor: `s${at}` });
+    const unitOf = (name: string) => values?.find(({ metric }) => metric === name)?.unit;
+    assert.equal(`${unitOf('temperature')} ${unitOf('power')}`, expected);
+  }
+});
+
+test("a replacement questions the old sensor's words, and a meter's new unit asks for New meter", async () => {
+  const fields = { status: ['water_leak', 'on=Leak,off=No Leak'], energy: ['energy', 'Wh'] };
+  const gateway = await setUp('pit', { water_leak: null, energy: 'J' }, fields);
+  const { body } = await adopt('pit', { sensor: 'pit', fields: { ...fields, energy: ['energy', 'kWh'] } });
+  assert.match(String(body['warnings']), /^energy is a counter, .* "telltale metrics new-meter pit energy"$/);
+  await gateway.announce(plain('other', bare('status', false)));
+  const replaced = await replace('pit', { sensor: 'other', fields: { status: ['water_leak', null] } });
+  assert.match(String(replaced.body['warnings']), /old sensor's words for water_leak .* alarm may be lost/);
 });
 
 test('a replacement warns that a mute silences the new hardware too, with a sensor or a token', async () => {

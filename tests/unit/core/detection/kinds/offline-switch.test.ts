@@ -59,16 +59,29 @@ history(
 );
 
 history(
-  'a device that sends each report in parts, some seconds apart, shows its interval as soon as any other',
+  'a device that sends each report in parts, some seconds apart, shows its interval within minutes',
   [ALL],
   async (shard) => {
-    for (let minute = 0; minute <= 6; minute += 1) {
+    for (let minute = 0; minute <= 8; minute += 1) {
       await shard.send(TEMPERATURE, minute);
       await shard.send({ load: 1 }, minute + (minute % 2 === 0 ? 0.05 : 0.1));
     }
     await shard.until(20);
   },
-  ['11.05 all raised offline since 6.05'],
+  ['13.05 all raised offline since 8.05'],
+);
+
+history(
+  'so does a device with a fast and a slow timer',
+  [ALL],
+  async (shard) => {
+    for (let minute = 0; minute <= 4; minute += 0.25) {
+      await shard.send(TEMPERATURE, minute);
+      if (minute % 0.75 === 0) await shard.send({ load: 1 }, minute + 0.05);
+    }
+    await shard.until(20);
+  },
+  ['9 all raised offline since 4'],
 );
 
 history(
