@@ -33,6 +33,8 @@ export interface DetectedTransition<Version extends RequestedVersion> {
   readonly isSingleEvent?: boolean;
   /** Maintenance cancels the alert, or its end raises it again. */
   readonly isByMaintenance?: boolean;
+  /** A mute or schedule has delayed the raise. */
+  readonly wasHeld?: boolean;
   /** When the device last got new hardware. */
   readonly replacedUs?: number;
 }
@@ -94,7 +96,9 @@ export function decideDetectedTransition<Version extends RequestedVersion>(
   const isPausedByMaintenance = isByMaintenance && !isRaise && previous !== undefined;
   const paused = isPausedByMaintenance ? pausedAlertSchema.parse({ ...previous, incident }) : undefined;
   const { alertId, beganUs = decided.at_us } = next.state;
-  const context = { alertId, beganUs, before: state?.recurrence, previous, windowS, nowUs, replacedUs };
+  // What has outlasted a mute is news, and no further crossing.
+  const before = request.wasHeld === true ? undefined : state?.recurrence;
+  const context = { alertId, beganUs, before, previous, windowS, nowUs, replacedUs };
   const { state: recurrence, fields } = decideRecurrence(decided, context);
   return {
     next: { ...next, state: { ...next.state, paused, incident, recurrence } },

@@ -44,7 +44,7 @@ interface CrossingContext {
   readonly windowS: number;
   readonly nowUs: number;
   /** When the device last got new hardware. */
-  readonly replacedUs: number | undefined;
+  readonly replacedUs?: number | undefined;
 }
 
 /** Detection reads true and false as 1 and 0, so only the rule's form and the readings together identify them. */

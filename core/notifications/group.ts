@@ -77,17 +77,22 @@ export function toRecurrenceGroup(alert: TrackedAlert, last: TrackedAlert): Aler
   };
 }
 
-/** Records a mute, maintenance or silence between crossings, which say nothing about the value. Returns `last` if nothing has changed. */
+/**
+ * Records a mute, maintenance, silence or Telltale's own downtime between crossings, which say nothing about the value.
+ * Returns `last` if nothing has changed.
+ */
 export function noteUnwatched(
   last: TrackedAlert,
   { mutes, maintenance }: RoutingConfig,
   isSilent: boolean,
-  nowMs: number,
+  { nowMs, resumedMs }: { readonly nowMs: number; readonly resumedMs: number },
 ): TrackedAlert {
-  const { recurrence, rule, subject, end } = last;
+  const { recurrence, rule, subject, end, latest } = last;
   if (recurrence === undefined || end === null) return last;
   const { unwatchedUntilMs: knownMs = 0 } = recurrence;
+  const hasEndedWhileDown = Math.max(latest.decidedMs, knownMs) + recurrence.windowMs < resumedMs;
   const unwatchedUntilMs = Math.max(
+    hasEndedWhileDown ? resumedMs : 0,
     // It may have been ended early.
     Math.min(knownMs, nowMs),
     isSilent ? heldUntilMs(nowMs) : 0,

@@ -108,6 +108,7 @@ function buildTransition(
     const isByEdit = ownProperty(step.after.metrics ?? {}, measure.metric)?.isWithinByEdit === true;
     transition.endReason = isByEdit ? 'limits_changed' : 'recovered';
   }
+  if (kind === 'raised' && step.before.raised && pausedUs === undefined) transition.wasHeld = true;
   if (pausedUs !== undefined) transition.pausedUs = pausedUs;
   else if (burst !== undefined) transition.burst = burst;
   return transition;

@@ -39,6 +39,8 @@ export interface RuleTransition {
   readonly status?: CapStatus | undefined;
   /** When maintenance cancelled the alert that this transition cancels, raises again or clears. */
   readonly pausedUs?: number | undefined;
+  /** A mute or schedule has delayed this raise. */
+  readonly wasHeld?: true | undefined;
   /** Onset and peak of the signal. Only deviation rules provide them. */
   readonly burst?: MotionBurst | undefined;
   /** Peak amplitude in the metric's unit, for quorums. Only trigger rules provide it. */

@@ -204,7 +204,8 @@ export class NotificationReconciler {
     this.#rewind(partition, nowMs);
     const { series, name, deliveries, progress } = partition;
     const last = series.alerts.at(-1);
-    const noted = last && noteUnwatched(last, routing.of(name), logs.groups.isSilent(last.subject), nowMs);
+    const times = { nowMs, resumedMs: this.#resumedMs };
+    const noted = last && noteUnwatched(last, routing.of(name), logs.groups.isSilent(last.subject), times);
     if (noted && noted !== last) logs.putAlert(noted, nowMs);
     const { log, sends, wakeMs, storms } = reconcileNotifications({
       alerts: series.alerts,

@@ -72,10 +72,9 @@ export class MessageComposer {
       context.registry.refresh(),
     ]);
     const items = messages.flatMap((message) => ('items' in message ? message.items : []));
-    // A group's message uses no stored readings.
-    const ungrouped = new Set(items.filter(({ group }) => group === undefined).map(({ alert }) => alert));
+    const withReadings = new Set(items.filter(usesStoredReadings).map(({ alert }) => alert));
     const mayWait = all.every((alert) => chooseComposer(context, alert).mayWaitForReadings);
-    const measured = all.filter(({ id }) => mayWait && ungrouped.has(id));
+    const measured = all.filter(({ id }) => mayWait && withReadings.has(id));
     const hasFirstMessage = items.some(({ reason }) => reason === 'raised' || reason === 'missed');
     const withOtherNews = new Set(items.filter(({ reason }) => reason !== 'raised').map(({ alert }) => alert));
     const repeated = new Set(items.filter(({ reason }) => isFollowUpReason(reason)).map(({ alert }) => alert));
@@ -173,7 +172,7 @@ export class MessageComposer {
       parsedRule,
       named: filterPlacesByZones(registry.places, subscriber ? null : rights),
       cause: directory.causes.get(alert.id) ?? null,
-      ...(item.group === undefined && this.#registry.excursions.get(alert.id)),
+      ...(usesStoredReadings(item) && this.#registry.excursions.get(alert.id)),
       offlineGateway: this.#offlineGatewayOf(alert),
     };
   }
@@ -252,4 +251,9 @@ function markContinuation(composed: ComposedAlert, { raiseEvidence }: TrackedAle
 function latenessMs({ purpose, dueMs }: SendJobDelivery, decidedMs: number, nowMs: number, limitMs: number): number {
   const delayMs = nowMs - (purpose === 'alert' ? Math.min(dueMs, decidedMs) : dueMs);
   return delayMs > limitMs ? delayMs : 0;
+}
+
+/** Of a group's messages, only the reminders and escalations of a recurrence give a present value. */
+function usesStoredReadings({ group, reason }: SendJobDelivery['items'][number]): boolean {
+  return group === undefined || (group.kind === 'recurrence' && isFollowUpReason(reason));
 }

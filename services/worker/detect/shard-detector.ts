@@ -396,6 +396,7 @@ function toOutput(
         cause,
         transition: toAlertTransition(rule, device, transition),
         ...(transition.pausedUs !== undefined && { isByMaintenance: true }),
+        ...(transition.wasHeld && { wasHeld: true }),
         ...(device.replaced_ms !== undefined && { replacedUs: device.replaced_ms * 1000 }),
       })),
     triggers: caused

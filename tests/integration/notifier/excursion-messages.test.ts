@@ -205,6 +205,13 @@ test('an escalation, and a first message that was held back, give the latest val
   });
 });
 
+test('an escalation about a value that keeps crossing gives the latest value too', async () => {
+  const { tracked } = await alertOf('steady-1');
+  const group = { kind: 'recurrence', id: 'first', crossings: 3, beganMs: agoMs(600), windowMs: 1_800_000 } as const;
+  const { text } = (await composeForPeople(tracked, { ...live(), reason: 'escalation', group })).content;
+  assert.match(text, /Crossed 3 times .* Latest value: temperature 12\b/);
+});
+
 test('an escalation about a burst pipe gives what has been used by then', async () => {
   const totals = [1000, 1520, 2400, 3600];
   const readings = totals.map((litres, index) => numberReading('water', agoMs(40 - 10 * index) * 1000, litres, 'l'));

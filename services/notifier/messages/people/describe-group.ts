@@ -155,13 +155,14 @@ function tellRecurrence(
     isSwitch && concernOfAlert(alert) !== 'hazard' ? texts.suggestDelay : undefined,
   ];
   const statement = texts.keeps[kind](what);
+  const describeValue = measurement?.latest === undefined ? texts.lastTime : ALERT_TEXTS[context.language].latest;
   const isSentence = withMetric(statement) === statement && alert.site === undefined;
   const name = scene && `${placeOf(alert)}${isSentence ? '' : ':'} ${withMetric(statement)}`;
   return {
     name,
     headline,
     began,
-    sentences: [course, value && texts.lastTime(value)],
+    sentences: [course, value && describeValue(value)],
     advice: joinNonEmpty(advice, ' '),
   };
 }

@@ -19,7 +19,7 @@ function evidenceOf(value: number, { metric = 'humidity', ...changes }: Partial<
 /** The alerts of one rule and device. Times are seconds. */
 class Series {
   state: AlertState | undefined;
-  hardware: { replacedUs?: number } = {};
+  circumstances: { replacedUs?: number; wasHeld?: boolean } = {};
   #previous: Transition | undefined;
   #causes = 0;
 
@@ -28,7 +28,7 @@ class Series {
     const request = transitionRequest(kind, (this.#causes += 1), { at_us: nowUs, ...evidenceOf(71), ...changes });
     const known = { state: this.state, previous: this.#previous, replaced: undefined };
     const { next, transition } =
-      decideDetectedTransition({ ...request, isByMaintenance, ...this.hardware }, known, nowUs) ?? assert.fail();
+      decideDetectedTransition({ ...request, isByMaintenance, ...this.circumstances }, known, nowUs) ?? assert.fail();
     this.state = parseAlertState(serialiseAlertState(next.state));
     this.#previous = { ...transition, alert_id: next.alertId, version: next.version, decided_us: nowUs };
     return this.#previous;
@@ -81,10 +81,17 @@ test('a raise is linked until a window after the clear, by the time of its decis
 
 test('new hardware does not inherit an acknowledged recurrence, but can begin its own', () => {
   const series = flapping().acknowledge(220);
-  series.hardware = { replacedUs: 250e6 };
+  series.circumstances = { replacedUs: 250e6 };
   const first = series.cross(300);
   assert.deepEqual([first.crossing, first.incident_acknowledged], [undefined, undefined]);
   assert.equal(series.cross(400).crossing, 2);
+});
+
+test('a crossing that has outlasted a mute is a new alarm', () => {
+  const series = flapping().acknowledge(220);
+  series.circumstances = { wasHeld: true };
+  const raise = series.append('raised', 300);
+  assert.deepEqual([raise.crossing, raise.incident_acknowledged], [undefined, undefined]);
 });
 
 test('an on/off value has a window of a minute, unlike a number with the same limit or a silent device', () => {

@@ -110,6 +110,19 @@ test('a mute raises no alerts, so the window before the all-clear starts when it
   assert.deepEqual(takeMessages(world), ['phone resolved: 4 crossings']);
 });
 
+test('a power cut that outlasts the window gives no all-clear until a whole window has been watched', () => {
+  const world = open({ escalation: [] });
+  world.devices.length = 0;
+  world.cross(4);
+  world.takeDelivered();
+  world.nowMs += 3_600_000;
+  world.restart();
+  world.run(1780);
+  assert.deepEqual(takeMessages(world), []);
+  world.run(40);
+  assert.deepEqual(takeMessages(world), ['phone resolved: 4 crossings']);
+});
+
 test('a recurrence has no all-clear while its device is offline, or after another rule has taken it over', () => {
   const world = open({ escalation: [] });
   world.cross(4, 'south-31');

@@ -85,7 +85,10 @@ test('what nobody may be told is held, and told once somebody may; what was told
   const held = tell(rule, { raised: false }, 100);
   assert.deepEqual(held, { alert: { held: true, raises: undefined, levels: undefined, untoldUs: 100e6 } });
   assert.equal(tell(rule, { raised: true, held: true }, 199).transition, undefined);
-  assert.equal(tell(rule, { raised: true, held: true }, 200).transition?.kind, 'raised');
+  assert.partialDeepStrictEqual(tell(rule, { raised: true, held: true }, 200).transition, {
+    kind: 'raised',
+    wasHeld: true,
+  });
   assert.equal(tell(rule, { raised: true, held: true }, 200, false).transition, undefined, 'nobody knew of it');
   const told = { raised: true, toldUs: 90e6, toldSeverity: 'Moderate' } as const;
   const due = tell(rule, told, 130);
