@@ -8,6 +8,7 @@ import {
   isAnswerable,
 } from '../../../control/alerting/alerts/alert-records.ts';
 import { acknowledgementOf, isMemberIn, type Outage, type OutageMember } from '../../../core/health/outage.ts';
+import { overlapsZones } from '../../../core/notifications/route-match.ts';
 import { DAY_MS, MINUTE_MS } from '../../../core/time/units.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { Question } from './questions.ts';
@@ -43,6 +44,8 @@ interface Sources {
   readonly outages: readonly Outage[];
   /** The zones for which the question's channel answers an outage. */
   readonly zones: readonly string[] | null;
+  /** The zones that the channel may see now, which can be fewer than when it was asked. */
+  readonly rights: readonly string[] | null;
 }
 
 export function stateOfQuestion({ subjects, askedMs }: Question, sources: Sources, nowMs: number): QuestionState {
@@ -56,10 +59,11 @@ export function stateOfQuestion({ subjects, askedMs }: Question, sources: Source
   return states.includes('kept') && nowMs - askedMs < KEPT_WHILE_UNKNOWN_MS ? 'kept' : 'over';
 }
 
-function stateOfAlert(id: string, { records, outages }: Sources, nowMs: number): QuestionState {
+function stateOfAlert(id: string, { records, outages, rights }: Sources, nowMs: number): QuestionState {
   const record = records.get(id);
   if (record === undefined) return 'kept';
   const { transition } = record;
+  if (!overlapsZones(rights, transition.zones)) return 'over';
   if (!isAnswerable(record)) {
     const mayGoOn = transition.end_reason === 'maintenance' || transition.end_reason === 'replaced';
     return mayGoOn ? 'paused' : stateAfterEnd((transition.settles_us ?? transition.decided_us) / 1000, nowMs);

@@ -57,7 +57,7 @@ export class ReplyWatch {
     const answered: AnsweredQuestion[] = [];
     for (const question of all) {
       const { message } = question;
-      const sources = { records, outages: outages.current, zones: this.#zonesOf(question) };
+      const sources = { records, outages: outages.current, ...this.#zonesOf(question) };
       const state = stateOfQuestion(question, sources, Date.now());
       // A press that stayed unread during maintenance would silence the alarm that follows it.
       if (state === 'open' || state === 'paused') open.push(question);
@@ -78,11 +78,11 @@ export class ReplyWatch {
     );
   }
 
-  #zonesOf({ channel, route }: Question): readonly string[] | null {
+  #zonesOf({ channel, route }: Question) {
     const { channels, routes } = this.#context.directory;
     const stored = routes.get(route);
     const rights = intersectZones(stored?.reach ?? null, channels.get(channel)?.zones ?? null);
-    return recipientLocationZones(rights, stored?.route.zones ?? null);
+    return { rights, zones: recipientLocationZones(rights, stored?.route.zones ?? null) };
   }
 
   #confirm(answered: readonly AnsweredQuestion[]): void {
