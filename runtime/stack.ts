@@ -206,6 +206,8 @@ export class LocalStack {
   /** Every loop of every service fails without a store, which would bury the one message that explains it. */
   #repeatsOutage(warning: string): boolean {
     if (this.#hasFailed) return true;
+    // The embedded database is busy while the services start. Their logs have these lines.
+    if (!this.#haveServicesStarted && warning.startsWith('failed, trying again')) return true;
     const outage = this.#migration?.outage;
     return outage !== undefined && (warning.includes(outage) || warning.startsWith('failed, trying again'));
   }

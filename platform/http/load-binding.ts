@@ -18,6 +18,7 @@ export interface UwsBinding {
 const DEPENDENCY = 'uWebSockets.js';
 /** Alias under which operators add the upstream release. npm refuses new names with capitals, so nobody can squat it. */
 const UPSTREAM_ALIAS = 'uWebSockets.js-upstream';
+const UNSUPPORTED_NODE = /supports only Node\.js versions/;
 const RUNTIME = `Node ${process.versions.node}, ${process.platform} ${process.arch}`;
 
 const requirePackage = createRequire(import.meta.url);
@@ -36,9 +37,11 @@ export function loadUwsBinding(setting: HttpServerSetting): UwsBinding {
     return { uws, description: describePackage(dirname(requirePackage.resolve(name))) };
   } catch (error) {
     const [fault = ''] = (error instanceof Error ? error.message : String(error)).split('\n');
+    const isExpected = name === DEPENDENCY && UNSUPPORTED_NODE.test(fault);
+    const cause = isExpected ? 'its copy on npm has no binary for this Node, which is normal' : fault;
     return {
       uws: undefined,
-      description: `node:http instead of ${name}, which cannot be loaded (${RUNTIME}): ${fault}`,
+      description: `node:http instead of ${name}, which cannot be loaded (${RUNTIME}): ${cause}`,
       hasUpstreamFailed: name === UPSTREAM_ALIAS,
     };
   }

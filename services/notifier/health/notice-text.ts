@@ -26,7 +26,7 @@ const TEXTS = {
     noReadings: 'It received no readings in that time. If you did not stop it, check its power and its log.',
     stopped: 'Telltale is not working or is unreachable',
     lastHeard: (at: string) =>
-      `It stopped checking in after ${at}. Alerts may not reach you. Check its power, internet and health.`,
+      `It last checked in at ${at}, and stopped some time after that. Alerts may not reach you. Check its power, internet and health.`,
     back: 'Telltale is working again',
     gap: (from: string, to: string) => `Alerts may not have reached you between ${from} and ${to}. Check the console.`,
   },
@@ -45,7 +45,7 @@ const TEXTS = {
     noReadings: 'No recibió lecturas en ese tiempo. Si nadie lo detuvo, revise su alimentación y su registro.',
     stopped: 'Telltale no funciona o no tiene conexión',
     lastHeard: (at: string) =>
-      `Dejó de dar señal después de las ${at}. Puede que no reciba alertas. Revise su alimentación, red y estado.`,
+      `Su última señal fue a las ${at}, y se detuvo algo después. Puede que no reciba alertas. Revise su alimentación, red y estado.`,
     back: 'Telltale vuelve a funcionar',
     gap: (from: string, to: string) => `Puede que no haya recibido alertas entre ${from} y ${to}. Revise la consola.`,
   },

@@ -95,7 +95,7 @@ test('a restart and a failover give no message, and a kill gives one, with one a
     return messages;
   }, WITHIN_MS);
   assert.equal(message?.priority, 4);
-  assert.match(message.message ?? '', /^It stopped checking in after \d\d:\d\d/);
+  assert.match(message.message ?? '', /^It last checked in at \d\d:\d\d/);
 
   await using _last = await start();
   const next = await untilScheduled();

@@ -16,6 +16,7 @@ const BY_THEMSELVES = [
   'firmware-sim/fleet/place-replay-fleet.ts', // with the same decoder
   'firmware-sim/replay/recording.ts', // with the same decoder, in pieces
   'platform/config/run-file.ts',
+  'platform/files/lock-folder.ts',
   'platform/files/read-text-file.ts',
   'platform/geoip/geoip-lookup.ts', // of a format of its own
   'platform/http/load-binding.ts', // a package's manifest
