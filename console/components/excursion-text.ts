@@ -55,11 +55,19 @@ export function peakLabelOf({ measure, condition, per }: Excursion, t: Texts): s
 export const limitLabelOf = (isActive: boolean, t: Texts): string =>
   isActive ? t.excursion.limitWhenRaised : t.excursion.threshold;
 
-/** A duration is an upper bound if the value recovered during a gap in the readings. */
-export const qualifyDuration = (seconds: number, excursion: Pick<Excursion, 'ended_after'>, t: Texts): string =>
-  excursion.ended_after === undefined
-    ? formatExactDuration(seconds)
-    : t.excursion.atMost(formatMaxDuration(seconds * 1000));
+type Gaps = Pick<Excursion, 'started_after' | 'ended_after'>;
+
+/** A gap in the readings before the start makes a duration a lower bound, and one before the recovery an upper bound. */
+export function durationQualifierOf({ started_after: before, ended_after: after }: Gaps) {
+  if (before === undefined) return after === undefined ? undefined : 'atMost';
+  return after === undefined ? 'atLeast' : 'uncertain';
+}
+
+export function qualifyDuration(seconds: number, gaps: Gaps, t: Texts): string {
+  const qualifier = durationQualifierOf(gaps);
+  const duration = qualifier === 'atMost' ? formatMaxDuration(seconds * 1000) : formatExactDuration(seconds);
+  return qualifier === undefined ? duration : t.excursion[qualifier](duration);
+}
 
 /** `Peak: 11.5 °C (limit: above 8 °C). Lasted 25 min.` */
 export function describeExcursion(

@@ -126,6 +126,8 @@ export const excursionSchema = z.object({
   value: z.number().nullable(),
   /** When the threshold was crossed, or the device was last seen. `began_at` is later by the rule's hold time. */
   started_at: timestampSchema,
+  /** The last reading before a gap in which the value crossed the threshold. It may have done so before `started_at`. */
+  started_after: timestampSchema.optional(),
   /** Present if an edit of its rule, or a move to a wider one, ended the alert without a recovery under its limits. */
   ended_by_rule_change: z.literal(true).optional(),
   /** Present if the alert of a range was resolved by a value beyond the opposite limit. */

@@ -29,7 +29,8 @@ function endedMsOfIncident({ newest }: Incident): number | undefined {
 
 export function describeDuration(incident: Incident, { t, nowMs }: Wording): string {
   const seconds = ((endedMsOfIncident(incident) ?? nowMs) - startedMsOfIncident(incident)) / 1000;
-  return qualifyDuration(seconds, periodOf(incident.newest) ?? {}, t);
+  const gaps = { ...periodOf(incident.newest), started_after: periodOf(incident.first)?.started_after };
+  return qualifyDuration(seconds, gaps, t);
 }
 
 /** `from 02:20 to 03:24`, or `since 02:20`. The end has its date only if that differs from the start's. */

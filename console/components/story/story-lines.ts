@@ -1,6 +1,7 @@
 import { periodOf } from '../../../contracts/alerts/alert-period.ts';
 import type { Alert, AlertDetails } from '../../../contracts/api/alerts.ts';
 import type { Texts } from '../../i18n/en.ts';
+import { formatDateTime } from '../../format/times.ts';
 import { estimateLinesOf, triggerLinesOf } from './earthquake-lines.ts';
 import {
   describeBackdatedStart,
@@ -45,10 +46,12 @@ function beganLineOf(incident: Incident, wording: Wording): StoryLine[] {
     return [{ kind: 'fact', atMs, title: lastSeenEvent }, ...offline];
   }
   const severity = first.transitions[0]?.severity;
+  const gapSince = periodOf(first)?.started_after;
   const detail = joinParts([
     describeCause(first, wording),
     describeEvidence(first, wording),
     describeBackdatedStart(first, wording),
+    gapSince && wording.words.beganInGap(formatDateTime(Date.parse(gapSince), wording.settings, atMs)),
   ]);
   return [{ kind: 'began', atMs, title: wording.words.began, detail, severity }];
 }

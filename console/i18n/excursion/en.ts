@@ -58,6 +58,8 @@ export const excursion = {
   lasted: (duration: string) => `Lasted ${duration}.`,
   endedByRuleChange: 'Ended because other limits applied; the value had not recovered.',
   endedBeyondOtherLimit: 'Ended because the value went beyond the other limit of the range.',
+  atLeast: (duration: string) => `at least ${duration}`,
+  uncertain: (duration: string) => `${duration} (uncertain)`,
   atMost: (duration: string) => `at most ${duration}`,
   causes: ['Door left open', 'Power failure', 'Equipment fault', 'Sensor fault', 'Maintenance'],
   noReadings: 'No readings are stored for this period',

@@ -54,6 +54,8 @@ export const excursion: typeof en = {
   lasted: (duration) => `Duró ${duration}.`,
   endedByRuleChange: 'Terminó porque pasaron a regir otros límites; el valor no se había recuperado.',
   endedBeyondOtherLimit: 'Terminó porque el valor rebasó el otro límite del rango.',
+  atLeast: (duration) => `al menos ${duration}`,
+  uncertain: (duration) => `${duration} (duración incierta)`,
   atMost: (duration) => `como máximo ${duration}`,
   causes: ['Puerta abierta', 'Corte de luz', 'Avería del equipo', 'Fallo del sensor', 'Mantenimiento'],
   noReadings: 'No hay lecturas guardadas de este periodo',

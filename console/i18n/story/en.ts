@@ -25,6 +25,7 @@ export const en = {
   commentBy: (user: string) => `Comment by ${user}`,
   quote: (text: string) => `“${text}”`,
   backTo: (value: string) => `Back to ${value}.`,
+  beganInGap: (since: string) => `It may have begun earlier: there were no readings since ${since}.`,
   endedInGap: (since: string) => `It may have ended earlier: there were no readings since ${since}.`,
   earlierAlerts: 'This incident has more alerts than are shown here.',
 

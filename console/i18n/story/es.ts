@@ -26,6 +26,7 @@ export const es: StoryTexts = {
   commentBy: (user) => `Comentario de ${user}`,
   quote: (text) => `«${text}»`,
   backTo: (value) => `Volvió a ${value}.`,
+  beganInGap: (since) => `Pudo empezar antes: no hubo lecturas desde ${since}.`,
   endedInGap: (since) => `Pudo terminar antes: no hubo lecturas desde ${since}.`,
   earlierAlerts: 'Este incidente tiene más alertas de las que se muestran aquí.',
 

@@ -3,6 +3,7 @@ import type { Report, ReportDevice, ReportExcursion } from '../../../contracts/a
 import { offlineHeadlineOf } from '../../../core/detection/rules/limit-headline.ts';
 import { probesOfExcursion } from '../../../core/records/excursion-mkt.ts';
 import { END_REASON_WORDS } from '../../../core/text/end-reason-words.ts';
+import { durationQualifierOf } from '../../components/excursion-text.ts';
 import { ruleTitleOf } from '../../components/rule-title.ts';
 import { reportTextsFor } from '../../i18n/plain-report.ts';
 import { language, texts, userLocale } from '../../i18n/texts.ts';
@@ -144,10 +145,12 @@ function ExcursionRecord({ excursion, device, clock, isColdStore }: ExcursionPro
   const noEnd = { active: t.ongoing, cancelled: cancelled.filter(Boolean).join(' '), cleared: t.unknown }[state];
   const noPeak = measure === 'value' ? t.unknown : '–';
   const side = condition === null ? '' : t.conditions[condition];
-  const formatLength = (seconds: number): string =>
-    excursion.ended_after === undefined
-      ? formatExactDuration(seconds)
-      : texts.value.excursion.atMost(formatExactDuration(seconds < 3600 ? seconds : Math.ceil(seconds / 60) * 60));
+  const qualifier = durationQualifierOf(excursion);
+  const formatLength = (seconds: number): string => {
+    const isRoundedUp = qualifier === 'atMost' && seconds >= 3600;
+    const duration = formatExactDuration(isRoundedUp ? Math.ceil(seconds / 60) * 60 : seconds);
+    return qualifier === undefined ? duration : texts.value.excursion[qualifier](duration);
+  };
   const probes = probesOfExcursion(excursion);
   const metric = device.metrics.find((each) => measure === 'value' && each.metric === probes[0]);
   const mkt = isColdStore ? excursion.mkt_24h : undefined;

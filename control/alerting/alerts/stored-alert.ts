@@ -13,6 +13,8 @@ export interface MeasuredExcursion {
   /** The version of the alert that was measured. */
   readonly version: number;
   readonly started_ms: number;
+  /** The last reading before the start, if a gap in the readings separates them. */
+  readonly started_after_ms?: number | undefined;
   readonly ended_ms: number | null;
   /** The last reading before the recovery, if a gap in the readings separates them. */
   readonly ended_after_ms?: number | undefined;

@@ -283,11 +283,13 @@ export function toApiPeriod(alert: ExcursionSource, outline: ExcursionOutline) {
   const startedMs = Math.min(measured?.started_ms ?? outline.startedMs, recordedStartMs(outline));
   const knownEndMs = isCurrent && alert.state !== 'cancelled' ? measured.ended_ms : outline.endedMs;
   const endedMs = knownEndMs === null ? null : Math.max(startedMs, knownEndMs);
+  const startedAfterMs = measured?.started_after_ms;
   const endedAfterMs = isCurrent ? measured.ended_after_ms : undefined;
   return {
     ...(outline.isEndedByRuleChange && { ended_by_rule_change: true as const }),
     ...(isEndedBeyondOtherLimit(alert, outline) && { ended_beyond_other_limit: true as const }),
     ...(endedAfterMs !== undefined && { ended_after: toIsoTimestamp(endedAfterMs) }),
+    ...(startedAfterMs !== undefined && { started_after: toIsoTimestamp(startedAfterMs) }),
     started_at: toIsoTimestamp(startedMs),
     ended_at: toIsoTimestampOrNull(endedMs),
     duration_s: endedMs === null ? null : Math.max(0, Math.round(endedMs - startedMs)) / 1000,

@@ -123,10 +123,14 @@ export async function measureExcursion(
   }
   // Contacts usually report only changes, so their silence is no gap.
   const endedAfterMs =
-    hasRecovery && !isBoolean && endedMs !== null ? await findEndGapMs(database, evidenceSeries, endedMs) : undefined;
+    hasRecovery && !isBoolean && endedMs !== null
+      ? await findGapBeforeMs(database, evidenceSeries, endedMs)
+      : undefined;
+  const startedAfterMs = isValue && !isBoolean ? await findGapBeforeMs(database, series, startedMs) : undefined;
   return {
     version: alert.version,
     started_ms: startedMs,
+    ...(startedAfterMs !== undefined && { started_after_ms: startedAfterMs }),
     ended_ms: endedMs,
     is_boolean: isBoolean,
     ...(endedAfterMs !== undefined && { ended_after_ms: Math.max(startedMs, endedAfterMs) }),
@@ -134,8 +138,8 @@ export async function measureExcursion(
   };
 }
 
-/** The start of the gap that ends with the recovery, if there is one. */
-export async function findEndGapMs(
+/** The start of the gap in the readings that ends at `endedMs`, if there is one. */
+export async function findGapBeforeMs(
   database: Queryable,
   series: SeriesAs<'calibrated'>,
   endedMs: number,

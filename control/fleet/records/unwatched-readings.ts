@@ -7,7 +7,7 @@ import { readExtremeReading } from '../../../platform/postgres/readings/extreme-
 import { listSeries, readLatestReadings, type SeriesAs } from '../../../platform/postgres/readings/read-series.ts';
 import { toIsoTimestamp } from '../../alerting/alerts/wire.ts';
 import { findRecoveryUs, type RecoverySearch } from '../../alerting/excursions/find-recovery.ts';
-import { findEndGapMs } from '../../alerting/excursions/measure-excursion.ts';
+import { findGapBeforeMs } from '../../alerting/excursions/measure-excursion.ts';
 import { loadSeriesAs } from '../readings/series-views.ts';
 import { knownUntilMs, signOf, type AlertExcursion } from './alert-excursion.ts';
 
@@ -53,7 +53,7 @@ export async function findUnwatchedEnd(
   if (search.excessOf(Number(held.value)) <= 0) return { ended_at: toIsoTimestamp(alert.endedMs) };
   const endedUs = await findRecoveryUs(database, search, range);
   if (endedUs === undefined) return undefined;
-  const gapMs = search.isBoolean ? undefined : await findEndGapMs(database, series, endedUs / 1000);
+  const gapMs = search.isBoolean ? undefined : await findGapBeforeMs(database, series, endedUs / 1000);
   return {
     ended_at: toIsoTimestamp(endedUs / 1000),
     ...(gapMs !== undefined && { ended_after: toIsoTimestamp(gapMs) }),

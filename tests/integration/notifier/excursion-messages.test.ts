@@ -261,6 +261,7 @@ test('a live start that follows lost readings is the latest possible one', async
   // A new alert is measured only if its rule can delay it.
   const held = { ...live(), rule: { ...rule, mutes: [{ until: new Date(agoMs(3600)).toISOString() }] } };
   await eventually(async () => assert.match((await compose(raised.tracked, held)).content.began, /or earlier/));
+  assert.equal((await measureExcursion(stores.database, raised.stored))?.started_after_ms, agoMs(300));
   await send('cut-1', [nowS, 4]);
   const { tracked } = await alertOf('cut-1');
   await eventually(async () =>

@@ -100,6 +100,12 @@ test('a maximum duration is rounded up', () => {
     duration_s: 127_800,
   };
   assert.equal(describeExcursion(excursion, false, en, 'en-GB'), 'Lasted at most 1 d 12 h.');
+  const afterGap = { ...excursion, started_after: start, duration_s: 80 };
+  assert.match(
+    describeExcursion({ ...afterGap, ended_after: undefined }, false, en, 'en-GB'),
+    /^Lasted at least 1 min 20 s/,
+  );
+  assert.match(describeExcursion(afterGap, false, en, 'en-GB'), /^Lasted 1 min 20 s \(uncertain\)/);
 });
 
 test('the console and CAP say what an offline switch has found now', () => {
