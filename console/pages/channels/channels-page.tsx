@@ -1,4 +1,4 @@
-import { useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 import { accountsApi } from '../../../contracts/api/endpoints/accounts.ts';
 import { channelsApi } from '../../../contracts/api/endpoints/channels.ts';
 import { routesApi } from '../../../contracts/api/endpoints/routes.ts';
@@ -33,6 +33,11 @@ export function ChannelsPage() {
   const rules = useApi(rulesApi.list, { query: { limit: 1000 } });
   const people = useApi(accountsApi.list, { query: { limit: 2000 }, enabled: isAdmin });
   const { coverage, reload: reloadCoverage } = useCoverage();
+  // Who is notified depends on which channels work, and the header shows both.
+  const states = channels.data.value?.items.map(({ state }) => state).join();
+  useEffect(() => {
+    if (states !== undefined) reloadCoverage();
+  }, [states]);
   /** The channel being edited: null for a new one, undefined while the dialog is closed. */
   const [edited, edit] = useState<Channel | null>();
   const [secret, setSecret] = useState<string | null>(null);
