@@ -14,6 +14,25 @@ setFlagsFromString('--wasm-tiering-budget=18000000');
 const EXTENDED_QUERY = new Set(Array.from('PBDECH', (type) => type.charCodeAt(0)));
 /** Frontend messages that end a query: Sync, and the self-contained simple Query. */
 const END_OF_QUERY = new Set(Array.from('SQ', (type) => type.charCodeAt(0)));
+/** The type and length of ReadyForQuery, which one byte of status follows. */
+const READY_HEADER = Buffer.from('Z\0\0\0\x05');
+const READY_BYTES = READY_HEADER.length + 1;
+
+/**
+ * Leaves out a ReadyForQuery at the end of a reply. PGlite sends one after an error, and another at the Sync. A client would
+ * take the second for the end of its next query, and then get each query's reply for the one after it.
+ */
+function withoutFinalReady(write: (data: Uint8Array) => void): (data: Uint8Array) => void {
+  /** These bytes were part of a row if more follow. */
+  let held: Uint8Array | undefined;
+  return (data) => {
+    if (held !== undefined) write(held);
+    const mayBeReady = data.length >= READY_BYTES && READY_HEADER.equals(data.subarray(-READY_BYTES, -1));
+    held = mayBeReady ? Uint8Array.from(data.subarray(-READY_BYTES)) : undefined;
+    const rest = mayBeReady ? data.subarray(0, -READY_BYTES) : data;
+    if (rest.length > 0) write(rest);
+  };
+}
 
 /**
  * PGlite for use behind its socket server. The server interleaves connections between messages unless a transaction is
@@ -25,9 +44,11 @@ export class EmbeddedDatabase extends PGlite {
 
   override async execProtocolRawStream(message: Uint8Array, options: ExecProtocolOptionsStream): Promise<void> {
     const type = message[0];
-    if (type !== undefined && EXTENDED_QUERY.has(type)) this.#queryIsOpen = true;
+    const isExtended = type !== undefined && EXTENDED_QUERY.has(type);
+    if (isExtended) this.#queryIsOpen = true;
     if (type !== undefined && END_OF_QUERY.has(type)) this.#queryIsOpen = false;
-    await super.execProtocolRawStream(message, options);
+    const onRawData = isExtended ? withoutFinalReady(options.onRawData) : options.onRawData;
+    await super.execProtocolRawStream(message, { ...options, onRawData });
   }
 
   override isInTransaction(): boolean {

@@ -76,6 +76,16 @@ async function askSmall(client: pg.Client): Promise<void> {
   }
 }
 
+test('a statement that fails has one end, so that later ones get their own replies', () =>
+  withClient(async (client) => {
+    let ends = 0;
+    client.connection.on('readyForQuery', () => (ends += 1));
+    await assert.rejects(client.query('SELECT 1 / $1::int', [0]), /division by zero/);
+    await assert.rejects(client.query('SELEC $1', [0]), /syntax error/);
+    assert.deepEqual((await client.query('SELECT $1::int AS answer', [7])).rows, [{ answer: 7 }]);
+    assert.equal(ends, 3);
+  }));
+
 test('each connection gets the answer to its own query, however its messages are cut up', async () => {
   await Promise.all([
     withClient((client) => sumLarge(client, 1)),
