@@ -56,18 +56,24 @@ const storedUnitOf = (unit: string | null | undefined): string | null => parseSo
 const givesStoredUnit = (unit: string, stored: StoredValue): boolean =>
   storedUnitOf(unit === '%' && /humidity/i.test(stored.name) ? '%RH' : unit) === stored.unit;
 
+/** Whether a field ends in its unit, as `energy_wh` does. */
+export function namesItsUnit(offer: OfferedValue): boolean {
+  const name = nameOf(offer);
+  const unit = proposeUnit(name, offer.value);
+  return unit !== undefined && name.toLowerCase().endsWith(`_${unit.toLowerCase().replace('/', '_')}`);
+}
+
 /** The old sensor's unit, if the number fits it better than the guess. A spare thermometer may still lie on a desk. */
 function findContinuedUnit(value: number, stored: StoredValue): string | undefined {
-  const { latest, unit } = stored;
-  const shown = displayUnitOf(stored);
-  if (typeof latest !== 'number' || shown === null || shown === unit) return undefined;
-  const { convert } = displayIn(unit, shown);
+  const { latest, unit, describedUnit: sent } = stored;
+  if (typeof latest !== 'number' || !sent || sent === unit) return undefined;
+  const { convert } = displayIn(unit, sent);
   if (unit !== 'Cel') {
     const ratio = value / convert(latest);
-    return ratio > 1 / MAX_STEP_RATIO && ratio < MAX_STEP_RATIO ? shown : undefined;
+    return ratio > 1 / MAX_STEP_RATIO && ratio < MAX_STEP_RATIO ? sent : undefined;
   }
   const distanceOf = (celsius: number): number => Math.min(Math.abs(celsius - latest), Math.abs(celsius - ROOM_CEL));
-  return distanceOf(displayIn(shown, unit).convert(value)) < distanceOf(value) ? shown : undefined;
+  return distanceOf(displayIn(sent, unit).convert(value)) < distanceOf(value) ? sent : undefined;
 }
 
 /** The unit with which a mapping makes the field continue the stored value. Undefined if it does not fit. */
@@ -86,8 +92,8 @@ function chooseUnit(
   if (stored.unit === null) return guessedUnit === undefined || stored.isNumber ? null : undefined;
   if (typeof value !== 'number') return undefined;
   const usual = stored.unit === 'Cel' ? stored.unit : displayUnitOf(stored);
-  const guess =
-    findContinuedUnit(value, stored) ?? guessedUnit ?? proposeUnit(nameOf(offer), value) ?? usual ?? stored.unit;
+  const continued = namesItsUnit(offer) ? undefined : findContinuedUnit(value, stored);
+  const guess = continued ?? guessedUnit ?? proposeUnit(nameOf(offer), value) ?? usual ?? stored.unit;
   return givesStoredUnit(guess, stored) ? guess : undefined;
 }
 

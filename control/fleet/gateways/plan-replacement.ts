@@ -11,7 +11,7 @@ import { loadRulesSelecting, type Queryable } from '../../alerting/limits/load-l
 import { loadTargetsWithSeries } from '../../alerting/rules/watched-devices.ts';
 import { listConfiguredSeries } from '../metrics/metric-settings.ts';
 import { loadSeriesAs } from '../readings/series-views.ts';
-import { matchValues, type StoredValue } from './match-values.ts';
+import { matchValues, namesItsUnit, type StoredValue } from './match-values.ts';
 import { listOfferedValues, type OfferedValue } from './offered-values.ts';
 import { mayBeSameSensor } from './sensor-origins.ts';
 import type { StoredAdoption } from './stored-gateway.ts';
@@ -69,6 +69,7 @@ export async function planReplacement(
       ({ name, unit }) =>
         `${name} is stored ${unit === null ? 'without a unit' : `in ${unit}`}, which its new field does not fit: choose another field or unit, or correct the stored unit`,
     ),
+    ...values.flatMap((value) => questionChangedUnit(value, offers, former)),
     ...lost
       .filter(({ metric }) => !without.includes(metric))
       .map(({ metric, options }) => {
@@ -101,6 +102,16 @@ export async function planReplacement(
   return { values, fields, faults, warnings };
 }
 
+/** One number cannot tell whether a new sensor has the unit that the owner chose for the old one, so a watched value needs an answer. */
+function questionChangedUnit(value: ContinuedValue, offers: readonly OfferedValue[], former: FieldMapping) {
+  const { metric, field, unit, watched, unit_guessed: isGuessed } = value;
+  const formerUnit = Object.values(former).find(([name]) => name === metric)?.[1];
+  const offer = offers.find((each) => each.field === field);
+  const isSame = parseSourceUnit(formerUnit ?? '')?.stated === parseSourceUnit(unit ?? '')?.stated;
+  if (!watched || !isGuessed || !formerUnit || isSame || offer === undefined || namesItsUnit(offer)) return [];
+  return `${field} states no unit, and may be in ${unit} or, like the old sensor's, in ${formerUnit}: map it with its unit, such as ${field}=${metric}:${formerUnit}`;
+}
+
 /** Without a stored unit, nothing shows that a battery used to be in percent and is now in volts. */
 function warnOfUnknownUnit({ metric, field, watched, options }: ContinuedValue, stored: readonly StoredValue[]) {
   const value = options.find((each) => each.field === field)?.value;
@@ -110,14 +121,15 @@ function warnOfUnknownUnit({ metric, field, watched, options }: ContinuedValue, 
   return `${metric} is stored without a unit, and its new value ${value} seems to be in ${likely}: check that its limit still fits`;
 }
 
-/** The old sensor needed its words mapped, and nothing shows the new one's word for an alarm before it is too late. */
+/** Nothing shows the new one's word for an alarm before it is too late. */
 function warnOfUnknownWords(value: ContinuedValue, offers: readonly OfferedValue[], former: FieldMapping) {
   const { metric, field, unit, watched } = value;
   const hadWords = Object.values(former).some(([name, words]) => name === metric && namesStateTexts(words));
   const sent = offers.find((each) => each.field === field)?.value;
   const isMapped = namesStateTexts(unit) && (typeof sent !== 'string' || stateOfText(unit ?? '', sent) !== undefined);
-  if (!watched || !hadWords || field === null || isMapped) return [];
-  return `the old sensor's words for ${metric} do not apply to ${field}: if the new one sends words too, map them, as in on=Flooding,off=Normal, or its alarm may be lost`;
+  const maySendWords = hadWords || typeof sent === 'string';
+  if (!watched || !maySendWords || field === null || isMapped) return [];
+  return `${metric} has no mapping for the words of ${field}: if it sends words of its own, map them, as in on=Flooding,off=Normal, or its alarm may be lost`;
 }
 
 const listFields = (options: ContinuedValue['options']): string =>

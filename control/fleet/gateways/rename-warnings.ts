@@ -50,7 +50,7 @@ export async function warnOfRescaledCounters(
     .filter((each) => rescaled.includes(each.name) && isCounter(each))
     .map(
       ({ name }) =>
-        `${name} is a counter, so a jump to the new unit would count as consumption: press New meter now, or run "telltale metrics new-meter ${device} ${name}"`,
+        `${name} is a counter, so a jump to the new unit would count as consumption: after its next reading, press New meter and give the time of this change, or run "telltale metrics new-meter ${device} ${name} --at ${new Date().toISOString()}"`,
     );
 }
 

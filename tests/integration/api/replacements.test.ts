@@ -8,6 +8,7 @@ import { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 import { rowPack } from '../../../testbed/readings/waveforms.ts';
 import { Registry } from '../../../testbed/registry/registry.ts';
 import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
+import { saveDescriptions } from '../../../control/fleet/metrics/value-units.ts';
 import { runTelltale } from '../../support/command-line.ts';
 import { eventually } from '../../support/eventually.ts';
 import { GatewayClient, HEALTHY_STATUS, heardSensor } from '../../support/gateway-client.ts';
@@ -16,6 +17,8 @@ import { startRegistryWorker } from '../../support/registry-worker.ts';
 import { openApi, type RunningApi } from '../../support/running-api.ts';
 
 type Values = HeardSensor['values'];
+
+const IN_CELSIUS = { temp: ['temperature', 'Cel'] };
 
 let api: RunningApi;
 let worker: AsyncDisposable;
@@ -87,9 +90,13 @@ test('a replacement resets what belonged to the old sensor, which stays ignored 
   const proposed = { metric: 'temperature', watched: true, field: 'temp', unit: 'Cel', unit_guessed: true, options };
   assert.deepEqual(values, [proposed]);
 
-  const { status, body } = await replace('fridge', { sensor: 'spare' });
-  assert.deepEqual([status, body['fields']], [200, { temp: ['temperature', 'Cel'] }]);
-  assert.match(String(body['warnings']), /temp continues temperature in Cel, which is a guess/);
+  const asked = await replace('fridge', { sensor: 'spare' });
+  assert.match(
+    String(asked.body['detail']),
+    /^temp states no unit, and may be in Cel or, like the old sensor's, in degF/,
+  );
+  const { status, body } = await replace('fridge', { sensor: 'spare', fields: IN_CELSIUS });
+  assert.deepEqual([status, body['fields']], [200, IN_CELSIUS]);
   const [adoption] = (await syncOf(gateway)).adopted ?? [];
   assert.deepEqual(
     [adoption?.sensor, adoption?.key_id, adoption?.stated_units, typeof adoption?.replaced_at],
@@ -193,10 +200,10 @@ test('new hardware under the same id loses the old mapping, and the values that 
   ];
   await gateway.sync({ inventory: { sensors, topics } });
   assert.match(
-    String((await replace('board', { sensor: 'board' })).body['detail']),
+    String((await replace('board', { sensor: 'board', fields: IN_CELSIUS })).body['detail']),
     /^a limit or rule watches water_leak, but the last message of board did not have it/,
   );
-  const { body } = await replace('board', { sensor: 'board', without: ['water_leak'] });
+  const { body } = await replace('board', { sensor: 'board', fields: IN_CELSIUS, without: ['water_leak'] });
   assert.match(String(body['warnings']), /last reported for board: .* replace it again/);
   const [adoption] = (await syncOf(gateway)).adopted ?? [];
   assert.deepEqual([adoption?.fields?.['temp'], adoption?.key_id], [['temperature', 'Cel'], null]);
@@ -214,9 +221,16 @@ test("a number continues in the old sensor's unit if it fits that better than th
   await api.stores.database.query(
     `UPDATE metrics SET display_unit = 'degF' WHERE device_id = 'cooler' AND name = 'temperature'`,
   );
-  await api.stores.database.query(
-    `UPDATE metrics SET display_unit = 'kW' WHERE device_id = 'cooler' AND name = 'power'`,
-  );
+  await gateway.announce(plain('same', guessed('temp', 38.2), bare('power_w', 4)));
+  const unitsOf = async (sensor: string) => {
+    const { values } = await check('cooler', { sensor });
+    return ['temperature', 'power'].map((name) => values?.find(({ metric }) => metric === name)?.unit).join(' ');
+  };
+  const describe = (metric: string, unit: string) =>
+    saveDescriptions(api.stores.database, [{ device: 'cooler', metric, unit, isStated: true }]);
+  await describe('power', 'kW');
+  assert.equal(await unitsOf('same'), 'Cel W', 'neither a display unit nor a number overrules the sensor');
+  await describe('temperature', 'degF');
   const cases = [
     [38.2, 2.15, 'degF kW'],
     [70, 2150, 'degF W'],
@@ -226,21 +240,25 @@ test("a number continues in the old sensor's unit if it fits that better than th
   await gateway.announce(
     ...cases.map(([temp, power], at) => plain(`s${at}`, guessed('temp', temp), bare('power', power))),
   );
-  for (const [at, [, , expected]] of cases.entries()) {
-    const { values } = await check('cooler', { sensor: `s${at}` });
-    const unitOf = (name: string) => values?.find(({ metric }) => metric === name)?.unit;
-    assert.equal(`${unitOf('temperature')} ${unitOf('power')}`, expected);
-  }
+  for (const [at, [, , expected]] of cases.entries()) assert.equal(await unitsOf(`s${at}`), expected);
+  const { body } = await replace('cooler', { sensor: 's0' });
+  assert.match(String(body['warnings']), /temp continues temperature in degF, which is a guess/);
 });
 
 test("a replacement questions the old sensor's words, and a meter's new unit asks for New meter", async () => {
   const fields = { status: ['water_leak', 'on=Leak,off=No Leak'], energy: ['energy', 'Wh'] };
   const gateway = await setUp('pit', { water_leak: null, energy: 'J' }, fields);
   const { body } = await adopt('pit', { sensor: 'pit', fields: { ...fields, energy: ['energy', 'kWh'] } });
-  assert.match(String(body['warnings']), /^energy is a counter, .* "telltale metrics new-meter pit energy"$/);
+  assert.match(
+    String(body['warnings']),
+    /^energy is a counter, .* "telltale metrics new-meter pit energy --at 2\S+Z"$/,
+  );
   await gateway.announce(plain('other', bare('status', false)));
   const replaced = await replace('pit', { sensor: 'other', fields: { status: ['water_leak', null] } });
-  assert.match(String(replaced.body['warnings']), /old sensor's words for water_leak .* alarm may be lost/);
+  assert.match(
+    String(replaced.body['warnings']),
+    /water_leak has no mapping for the words of status.* alarm may be lost/,
+  );
 });
 
 test('a replacement warns that a mute silences the new hardware too, with a sensor or a token', async () => {
@@ -280,7 +298,7 @@ test('the new sensor may be at another gateway, and the same sensor only moves t
     adopted?.map(({ device }) => device),
     ['neighbour'],
   );
-  await replace('shed', { sensor: 'twin', gateway: 'shed' });
+  await replace('shed', { sensor: 'twin', gateway: 'shed', fields: IN_CELSIUS });
   assert.deepEqual([(await syncOf(second)).adopted, await statesAt('barn')], [[], ['shed ignored', 'twin waiting']]);
 });
 
@@ -290,7 +308,7 @@ test('a plain sender of the same name at another gateway is new hardware, and a 
     thresholdRule({ id: 'silo', scope: { devices: ['silo'], metrics: ['battery'] } }),
   ]);
   await (await GatewayClient.enrol(api, 'yard')).announce(plain('silo', guessed('temp', 20), bare('battery', 3.1)));
-  const { body } = await replace('silo', { sensor: 'silo', gateway: 'yard' });
+  const { body } = await replace('silo', { sensor: 'silo', gateway: 'yard', fields: IN_CELSIUS });
   assert.deepEqual(body['fields'], { temp: ['temperature', 'Cel'] });
   assert.match(String(body['warnings']), /battery is stored without a unit, and its new value 3.1 seems to be in V/);
 });
