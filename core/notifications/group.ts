@@ -15,6 +15,8 @@ import type { TrackedAlert } from './tracked-alert.ts';
 
 /** The health check that ends an outage comes first, so that a dead device's alarm follows the all-clear. */
 const RELEASE_DELAY_MS = 15_000;
+/** After a start, most sensors have reported within this time. */
+const MIN_WATCHED_MS = 300_000;
 
 /** A group, as one of its alerts sees it. */
 export interface AlertGroup {
@@ -65,14 +67,14 @@ export function toOutageGroup(outage: Outage, member: OutageMember): AlertGroup 
 export function toRecurrenceGroup(alert: TrackedAlert, last: TrackedAlert): AlertGroup | undefined {
   if (alert.recurrence === undefined) return undefined;
   const { id, unacknowledged, windowMs, leftMs = Infinity } = alert.recurrence;
-  const { unwatchedUntilMs = 0 } = last.recurrence ?? {};
+  const { unwatchedUntilMs = 0, restartedMs = 0 } = last.recurrence ?? {};
   const isBrokenOff = alert.end === 'lost' || alert.latest.kind === 'cancelled';
   return {
     kind: 'recurrence',
     id,
     unacknowledged,
     silencesAlert: false,
-    endsMs: last.end === null ? Infinity : Math.max(last.latest.decidedMs, unwatchedUntilMs) + windowMs,
+    endsMs: last.end === null ? Infinity : Math.max(last.latest.decidedMs, unwatchedUntilMs, restartedMs) + windowMs,
     releaseMs: Math.min(leftMs, alert.raisedMs + windowMs, isBrokenOff ? alert.latest.decidedMs : Infinity),
   };
 }
@@ -90,16 +92,18 @@ export function noteUnwatched(
   const { recurrence, rule, subject, end, latest } = last;
   if (recurrence === undefined || end === null) return last;
   const { unwatchedUntilMs: knownMs = 0 } = recurrence;
-  const hasEndedWhileDown = Math.max(latest.decidedMs, knownMs) + recurrence.windowMs < resumedMs;
   const unwatchedUntilMs = Math.max(
-    hasEndedWhileDown ? resumedMs : 0,
     // It may have been ended early.
     Math.min(knownMs, nowMs),
     isSilent ? heldUntilMs(nowMs) : 0,
     (maintenanceAt(maintenance, subject, nowMs * 1000)?.untilUs ?? 0) / 1000,
     ...mutesAt(mutes.get(rule) ?? [], subject, nowMs).map(({ until }) => Date.parse(until)),
   );
-  return unwatchedUntilMs === knownMs ? last : { ...last, recurrence: { ...recurrence, unwatchedUntilMs } };
+  const quietSinceMs = Math.max(latest.decidedMs, knownMs, recurrence.restartedMs ?? 0);
+  const isEndUnseen = quietSinceMs < resumedMs && quietSinceMs + recurrence.windowMs < resumedMs + MIN_WATCHED_MS;
+  if (unwatchedUntilMs === knownMs && !isEndUnseen) return last;
+  const restartedMs = isEndUnseen ? resumedMs : recurrence.restartedMs;
+  return { ...last, recurrence: { ...recurrence, unwatchedUntilMs, restartedMs } };
 }
 
 export const isGroupEnd = ({ reason }: Pick<Delivery, 'reason'>): boolean =>

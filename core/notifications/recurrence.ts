@@ -22,6 +22,8 @@ export interface TrackedRecurrence {
   readonly unacknowledged: Unacknowledged | null;
   /** Until when a mute, maintenance or silence has kept crossings from raising alerts. The window counts from then. */
   readonly unwatchedUntilMs?: number | undefined;
+  /** When Telltale started, if the window would otherwise have ended before it had watched the value again. */
+  readonly restartedMs?: number | undefined;
   /** When the alert became a new alarm. */
   readonly leftMs?: number | undefined;
 }

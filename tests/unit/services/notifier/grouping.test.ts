@@ -42,8 +42,9 @@ test('a value that keeps crossing gives five messages, one escalation and a last
   world.cross(11);
   assert.equal(world.attempts.filter(({ channel }) => channel === 'siren').length, 34);
   assert.deepEqual(takeMessages(world), [...TWO_CROSSINGS, 'phone raised: 3 crossings', 'ben escalation: 9 crossings']);
-  world.run(1780);
+  world.run(1400);
   world.restart();
+  world.run(380);
   assert.deepEqual(takeMessages(world), []);
   world.run(20);
   assert.deepEqual(takeMessages(world).sort(), ['ben resolved: 17 crossings', 'phone resolved: 17 crossings']);
@@ -110,17 +111,21 @@ test('a mute raises no alerts, so the window before the all-clear starts when it
   assert.deepEqual(takeMessages(world), ['phone resolved: 4 crossings']);
 });
 
-test('a power cut that outlasts the window gives no all-clear until a whole window has been watched', () => {
-  const world = open({ escalation: [] });
-  world.devices.length = 0;
-  world.cross(4);
-  world.takeDelivered();
-  world.nowMs += 3_600_000;
-  world.restart();
-  world.run(1780);
-  assert.deepEqual(takeMessages(world), []);
-  world.run(40);
-  assert.deepEqual(takeMessages(world), ['phone resolved: 4 crossings']);
+test('a power cut that takes most of the window gives no all-clear until a whole window has been watched', () => {
+  for (const cutS of [1750, 3600]) {
+    const world = open({ escalation: [] });
+    world.devices.length = 0;
+    world.cross(4);
+    world.takeDelivered();
+    const cutMs = world.nowMs;
+    world.nowMs += cutS * 1000;
+    world.restart();
+    world.run(1780);
+    assert.deepEqual(takeMessages(world), []);
+    world.run(40);
+    assert.ok((world.attempts[0]?.group?.endedMs ?? Infinity) <= cutMs, 'the value was back before the cut');
+    assert.deepEqual(takeMessages(world), ['phone resolved: 4 crossings']);
+  }
 });
 
 test('a recurrence has no all-clear while its device is offline, or after another rule has taken it over', () => {
