@@ -127,7 +127,8 @@ test('a backlog reaches people as one message and no machine, and a late leak re
     await eventually(async () =>
       assert.match(await telltale('devices', 'show', 'fridge'), /too-cold +temperature +out_of_order/),
     );
-    assert.match(await telltale('devices', 'show', 'cellar'), /interval +28800 s \(automatic\)/);
+    assert.match(await telltale('devices', 'show', 'cellar'), /interval +not known yet/);
+    assert.equal((await new PresenceReader(redis).read()).find('cellar')?.periodUs, 28_800e6);
     const cellarState = async () => (await new PresenceReader(redis).read()).stateOf({ id: 'cellar', disabled: false });
     assert.equal(await cellarState(), 'late');
     await telltale('devices', 'describe', 'cellar', '--report-interval', '1s');

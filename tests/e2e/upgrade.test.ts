@@ -91,7 +91,9 @@ test(
     const active = (await released.client.active()).alerts.filter(({ rule_kind: kind }) => kind === 'quorum');
     assert.deepEqual(active.map(({ rule }) => rule).sort(), ['after', 'before', 'during']);
 
-    assert.equal((await rollBack(platform, PREVIOUS_RELEASE)).stderr, '');
+    // The load keeps crossing its limit. Nothing else may be dropped.
+    const { stderr } = await rollBack(platform, PREVIOUS_RELEASE);
+    assert.match(stderr, /^(warning: the rollback drops the open outages and the values that keep crossing.*\n)?$/);
     await released.receives(20);
     const towns = [before, during, after];
     await after.network.send('after-rollback', [1]);

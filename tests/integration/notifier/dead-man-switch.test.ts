@@ -185,7 +185,7 @@ test("the message is in the installation's language and time zone, and the next 
     world.stayDown(60);
   }
   const [first, allClear, second, ...others] = world.ntfy.delivered;
-  assert.match(first?.text ?? '', /^Dejó de dar señal después de las 23:50 .*del 5 de enero/);
+  assert.match(first?.text ?? '', /^Su última señal fue a las 23:50 .*del 5 de enero/);
   assert.match(allClear?.text ?? '', /entre 23:50 .* y 0?0:55/);
   assert.ok(second && second.id !== first?.id && others.length === 0);
 });
