@@ -70,7 +70,7 @@ function readSettings(): z.infer<z.ZodObject<typeof settings>> {
   }
 }
 
-/** A start locks the data folder long before it writes its addresses there. So does a backup of a stopped installation. */
+/** A locked data folder without a run file means that Telltale is still starting, or that a backup or restore is using it. */
 async function explainNoPlatform(missingSettings: string): Promise<string> {
   const holder = await findFolderHolder(resolve(readSettings().TELLTALE_DEV_DIR));
   return holder === undefined

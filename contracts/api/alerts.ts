@@ -126,7 +126,7 @@ export const excursionSchema = z.object({
   value: z.number().nullable(),
   /** When the threshold was crossed, or the device was last seen. `began_at` is later by the rule's hold time. */
   started_at: timestampSchema,
-  /** The last reading before a gap in which the value crossed the threshold. It may have done so before `started_at`. */
+  /** Present if readings are missing before `started_at`: the time of the last one. The value crossed the threshold in that gap. */
   started_after: timestampSchema.optional(),
   /** Present if an edit of its rule, or a move to a wider one, ended the alert without a recovery under its limits. */
   ended_by_rule_change: z.literal(true).optional(),

@@ -63,7 +63,7 @@ export function updateReportCadence(before: ReportCadence | undefined, newestUs:
 const countRun = (gapsUs: readonly number[], gapUs: number): number =>
   gapsUs.slice(-MIN_RUN).filter((each) => isSimilar(each, gapUs)).length;
 
-/** A device that sends its report in parts, or has several timers, has unequal intervals, of which the longest recurs. */
+/** Whether the longest recent interval keeps recurring, as in 1, 9, 1, 9 s from a device that sends each report in two parts. */
 function repeatsCycle(gapsUs: readonly number[]): boolean {
   const longestUs = Math.max(...gapsUs);
   return gapsUs.length === MAX_GAPS && gapsUs.filter((gapUs) => isSimilar(gapUs, longestUs)).length >= MIN_RUN;

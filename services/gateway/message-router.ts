@@ -137,7 +137,10 @@ export class MessageRouter {
     return { ...result, readings: readings.map((reading) => this.#afterStoredState(reading, message)) };
   }
 
-  /** The decoder forgets values at a restart, so it can neither recognise a stored state nor date a change after it. */
+  /**
+   * Compares an on/off reading with the stored state, which the decoder forgets at a restart. Marks a retained copy of
+   * it as restated, and dates a change with the same timestamp just after it.
+   */
   #afterStoredState(reading: DecodedReading, { retained }: SourceMessage): DecodedReading {
     const { device, metric, value, time } = reading;
     const stored = typeof value === 'boolean' ? this.#storedStateOf(device, metric) : undefined;

@@ -2,8 +2,8 @@ import type { Limit } from '../../../contracts/api/limits.ts';
 import { DAYS } from '../../../core/detection/rules/active-hours.ts';
 import { formatDuration } from '../../options/duration.ts';
 
-/** A margin that was converted from another unit has endless digits. */
-const END_DIGITS = 6;
+/** A unit conversion gives thresholds such as 3.88888888888889, which are rounded for display. */
+const THRESHOLD_DIGITS = 6;
 const WINDOW_NAMES = { hour: 'hour', day: '24 hours' };
 
 /** Such as `all devices` or `site north`. */
@@ -39,9 +39,14 @@ function describeTrigger({ above, below, per, state, unit, exempt, offline, dura
   return `${sides.join(' or ')}${suffix}${delay}`;
 }
 
+function roundThreshold(value: number | undefined): number | undefined {
+  return value === undefined ? undefined : Number(value.toPrecision(THRESHOLD_DIGITS));
+}
+
 /** Such as `; an alert ends at 7.5 Cel or less`. Empty unless the limit compares numbers. */
 export function describeEnd({ recovers_above: above, recovers_below: below, unit }: Limit): string {
-  const [lowest, highest] = [above, below].map((end) => end && Number(end.toPrecision(END_DIGITS)));
+  const lowest = roundThreshold(above);
+  const highest = roundThreshold(below);
   const suffix = unit === null ? '' : ` ${unit}`;
   if (highest === undefined) return lowest === undefined ? '' : `; an alert ends at ${lowest}${suffix} or more`;
   return `; an alert ends ${lowest === undefined ? `at ${highest}${suffix} or less` : `between ${lowest} and ${highest}${suffix}`}`;

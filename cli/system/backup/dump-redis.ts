@@ -17,7 +17,7 @@ const SCANS = {
 } as const;
 /** Keys that describe running processes or current alerts. The services rebuild them, as after a loss of Redis. */
 const LEFT_OUT = [
-  // Outages are restored with the database, so the record of their notices must be too.
+  // Downtime notices are kept. Without them, a restored outage would be announced again.
   /^tt:\{alerts\}:(?!downtime-notice:)/,
   /^tt:\{(triggers|jobs|demo|firmware)\}|^\{tt:jobs\}/,
   // A new epoch rejects replays of messages that were accepted after the backup.

@@ -121,7 +121,7 @@ function warnOfUnknownUnit({ metric, field, watched, options }: ContinuedValue, 
   return `${metric} is stored without a unit, and its new value ${value} seems to be in ${likely}: check that its limit still fits`;
 }
 
-/** Nothing shows the new one's word for an alarm before it is too late. */
+/** The gateway drops words that it does not know, and the new sensor's word for an alarm is not seen until there is one. */
 function warnOfUnknownWords(value: ContinuedValue, offers: readonly OfferedValue[], former: FieldMapping) {
   const { metric, field, unit, watched } = value;
   const hadWords = Object.values(former).some(([name, words]) => name === metric && namesStateTexts(words));

@@ -89,7 +89,7 @@ export function reconcile(
   return [...offline, ...handedOver, ...outdated, ...suspended];
 }
 
-/** A state implies that its alert was published with the rule's severity, which an edit may have changed. */
+/** After an edit of the rule's severity, records the old one as published, so that the next evaluation sends an update. */
 function keepToldSeverity(record: RuleStateRecord, rule: DeviceRule | undefined): void {
   const { state, limits } = record;
   const former = limits?.severity;

@@ -85,7 +85,7 @@ function describeConsumption(scene: Scene): Description | undefined {
     const statement = named(texts.consumptionBack);
     return { statement, sentences: [period, texts.reached(inWindow(peak ?? show(measure)))] };
   }
-  // A burst pipe has gone on since the alert's last update.
+  // Follow-ups use the stored peak, because the alert's own measure can be an hour old.
   const most = peakSoFar(peak, scene);
   if (most !== undefined) return { statement: named(texts.used(inWindow(most))), sentences: [period] };
   const statement = named(texts.used(inWindow(show(measure))));
