@@ -19,6 +19,7 @@ export class ResourceStack {
   readonly #log: Logger;
   readonly #open: Resource[] = [];
   #closingSinceMs = 0;
+  #closing: Promise<void> | undefined;
 
   constructor(log: Logger) {
     this.#log = log;
@@ -52,7 +53,13 @@ export class ResourceStack {
       .reverse();
   }
 
-  async close(): Promise<void> {
+  /** A call during another one waits for it. Afterwards, the stack takes new resources. */
+  close(): Promise<void> {
+    this.#closing ??= this.#closeAll().finally(() => (this.#closing = undefined));
+    return this.#closing;
+  }
+
+  async #closeAll(): Promise<void> {
     this.#closingSinceMs = performance.now();
     for (let resource = this.#open.at(-1); resource !== undefined; resource = this.#open.at(-1)) {
       try {

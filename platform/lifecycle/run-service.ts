@@ -8,11 +8,14 @@ import { createLogger, type Logger, type LogLevel } from '../log/logger.ts';
 import './allow-slow-handshakes.ts';
 import { awaitWithIdleTimeout } from './await-with-timeout.ts';
 import { stretchable } from './deadlines.ts';
+import { explainTimeout } from './explain-timeout.ts';
 import { ResourceStack } from './resource-stack.ts';
 import { StartupError } from './startup-error.ts';
 
 /** How long a service's graceful shutdown may wait for others, after which it is abandoned. */
 const DRAIN_DEADLINE_MS = 4500;
+/** After a power cut, everything on a machine starts at once, and a store's first replies can be slow. */
+const MAX_START_ATTEMPTS = 10;
 
 export interface ServiceDefinition<Config> {
   readonly name: ServiceName;
@@ -93,7 +96,8 @@ export async function runServices(
     log.fatal({ err: error }, 'cannot go on');
     void stop(1, 'fault');
   };
-  const run = async ({ log, start }: ConfiguredService): Promise<void> => {
+  const run = async (service: ConfiguredService, attempt = 1): Promise<void> => {
+    const { log, resources, start } = service;
     try {
       if (stopping) return;
       await start((error) => fail(log, error));
@@ -104,6 +108,10 @@ export async function runServices(
       if (error instanceof StartupError) {
         log.fatal(error.message);
         await stop(1, 'refused to start');
+      } else if (explainTimeout(error) !== undefined && attempt < MAX_START_ATTEMPTS) {
+        log.warn({ err: error }, 'could not start, trying again');
+        if (await closeInTime(resources)) await run(service, attempt + 1);
+        else fail(log, error);
       } else {
         fail(log, error);
       }
@@ -115,16 +123,20 @@ export async function runServices(
   process.on('uncaughtException', (error) => fail(processLog, error));
   process.on('unhandledRejection', (error) => fail(processLog, error));
   if (first !== undefined) await run(first);
-  await Promise.all(services.filter((service) => service !== first).map(run));
+  await Promise.all(services.filter((service) => service !== first).map((service) => run(service)));
   dozeBetweenCommits();
 }
 
 /** Returns whether the service stopped in time. */
 async function drain({ log, resources }: ConfiguredService, reason: string): Promise<boolean> {
   log.info({ reason }, 'stopping');
-  const closing = resources.close().then(() => true);
-  const isClosed = (await awaitWithIdleTimeout(stretchable(DRAIN_DEADLINE_MS), closing)) ?? false;
+  const isClosed = await closeInTime(resources);
   if (isClosed) log.info('stopped');
   else log.error({ open: resources.names() }, 'did not stop in time');
   return isClosed;
+}
+
+async function closeInTime(resources: ResourceStack): Promise<boolean> {
+  const closing = resources.close().then(() => true);
+  return (await awaitWithIdleTimeout(stretchable(DRAIN_DEADLINE_MS), closing)) ?? false;
 }

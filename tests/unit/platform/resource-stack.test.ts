@@ -57,3 +57,11 @@ test('what is still open is named, the first to close first, with those of its p
   await closing;
   assert.deepEqual(stack.names(), []);
 });
+
+test('two closings at once close each resource once', async () => {
+  const stack = new ResourceStack(createLogger('test', 'silent'));
+  const closed: string[] = [];
+  for (const name of ['first', 'second']) stack.defer(name, () => void closed.push(name));
+  await Promise.all([stack.close(), stack.close()]);
+  assert.deepEqual(closed, ['second', 'first']);
+});
