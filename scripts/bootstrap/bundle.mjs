@@ -40,12 +40,12 @@ const BANNER = [
 ].join(' ');
 
 /**
- * V8 keeps a bundle's source in memory, with two bytes a character if any is beyond Latin-1. esbuild escapes those in
+ * V8 keeps a bundle's source in memory, with two bytes a character if any is beyond ASCII. esbuild escapes those in
  * strings, but not in regular expressions. Raw templates would change their value.
  */
 function escapeWideCharacters(source) {
   if (source.includes('.raw`')) return source;
-  return source.replace(/(?<!\\)[\u0100-\ud7ff]/g, (wide) => `\\u${wide.charCodeAt(0).toString(16).padStart(4, '0')}`);
+  return source.replace(/(?<!\\)[\u00a1-\ud7ff]/g, (wide) => `\\u${wide.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
 
 /** Rewrites `import.meta` so that bundled modules still find their Lua scripts and assets in the compiled tree. */

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
+import { isAscii } from 'node:buffer';
 import { execFile } from 'node:child_process';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { glob, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
@@ -55,6 +56,12 @@ test('npm pack in a fresh clone makes the package, with all that it needs and no
     'clients/python/telltale.py',
   ])
     assert.ok(files.includes(file), `${file} is missing`);
+});
+
+test('the bundles are ASCII, because any other character doubles the memory for their source', async () => {
+  const bundles = await Array.fromAsync(glob(join(app.folder, 'node_modules/telltale/dist/bundles/**/*.js')));
+  assert.notEqual(bundles.length, 0);
+  for (const bundle of bundles) assert.ok(isAscii(await readFile(bundle)), bundle);
 });
 
 test('installed in an empty folder, it runs at once: help, a device, a rule, an alert', async () => {
