@@ -23,7 +23,7 @@ async function runCommandLine([name, ...args]) {
   if (command.script === undefined) return 0;
   const script = command.built ? [programIn(join(root, 'dist'), command.script)] : ['--import', 'tsx', command.script];
   if (!existsSync(script.at(-1))) throw new BootstrapFailure(`${script.at(-1)} is missing.`);
-  if (name === 'start') return runSupervisor(script[0], args);
+  if (name === 'start') return runSupervisor(join(root, 'dist'), args);
   return runScript(['--enable-source-maps', ...script, ...args], { cwd: root });
 }
 

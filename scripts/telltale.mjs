@@ -53,7 +53,7 @@ async function startPlatform() {
   const { hasExternalRedis } = await import('./bootstrap/system-packages.mjs');
   if (!hasExternalRedis()) await requireRedisServer();
   const { runSupervisor } = await import('./bootstrap/run-script.mjs');
-  process.exitCode = await runSupervisor(programIn(dist, 'scripts/start.js'), args);
+  process.exitCode = await runSupervisor(dist, args);
 }
 
 try {

@@ -14,8 +14,11 @@ export interface MemoryOptions {
 
 /** By default, glibc raises its threshold whenever a large block is freed, and then keeps such blocks. */
 const RETURN_LARGE_BLOCKS = { MALLOC_MMAP_THRESHOLD_: '131072' };
-/** With several arenas, glibc also keeps the compiler's freed memory once for each thread. */
-const SMALL_MALLOC = { ...RETURN_LARGE_BLOCKS, MALLOC_ARENA_MAX: '1' };
+/**
+ * This threshold is just below the size of the blocks in which V8 parses a bundle, so glibc returns those too. With
+ * several arenas, it would keep the compiler's freed memory once for each thread.
+ */
+const SMALL_MALLOC = { MALLOC_MMAP_THRESHOLD_: '32000', MALLOC_ARENA_MAX: '1' };
 
 /** Collecting young objects is a twentieth of the work in a burst, and busy threads would contend for a single arena. */
 const FOR_BURSTS: MemoryOptions = { nodeOptions: ['--max-semi-space-size=16'], env: RETURN_LARGE_BLOCKS };
@@ -34,6 +37,9 @@ export const SERVICE_MEMORY_OPTIONS: Readonly<Record<ServiceName, MemoryOptions>
 };
 
 export const SHARED_MEMORY_OPTIONS = FOR_SIZE;
+
+/** No reading or alert passes through the supervisor. */
+export const SUPERVISOR_MEMORY_OPTIONS = FOR_SIZE;
 
 export const DATABASE_MEMORY_OPTIONS = FOR_SIZE;
 

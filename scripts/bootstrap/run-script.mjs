@@ -1,10 +1,13 @@
 import { spawn } from 'node:child_process';
 import { constants } from 'node:os';
+import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { setFlagsFromString } from 'node:v8';
+import { programIn } from './sources.mjs';
 
 const FORWARDED = ['SIGINT', 'SIGTERM', 'SIGHUP'];
 const PARENT_POLL_MS = 1000;
+/** Not a setting: lists the variables that `restartWith` has added. */
+const ADDED_VARIABLES = 'SUPERVISOR_ADDED_VARIABLES';
 
 /** Detects that npm was killed without forwarding a signal, by watching for a change of parent process. */
 function watchForNpm(onOrphaned) {
@@ -39,13 +42,30 @@ export function runScript(args, options) {
 }
 
 /**
+ * Replaces this process with the same command, because V8 and glibc read their options only at the start. That also drops
+ * what a build has loaded. Returns in the new process, with the original environment for its children.
+ */
+function restartWith({ nodeOptions, env }) {
+  const added = process.env[ADDED_VARIABLES];
+  if (added !== undefined) {
+    for (const name of [ADDED_VARIABLES, ...added.split(',')]) Reflect.deleteProperty(process.env, name);
+    return;
+  }
+  // A process manager's channel would not survive.
+  if (process.channel !== undefined) return;
+  const names = Object.keys(env).filter((name) => !(name in process.env));
+  const command = [process.execPath, ...nodeOptions, ...process.execArgv, ...process.argv.slice(1)];
+  process.execve(process.execPath, command, { ...env, ...process.env, [ADDED_VARIABLES]: names.join(',') });
+}
+
+/**
  * Runs the supervisor of `telltale start` in this process, which would otherwise wait beside it for as long as the
  * platform runs. Returns its exit code.
  */
-export async function runSupervisor(program, args) {
-  // No reading or alert passes through the supervisor, so it trades speed for memory.
-  setFlagsFromString('--semi-space-growth-factor=1');
-  setFlagsFromString('--optimize-for-size');
+export async function runSupervisor(dist, args) {
+  const { SUPERVISOR_MEMORY_OPTIONS } = await import(pathToFileURL(join(dist, 'runtime/process/small-memory.js')).href);
+  restartWith(SUPERVISOR_MEMORY_OPTIONS);
+  const program = programIn(dist, 'scripts/start.js');
   process.argv = [process.execPath, program, ...args];
   // Not a signal: a second one would cut short a shutdown that has already begun.
   watchForNpm(() => process.emit('disconnect'));
