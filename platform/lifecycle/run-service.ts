@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import type { ServiceName } from '../../contracts/services.ts';
 import { dozeBetweenCommits } from './solo.ts';
 import { logSettings } from '../config/fragments.ts';
@@ -8,14 +9,15 @@ import { createLogger, type Logger, type LogLevel } from '../log/logger.ts';
 import './allow-slow-handshakes.ts';
 import { awaitWithIdleTimeout } from './await-with-timeout.ts';
 import { stretchable } from './deadlines.ts';
-import { explainTimeout } from './explain-timeout.ts';
 import { ResourceStack } from './resource-stack.ts';
 import { StartupError } from './startup-error.ts';
+import { isStoreUnavailable } from './store-unavailable.ts';
 
 /** How long a service's graceful shutdown may wait for others, after which it is abandoned. */
 const DRAIN_DEADLINE_MS = 4500;
 /** After a power cut, everything on a machine starts at once, and a store's first replies can be slow. */
-const MAX_START_ATTEMPTS = 10;
+const MAX_START_ATTEMPTS = 20;
+const START_RETRY_PAUSE_MS = 1000;
 
 export interface ServiceDefinition<Config> {
   readonly name: ServiceName;
@@ -105,13 +107,15 @@ export async function runServices(
     } catch (error) {
       // The shutdown has closed what this service was using. Its error would hide the cause.
       if (stopping) return;
-      if (error instanceof StartupError) {
+      const cause = error instanceof StartupError ? error.cause : error;
+      const mayRetry = cause instanceof Error && isStoreUnavailable(cause) && attempt < MAX_START_ATTEMPTS;
+      if (mayRetry && (await closeInTime(resources))) {
+        if (attempt === 1) log.warn({ err: cause }, 'could not start, trying again');
+        await delay(START_RETRY_PAUSE_MS);
+        await run(service, attempt + 1);
+      } else if (error instanceof StartupError) {
         log.fatal(error.message);
         await stop(1, 'refused to start');
-      } else if (explainTimeout(error) !== undefined && attempt < MAX_START_ATTEMPTS) {
-        log.warn({ err: error }, 'could not start, trying again');
-        if (await closeInTime(resources)) await run(service, attempt + 1);
-        else fail(log, error);
       } else {
         fail(log, error);
       }

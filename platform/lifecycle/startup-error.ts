@@ -1,7 +1,7 @@
 /** A startup failure that the operator can fix. Printed without a stack trace. */
 export class StartupError extends Error {
-  constructor(message: string) {
-    super(message);
+  constructor(message: string, options?: ErrorOptions) {
+    super(message, options);
     this.name = 'StartupError';
   }
 }

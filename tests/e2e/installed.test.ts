@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { isAscii } from 'node:buffer';
 import { execFile } from 'node:child_process';
-import { glob, mkdtemp, readFile, rm } from 'node:fs/promises';
+import { globSync } from 'node:fs';
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
@@ -59,7 +60,7 @@ test('npm pack in a fresh clone makes the package, with all that it needs and no
 });
 
 test('the bundles are ASCII, because any other character doubles the memory for their source', async () => {
-  const bundles = await Array.fromAsync(glob(join(app.folder, 'node_modules/telltale/dist/bundles/**/*.js')));
+  const bundles = globSync(join(app.folder, 'node_modules/telltale/dist/bundles/**/*.js'));
   assert.notEqual(bundles.length, 0);
   for (const bundle of bundles) assert.ok(isAscii(await readFile(bundle)), bundle);
 });

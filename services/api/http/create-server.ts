@@ -9,6 +9,7 @@ import { parseInput, errorOutcome, type OperationError } from '../../../control/
 import { explainExcessiveJson, MAX_JSON_CONTAINERS } from '../../../core/text/json-limits.ts';
 import { ArchiveError } from '../../../platform/archive/object-store.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
+import { isStoreUnavailable } from '../../../platform/lifecycle/store-unavailable.ts';
 import { isDatabaseClosed } from '../../../platform/postgres/data-error.ts';
 import { denyUndeclaredRoutes } from './route-access-policy.ts';
 import { problemOf, sendProblem, sendOperationError } from './problem-reply.ts';
@@ -142,7 +143,7 @@ export function createServer(log: Logger): FastifyInstance {
       const detail = 'this period is archived, and the archive is unavailable; the log of the API has the cause';
       return await sendProblem(reply, problemOf(503, 'temporary-reduced-capacity', { detail, retry_after_s: 30 }));
     }
-    if (isStoreUnavailable(error)) {
+    if (isStoreUnavailable(error) || isDatabaseClosed(error)) {
       log.warn({ err: error, route: request.routeOptions.url }, 'a data store is unavailable');
       const detail = 'PostgreSQL or Redis is unavailable; try again in a moment';
       return await sendProblem(reply, problemOf(503, 'temporary-reduced-capacity', { detail, retry_after_s: 2 }));
@@ -158,14 +159,4 @@ export function createServer(log: Logger): FastifyInstance {
 
 function explainClientError({ statusCode, message }: FastifyError, { routeOptions }: FastifyRequest): string {
   return statusCode === 413 ? `the request body is larger than the limit of ${routeOptions.bodyLimit} bytes` : message;
-}
-
-/** Codes of transient errors: broken connections, and a database that is starting, read-only or out of connections. */
-const TRANSIENT_CODES = /^(ECONN|EPIPE|ETIMEDOUT|ENOTFOUND|57P0|53300|08|25006)/;
-/** Transient errors that have only a message, such as all Redis errors. */
-const TRANSIENT_MESSAGES =
-  /timeout|timed out|Connection (terminated|is closed)|Stream isn't writeable|max retries per request|^(LOADING|READONLY|CLUSTERDOWN) /i;
-
-function isStoreUnavailable(error: Error & { readonly code?: string }): boolean {
-  return TRANSIENT_CODES.test(error.code ?? '') || TRANSIENT_MESSAGES.test(error.message) || isDatabaseClosed(error);
 }

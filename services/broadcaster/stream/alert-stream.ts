@@ -31,8 +31,6 @@ const POLL_INTERVAL_MS = 1000;
 const DOWN_AFTER_MS = 3000;
 /** Subscribers with several addresses look for a better server sooner, which is harmless if there is none. */
 const STALE_AFTER_MS = 1500;
-/** The first read can time out while other services start in the same process. */
-const START_ATTEMPTS = 5;
 const PUBLISHED_HEAD = /^\{"type":"alert","cursor":"[0-9-]+",(?:"previous":"[0-9-]+",)?/;
 const ZERO_CURSOR: StreamCursor = { ms: 0, seq: 0 };
 
@@ -70,6 +68,7 @@ export class AlertStream {
   #batchTimer: NodeJS.Timeout | undefined;
   readonly #waiting: ((isSynced: boolean) => void)[] = [];
   #isSyncing = false;
+  #readError: unknown;
   /** Number of entries ever added to the stream up to the window's end, for comparison with Redis's `entries-added`. */
   #entryCount = 0;
 
@@ -106,8 +105,9 @@ export class AlertStream {
     });
     await keepSubscribed(subscriber, alerts, log, () => void this.refresh());
     this.#respondedAtMs = performance.now();
-    for (let attempt = 0; attempt < START_ATTEMPTS; attempt += 1) if (await this.refresh()) break;
-    if (this.#window.epoch === '') throw new StartupError('The alerts cannot be read. Check the Redis of REDIS_URL.');
+    await this.refresh();
+    if (this.#window.epoch === '')
+      throw new StartupError('The alerts cannot be read. Check the Redis of REDIS_URL.', { cause: this.#readError });
     this.#stop = repeat({ pauseMs: POLL_INTERVAL_MS }, () => void this.#poll());
   }
 
@@ -151,6 +151,7 @@ export class AlertStream {
       await this.#catchUp();
       return true;
     } catch (error) {
+      this.#readError = error;
       // The next poll retries.
       this.#options.log.debug({ err: error }, 'the alert stream cannot be read');
       return false;

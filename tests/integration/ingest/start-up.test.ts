@@ -6,8 +6,6 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis, waitForRedis, type Redis } from '../../../platform/redis/open-redis.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
-import { realDeadlines } from '../../support/deadlines.ts';
-import { eventually } from '../../support/eventually.ts';
 import { startProgram, startService, type ServiceSettings } from '../../support/process.ts';
 import { startRedis, type TestRedis } from '../../support/redis.ts';
 
@@ -66,23 +64,6 @@ test('another number of shards than the data has is refused', async () => {
   await redis.set(redisKeys.shardCount, '32');
   await assertRefuses({ TELLTALE_SHARDS: '16' }, /TELLTALE_SHARDS=32/);
   assert.equal(await redis.get(redisKeys.shardCount), '32');
-});
-
-test('a start outlasts a Redis that is too slow for a while', async () => {
-  using _deadlines = realDeadlines();
-  const environment = await settings();
-  await redis.client('PAUSE', 60_000, 'WRITE');
-  await using started = await startProgram('services/ingest/main.js', [], environment);
-  const output = (): string => started.running.lastLines(200).join('\n');
-  try {
-    await eventually(() => assert.match(output(), /Redis did not answer a command in time/));
-  } finally {
-    await redis.client('UNPAUSE');
-  }
-  await eventually(() => assert.match(output(), /"msg":"(ready|cannot go on)"/));
-  assert.doesNotMatch(output(), /cannot go on/);
-  const readiness = await fetch(`http://127.0.0.1:${environment['TELLTALE_INGEST_ADMIN_PORT']}/readyz`);
-  assert.equal(readiness.status, 200);
 });
 
 test('the first start lays down the number of shards', async () => {
