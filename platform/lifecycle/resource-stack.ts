@@ -53,7 +53,7 @@ export class ResourceStack {
       .reverse();
   }
 
-  /** A call during another one waits for it. Afterwards, the stack takes new resources. */
+  /** Concurrent calls share one shutdown. The stack can be reused afterwards. */
   close(): Promise<void> {
     this.#closing ??= this.#closeAll().finally(() => (this.#closing = undefined));
     return this.#closing;

@@ -38,7 +38,11 @@ export const SERVICE_MEMORY_OPTIONS: Readonly<Record<ServiceName, MemoryOptions>
 
 export const SHARED_MEMORY_OPTIONS = FOR_SIZE;
 
-/** No reading or alert passes through the supervisor. The bootstrap loads this from the build. @public */
+/**
+ * No reading or alert passes through the supervisor, so it trades speed for memory.
+ *
+ * @public imported dynamically by scripts/bootstrap/run-script.mjs
+ */
 export const SUPERVISOR_MEMORY_OPTIONS = FOR_SIZE;
 
 export const DATABASE_MEMORY_OPTIONS = FOR_SIZE;

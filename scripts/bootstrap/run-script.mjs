@@ -6,7 +6,7 @@ import { programIn } from './sources.mjs';
 
 const FORWARDED = ['SIGINT', 'SIGTERM', 'SIGHUP'];
 const PARENT_POLL_MS = 1000;
-/** Not a setting: lists the variables that `restartWith` has added. */
+/** Internal environment variable that marks the restarted process, and lists the variables added for it. */
 const ADDED_VARIABLES = 'SUPERVISOR_ADDED_VARIABLES';
 
 /** Detects that npm was killed without forwarding a signal, by watching for a change of parent process. */
@@ -51,7 +51,7 @@ function restartWith({ nodeOptions, env }) {
     for (const name of [ADDED_VARIABLES, ...added.split(',')]) Reflect.deleteProperty(process.env, name);
     return;
   }
-  // A process manager's channel would not survive.
+  // execve would close the IPC channel to a parent such as a process manager.
   if (process.channel !== undefined) return;
   const names = Object.keys(env).filter((name) => !(name in process.env));
   const command = [process.execPath, ...nodeOptions, ...process.execArgv, ...process.argv.slice(1)];
