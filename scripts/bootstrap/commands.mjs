@@ -1,8 +1,8 @@
+import { BENCH_EXCEPTIONS, measurementPackages, STRESS_EXCEPTIONS } from './measurement-packages.mjs';
 import { hasExternalRedis, systemPackages } from './system-packages.mjs';
 
 const { redis, pgbouncer, postgis, mosquitto, mosquittoClients, compiler, mbedtls, chromium, prometheus, nginx } =
   systemPackages;
-const RV32_TOOLS = [systemPackages.riscvCompiler, systemPackages.picolibc, systemPackages.qemuRiscv];
 /** Only root can mount the disk image of a power cut. */
 const CUT_TOOLS = process.getuid?.() === 0 ? [systemPackages.xfsprogs] : [];
 const TEST_TOOLS = [
@@ -36,27 +36,12 @@ export const COMMANDS = {
   bench: {
     built: true,
     script: 'measure/bench/run-bench.js',
-    packages: [
-      redis,
-      ...(process.argv.includes('mqtt') || process.argv.includes('gateway') ? [mosquitto] : []),
-      ...(process.argv.includes('all') ? [mosquitto, chromium, postgis, ...RV32_TOOLS] : []),
-      ...(process.argv.includes('peers') || process.argv.includes('gates') ? [mosquitto, postgis] : []),
-      ...(process.argv.includes('sizing') ? [postgis] : []),
-      ...(process.argv.includes('console') ? [chromium] : []),
-      ...(process.argv.includes('rv32') ? [postgis, ...RV32_TOOLS] : []),
-      ...(process.argv.some((bench) =>
-        ['persist', 'alert-latency', 'detection-live', 'unit-cost', 'path', 'console', 'growth', 'gateway'].includes(
-          bench,
-        ),
-      )
-        ? [postgis]
-        : []),
-    ],
+    packages: measurementPackages(BENCH_EXCEPTIONS, process.argv),
   },
   stress: {
     built: true,
     script: 'measure/stress/stress.js',
-    packages: process.argv.includes('arm') ? [mmdebstrap, iproute] : [redis],
+    packages: measurementPackages(STRESS_EXCEPTIONS, process.argv),
   },
   chaos: {
     built: true,

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { BENCHES, findBench } from '../../../../measure/bench/benches.ts';
 import { selectCases } from '../../../../measure/bench/select-cases.ts';
+import { BENCH_EXCEPTIONS, measurementPackages } from '../../../../scripts/bootstrap/measurement-packages.mjs';
 
 test('a bench is found by its name', () => {
   assert.equal(findBench('ingest').name, 'ingest');
@@ -25,4 +26,15 @@ test('--only selects the cases that contain it, and is refused with their names 
   assert.deepEqual(selectCases(names, 'train'), ['train, dense', 'train, sparse']);
   assert.throws(() => selectCases(names, 'tram'), { name: 'CommandFailure', message: /"tram"[^]*sparse\s+thunder$/ });
   assert.deepEqual(selectCases(['1000', '10000'], '1000', Object.is), ['1000']);
+});
+
+test('a bench gets PostgreSQL installed, unless it is listed as needing none', () => {
+  const installed = (...args) => measurementPackages(BENCH_EXCEPTIONS, args).map(({ debian }) => debian);
+  assert.deepEqual(installed('sites', '--json'), ['redis-server', 'postgresql-postgis']);
+  assert.deepEqual(installed('--json', 'ingest'), ['redis-server']);
+  assert.deepEqual(installed('--help'), []);
+  assert.deepEqual(
+    Object.keys(BENCH_EXCEPTIONS).filter((listed) => !BENCHES.some(({ name }) => name === listed)),
+    ['all'],
+  );
 });
