@@ -36,7 +36,7 @@ const FLAGS = {
   ),
   rows: flag(
     '<count>',
-    `stored readings for the growth and export benches: ${ROWS.join(', ')} (default: 10 million)`,
+    `stored rows for the growth, export and requests benches: ${ROWS.join(', ')} (default: 10 million)`,
     oneOf(ROWS).transform(Number).optional(),
   ),
   readings: flag(

@@ -60,7 +60,9 @@ async function writeRequests(
   return await queryNumber(database, 'SELECT count(*) FROM api_requests');
 }
 
-const REQUESTS = 10_000_000;
+const DEFAULT_REQUESTS = 10_000_000;
+/** On a busy machine, writing a day takes longer than the product allows a statement. */
+const WRITE_TIMEOUT_MS = 300_000;
 const DAYS = 30;
 const RUNS = 25;
 const LIMIT = { atMost: referenceSignatures(200) };
@@ -88,12 +90,15 @@ const SEARCHES: Readonly<Record<string, RequestLogFilter>> = {
   'an account and a rare route': { who: 'operator:person-7', route: '/v1/rare' },
 };
 
-export async function runRequestsBench({ guard, stop, progress, durable }: BenchContext): Promise<Report> {
+export async function runRequestsBench(context: BenchContext): Promise<Report> {
+  const { guard, stop, progress, durable, rows: requests = DEFAULT_REQUESTS } = context;
   const calibration = Calibration.measure();
   await using cluster = await startPostgresServer({ durable }, { guard });
-  await using database = openDatabase(await cluster.createDatabase(), { maxConnections: 3 });
-  progress(`writing ${REQUESTS} requests of ${DAYS} days`);
-  const written = await writeRequests(database, { requests: REQUESTS, days: DAYS }, stop);
+  const url = await cluster.createDatabase();
+  await using writer = openDatabase(url, { statementTimeoutMs: WRITE_TIMEOUT_MS });
+  await using database = openDatabase(url, { maxConnections: 3 });
+  progress(`writing ${requests} requests of ${DAYS} days`);
+  const written = await writeRequests(writer, { requests, days: DAYS }, stop);
   const slowest = new Map<string, number>();
   progress('the searches of the page');
   for (const [name, choice] of Object.entries(SEARCHES)) {
@@ -112,7 +117,7 @@ export async function runRequestsBench({ guard, stop, progress, durable }: Bench
     longest_wait_signatures: calibration.toSignatures(waits.maxMs),
     ...calibration.fields,
   };
-  const problems = unless(written === REQUESTS, `${written} of ${REQUESTS} requests were written`);
+  const problems = unless(written === requests, `${written} of ${requests} requests were written`);
   return reportFields({ fields, problems }, CLASSES);
 }
 
