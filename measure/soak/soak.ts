@@ -22,6 +22,8 @@ const MAX_BACKLOG_S = 5;
 const INSPECTED: readonly ChaosComponentName[] = [...DATA_PLANE_SERVICES, 'worker-2'];
 /** Raises the rate limits, because a few devices generate the load of many. */
 const WITHOUT_LIMITS = { TELLTALE_INGEST_LIMIT_DEVICE_PER_S: '100000', TELLTALE_INGEST_LIMIT_ADDRESS_PER_S: '100000' };
+/** The broadcaster retains recent transitions. Its default window would fill throughout the run, like a leak. */
+const SMALL_WINDOW = { TELLTALE_BROADCASTER_WINDOW_COUNT: '50' };
 
 await runMain(() => {
   const command = new Command('npm run soak --').description(
@@ -34,7 +36,7 @@ await runMain(() => {
 async function runSoak(minutes: number, context: MeasurementContext): Promise<Report> {
   const { stop } = context;
   await using matrix = await ChaosRunner.open(
-    { random: Math.random, inspect: true, audited: false, ingest: WITHOUT_LIMITS },
+    { random: Math.random, inspect: true, audited: false, ingest: { ...WITHOUT_LIMITS, ...SMALL_WINDOW } },
     context,
   );
   const { stack, load } = matrix;
