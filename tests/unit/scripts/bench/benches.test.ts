@@ -29,7 +29,7 @@ test('--only selects the cases that contain it, and is refused with their names 
 });
 
 test('a bench gets PostgreSQL installed, unless it is listed as needing none', () => {
-  const installed = (...args) => measurementPackages(BENCH_EXCEPTIONS, args).map(({ debian }) => debian);
+  const installed = (...args: string[]) => measurementPackages(BENCH_EXCEPTIONS, args).map(({ debian }) => debian);
   assert.deepEqual(installed('sites', '--json'), ['redis-server', 'postgresql-postgis']);
   assert.deepEqual(installed('--json', 'ingest'), ['redis-server']);
   assert.deepEqual(installed('--help'), []);
