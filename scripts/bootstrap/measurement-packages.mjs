@@ -6,7 +6,7 @@ const RV32 = [...USUAL, riscvCompiler, picolibc, qemuRiscv];
 
 const withoutPostgres = (names) => Object.fromEntries(names.map((name) => [name, [redis]]));
 
-/** The benchmarks that need other packages than the usual ones. */
+/** System packages by benchmark. Unlisted benchmarks get Redis and PostgreSQL. */
 export const BENCH_EXCEPTIONS = {
   ...withoutPostgres(['ingest', 'limits', 'rules', 'readings-file', 'fanout', 'small', 'install']),
   ...withoutPostgres(['detection', 'detection-real', 'detection-degraded', 'accelerometers', 'seeds', 'ruptures']),
@@ -25,7 +25,7 @@ export const STRESS_EXCEPTIONS = {
   arm: [mmdebstrap, iproute],
 };
 
-/** The system packages of the measurement that the arguments name. */
+/** Returns the system packages for the benchmark or stress run named in `args`. */
 export function measurementPackages(exceptions, args) {
   if (args.includes('--help') || args.includes('-h')) return [];
   const name = args.find((arg) => Object.hasOwn(exceptions, arg));

@@ -61,7 +61,7 @@ async function writeRequests(
 }
 
 const DEFAULT_REQUESTS = 10_000_000;
-/** On a busy machine, writing a day takes longer than the product allows a statement. */
+/** On a busy machine, inserting one day of requests exceeds the default statement timeout. */
 const WRITE_TIMEOUT_MS = 300_000;
 const DAYS = 30;
 const RUNS = 25;
