@@ -12,6 +12,8 @@ export interface TestGroup {
   readonly paths: RegExp;
   /** The gate runs the group only if one of these paths has changed. Without this, it always runs the group. */
   readonly watches?: RegExp;
+  /** Whether its tests run earlier releases, which are built from the Git history. */
+  readonly runsReleases?: boolean;
 }
 
 const GATEWAY = /^(services|runtime)\/gateway\//;
@@ -27,11 +29,18 @@ export const TEST_GROUPS: readonly TestGroup[] = [
     suite: 'release',
     load: 'platform',
     paths: /^e2e\/upgrade-from-older\./,
+    runsReleases: true,
     watches: /^(sql|contracts\/(redis|operations)|platform\/(postgres|redis)|tests\/support\/compat)\/|\.lua$/,
   },
-  { name: 'upgrades', suite: 'release', load: 'platform', paths: /^e2e\/upgrade/ },
+  { name: 'upgrades', suite: 'release', load: 'platform', paths: /^e2e\/upgrade/, runsReleases: true },
   { name: 'package', suite: 'release', load: 'platform', paths: /^e2e\/installed\./ },
-  { name: 'rollbacks', suite: 'release', load: 'servers', paths: /^integration\/backup\/previous-release\./ },
+  {
+    name: 'rollbacks',
+    suite: 'release',
+    load: 'servers',
+    paths: /^integration\/backup\/previous-release\./,
+    runsReleases: true,
+  },
   {
     name: 'installation',
     suite: 'release',

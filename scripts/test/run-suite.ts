@@ -4,6 +4,8 @@ import { createShutdownSignal } from '../../platform/lifecycle/shutdown-signal.t
 import { CommandFailure } from '../../runtime/process/failure.ts';
 import { startOrphanProcessGuard } from '../../runtime/process/guard.ts';
 import { runInForeground } from '../../runtime/process/run-attached.ts';
+import { buildRelease, findCommit } from '../../testbed/releases/build-release.ts';
+import { PREVIOUS_RELEASE } from '../../testbed/releases/releases.ts';
 import { startPostgresServer } from '../../testbed/stack/postgres-server.ts';
 import { openScratchFolder } from '../../testbed/stack/scratch-folder.ts';
 import { buildImage } from './build-image.ts';
@@ -52,6 +54,7 @@ export async function runSuite(suite: Suite | 'gate', args: readonly string[]): 
   if (needs === 'quick') return await run({ TELLTALE_TEST_DATA: data.path });
 
   const installations = needs === 'release' ? await installOtherServers(stop) : undefined;
+  if (files.some((file) => groupOf(file).runsReleases)) await buildPreviousRelease();
   await using scratch = await openScratchFolder(tmpdir(), 'telltale-image-');
   const needsImage = files.some((file) => file.startsWith('tests/integration/image/'));
   const image = needsImage ? await buildImage(installations ?? '', scratch.path, stop) : undefined;
@@ -67,6 +70,11 @@ export async function runSuite(suite: Suite | 'gate', args: readonly string[]): 
     TELLTALE_TEST_POSTGRES_BIN: cluster.installation.bin,
     TELLTALE_TEST_TEMPLATE: template,
   });
+}
+
+/** Otherwise several test processes would each install its packages, while their files' deadlines run. */
+async function buildPreviousRelease(): Promise<void> {
+  if ((await findCommit(PREVIOUS_RELEASE)) !== undefined) await buildRelease(PREVIOUS_RELEASE);
 }
 
 function selectGate({ words, since }: TestArguments): readonly string[] {

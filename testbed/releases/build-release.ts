@@ -1,12 +1,22 @@
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { cpSync, existsSync, lstatSync, mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { mkdir, mkdtemp, readFile, rename, rm } from 'node:fs/promises';
 import { dirname, join, relative, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { build, type Plugin } from 'esbuild';
 import { z } from 'zod';
-import { RELEASE_COMMITS } from './releases.ts';
+import { PREVIOUS_RELEASE, RELEASE_COMMITS } from './releases.ts';
 
 const run = promisify(execFile);
 
@@ -29,9 +39,12 @@ const TREE = [...PROGRAMS, 'sql', 'deploy', 'package.json', 'package-lock.json',
 const NOT_NEEDED = ['scripts/bench', 'scripts/backtest', 'scripts/dlq', 'scripts/image', 'scripts/init'];
 const BESIDE_CODE = /\.(lua|json|mjs|tsv|br)$/;
 
-const lockSchema = z.object({
-  packages: z.record(z.string(), z.object({ version: z.string().optional(), dev: z.boolean().optional() })),
+const packageSchema = z.object({
+  version: z.string().optional(),
+  dev: z.boolean().optional(),
+  optional: z.boolean().optional(),
 });
+const lockSchema = z.object({ packages: z.record(z.string(), packageSchema) });
 
 /** The full hash of a release or any Git revision. Undefined if the clone is shallow, or there is no repository. */
 export async function findCommit(release: string): Promise<string | undefined> {
@@ -60,7 +73,7 @@ export async function buildRelease(release: string): Promise<string> {
         draft,
         present.split('\n').filter((name) => TREE.includes(name)),
       );
-      await linkModules(draft);
+      await linkModules(draft, await findLender(release));
       await compile(draft);
     });
   return join(folder, 'dist');
@@ -109,18 +122,29 @@ const NPM_OPTIONS = ['--omit=dev', '--no-audit', '--no-fund'];
 /** `node_modules/pg` and `node_modules/@fastify/cookie`, but no package within another one. */
 const TOP = /^node_modules\/((?:@[^/]+\/)?[^/]+)$/;
 
-/** Links the packages that are installed in the same version, which saves ten CPU seconds of npm. */
-async function linkModules(folder: string): Promise<void> {
-  const [theirs, ours] = await Promise.all([loadPackages(folder), loadPackages('.')]);
-  const needed = Object.entries(theirs).filter(([path, { dev }]) => path !== '' && dev !== true);
-  const others = needed.filter(([path, { version }]) => ours[path]?.version !== version);
+/** The folder with the most similar packages. Those of older releases are closer to the previous release's than to today's. */
+async function findLender(release: string): Promise<string> {
+  const isOlder = Object.hasOwn(RELEASE_COMMITS, release) && release !== PREVIOUS_RELEASE;
+  return isOlder ? dirname(await buildRelease(PREVIOUS_RELEASE)) : '.';
+}
+
+function readInstalledVersion(folder: string): string | undefined {
+  const manifest = join(folder, 'package.json');
+  return existsSync(manifest) ? packageSchema.parse(JSON.parse(readFileSync(manifest, 'utf8'))).version : undefined;
+}
+
+/** Links the packages that the lender has in the same version, which saves 15 CPU seconds of npm and 570 requests to the registry. */
+async function linkModules(folder: string, lender: string): Promise<void> {
+  const { packages } = lockSchema.parse(JSON.parse(await readFile(join(folder, 'package-lock.json'), 'utf8')));
+  const needed = Object.entries(packages)
+    .filter(([path, { dev }]) => path !== '' && dev !== true)
+    .filter(([path, { optional }]) => optional !== true || existsSync(join(lender, path)));
+  const others = needed.filter(([path, { version }]) => readInstalledVersion(join(lender, path)) !== version);
   if (!others.every(([path]) => TOP.test(path))) {
     await run('npm', ['ci', ...NPM_OPTIONS], { cwd: folder });
     return;
   }
-  for (const [path] of needed.filter(([path]) => TOP.test(path) && existsSync(path))) {
-    link(path, join(folder, path));
-  }
+  for (const [path] of needed.filter(([path]) => TOP.test(path))) link(join(lender, path), join(folder, path));
   if (others.length === 0) return;
   const apart = join(folder, 'apart');
   mkdirSync(apart);
@@ -131,10 +155,6 @@ async function linkModules(folder: string): Promise<void> {
     rmSync(join(folder, path), { force: true });
     link(join(apart, path), join(folder, path));
   }
-}
-
-async function loadPackages(folder: string): Promise<z.infer<typeof lockSchema>['packages']> {
-  return lockSchema.parse(JSON.parse(await readFile(join(folder, 'package-lock.json'), 'utf8'))).packages;
 }
 
 /** Compiles each source on its own, with its relative imports pointing to the compiled files. */
