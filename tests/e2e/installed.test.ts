@@ -3,18 +3,17 @@ import { isAscii } from 'node:buffer';
 import { execFile } from 'node:child_process';
 import { globSync } from 'node:fs';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import type { Profiler } from 'node:inspector';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { promisify } from 'node:util';
 import { installPackage, packRepository, type InstalledPackage } from '../support/installed-package.ts';
 import { outsideEnvironment } from '../../testbed/stack/outside-environment.ts';
-import { readStartedCpuMs } from '../support/processor-time.ts';
 
 const run = promisify(execFile);
-/** Help is there after 0.3 s where Node itself needs 0.05 s: with all that the commands load it would be 20 times as long. */
-const MOST_OF_NODE = 9;
-const STARTS = 3;
+/** Help runs about 470 functions. Loading the implementation of one command takes it beyond this. */
+const MOST_FUNCTIONS_FOR_HELP = 700;
 
 let folder: string;
 let app: InstalledPackage;
@@ -24,19 +23,15 @@ before(async () => {
 });
 after(() => rm(folder, { recursive: true, force: true }));
 
-async function assertHelpsSoon({ folder: cwd }: InstalledPackage): Promise<void> {
-  const cpuMsOf = async (...args: readonly string[]): Promise<number> => {
-    const before = readStartedCpuMs();
-    await run(process.execPath, args, { cwd, env: outsideEnvironment() });
-    return readStartedCpuMs() - before;
-  };
-  const [bare, help]: [number[], number[]] = [[], []];
-  for (let start = 0; start < STARTS; start += 1) {
-    bare.push(await cpuMsOf('--eval', '0'));
-    help.push(await cpuMsOf('node_modules/telltale/scripts/telltale.mjs', '--help'));
-  }
-  const times = `help takes ${help.join(', ')} ms of a processor, and Node alone ${bare.join(', ')}`;
-  assert.ok(Math.min(...help) < MOST_OF_NODE * Math.max(10, Math.min(...bare)), times);
+/** Counts with V8's coverage, which gives the same number on a busy machine. */
+async function countFunctionsRun(...args: readonly string[]): Promise<number> {
+  const coverage = await mkdtemp(join(folder, 'coverage-'));
+  const env = outsideEnvironment({ NODE_V8_COVERAGE: coverage });
+  await run(process.execPath, ['node_modules/telltale/scripts/telltale.mjs', ...args], { cwd: app.folder, env });
+  const [report = ''] = globSync(join(coverage, '*.json'));
+  const { result } = JSON.parse(await readFile(report, 'utf8')) as Profiler.TakePreciseCoverageReturnType;
+  const own = result.filter(({ url }) => url.endsWith('/cli/main.js')).flatMap(({ functions }) => functions);
+  return own.filter(({ ranges }) => ranges[0]?.count !== 0).length;
 }
 
 test('npm pack in a fresh clone makes the package, with all that it needs and nothing else', async () => {
@@ -65,8 +60,12 @@ test('the bundles are ASCII, because any other character doubles the memory for 
   for (const bundle of bundles) assert.ok(isAscii(await readFile(bundle)), bundle);
 });
 
-test('installed in an empty folder, it runs at once: help, a device, a rule, an alert', async () => {
-  await assertHelpsSoon(app);
+test('help is quick, because it loads none of the commands', async () => {
+  const functions = await countFunctionsRun('--help');
+  assert.ok(functions > 0 && functions < MOST_FUNCTIONS_FOR_HELP, `help runs ${functions} functions`);
+});
+
+test('installed in an empty folder, it runs at once: a device, a rule, an alert', async () => {
   await app.raiseAlert();
 });
 
