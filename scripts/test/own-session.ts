@@ -1,13 +1,27 @@
 import { spawn } from 'node:child_process';
+import { waitForExit } from '../../runtime/process/exit-status.ts';
 
 /** Delay before SIGKILL, for a child whose blocked event loop cannot handle SIGTERM. */
 const GRACE_MS = 5000;
+const ENDING_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'];
+
+/** The exit code of a test process that has given up a file, because the file hung. */
+export const GAVE_UP_FILE = 75;
 
 /**
  * Runs a Node program in its own session and exits with its code. Linux's autogroup scheduler shares CPU per session,
  * and each server has one; in a single session, all tests together would get one server's share and appear to hang.
+ *
+ * A program that has given up a file still fails, but is started again, or the remaining files would have one core fewer.
  */
-export function runInOwnSession(args: readonly string[]): void {
+export async function runInOwnSession(args: readonly string[]): Promise<never> {
+  const firstCode = await runOnce(args);
+  let code = firstCode;
+  while (code === GAVE_UP_FILE) code = await runOnce(args);
+  process.exit(firstCode);
+}
+
+async function runOnce(args: readonly string[]): Promise<number> {
   // Node's test runner passes its defaults as flags. The product would treat this one as set by the operator.
   const options = process.execArgv.filter((option) => !option.startsWith('--network-family-autoselection-attempt'));
   const child = spawn(process.execPath, [...options, ...args], { stdio: 'inherit', detached: true });
@@ -23,9 +37,9 @@ export function runInOwnSession(args: readonly string[]): void {
     signalAll('SIGTERM');
     setTimeout(() => signalAll('SIGKILL'), GRACE_MS);
   };
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, end);
-  child.once('exit', (code) => {
-    signalAll('SIGTERM');
-    process.exit(code ?? 1);
-  });
+  for (const signal of ENDING_SIGNALS) process.on(signal, end);
+  const { code } = await waitForExit(child);
+  signalAll('SIGTERM');
+  for (const signal of ENDING_SIGNALS) process.off(signal, end);
+  return code ?? 1;
 }

@@ -28,7 +28,7 @@ runFiles(${JSON.stringify(runner)});
   await writeFile(
     starter,
     `import { runInOwnSession } from ${urlOf('scripts/test/own-session.js')};
-runInOwnSession(${JSON.stringify([tests])});
+await runInOwnSession(${JSON.stringify([tests])});
 `,
   );
   return starter;

@@ -1,5 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { processFailurePath } from '../../scripts/test/failures.ts';
+import { GAVE_UP_FILE } from '../../scripts/test/own-session.ts';
 import { requireVariable } from './require-variable.ts';
 
 export interface FileDeadline {
@@ -26,7 +27,7 @@ export function createFileDeadline(): FileDeadline {
     const who = running ?? `The process of ${ended.join(', ') || 'tests that never began'}`;
     const report = running === undefined ? failWholeRun : console.error;
     report(`${who} did not end within ${deadlineMs} ms. Still open: ${kept}`);
-    process.exit(1);
+    process.exit(running === undefined ? 1 : GAVE_UP_FILE);
   };
   const timer = setTimeout(end, deadlineMs).unref();
   return {

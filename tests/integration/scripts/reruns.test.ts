@@ -4,7 +4,11 @@ import { readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { promisify } from 'node:util';
 import { DATA_FAULT } from '../../../scripts/test/failures.ts';
+import { readTestFileTimings } from '../../../scripts/test/file-timing.ts';
+import { GAVE_UP_FILE } from '../../../scripts/test/own-session.ts';
+import { writeTestRunners } from '../../../scripts/test/write-programs.ts';
 import { openScratchFolder } from '../../../testbed/stack/scratch-folder.ts';
 
 const RUNNER = new URL('../../../scripts/test/', import.meta.url).href;
@@ -64,4 +68,15 @@ test("an error outside any test fails the run, and another file's rerun does not
   const { code, summary } = await runPlanted('flaky', 'throwing-late');
   assert.equal(code, 1);
   assert.match(summary?.at(-1) ?? '', /^A test process failed outside its tests/);
+});
+
+test('a process that has given up a file fails, and a new one runs the next file', async () => {
+  await using scratch = await openScratchFolder(tmpdir());
+  const runners = await writeTestRunners(scratch.path, [{ files: ['given-up', 'flaky'].map(pathOf), isSpare: false }]);
+  const env = { TELLTALE_TEST_FOLDER: scratch.path, TELLTALE_TEST_FILE_DEADLINE_MS: '60000' };
+  await assert.rejects(promisify(execFile)(process.execPath, runners, { cwd: scratch.path, env }), {
+    code: GAVE_UP_FILE,
+  });
+  const ended = readTestFileTimings(scratch.path).map(({ file }) => file);
+  assert.deepEqual(ended, [pathOf('flaky')]);
 });
