@@ -30,8 +30,8 @@ async function countFunctionsRun(...args: readonly string[]): Promise<number> {
   await run(process.execPath, ['node_modules/telltale/scripts/telltale.mjs', ...args], { cwd: app.folder, env });
   const [report = ''] = globSync(join(coverage, '*.json'));
   const { result } = JSON.parse(await readFile(report, 'utf8')) as Profiler.TakePreciseCoverageReturnType;
-  const own = result.filter(({ url }) => url.endsWith('/cli/main.js')).flatMap(({ functions }) => functions);
-  return own.filter(({ ranges }) => ranges[0]?.count !== 0).length;
+  const loaded = result.filter(({ url }) => url.startsWith('file:')).flatMap(({ functions }) => functions);
+  return loaded.filter(({ ranges }) => ranges[0]?.count !== 0).length;
 }
 
 test('npm pack in a fresh clone makes the package, with all that it needs and nothing else', async () => {
