@@ -12,8 +12,8 @@ export interface TestGroup {
   readonly paths: RegExp;
   /** The gate runs the group only if one of these paths has changed. Without this, it always runs the group. */
   readonly watches?: RegExp;
-  /** Whether its tests run earlier releases, which are built from the Git history. */
-  readonly runsReleases?: boolean;
+  /** If set, the runner builds the previous release from Git before it starts the group's tests. */
+  readonly runsEarlierReleases?: boolean;
 }
 
 const GATEWAY = /^(services|runtime)\/gateway\//;
@@ -29,17 +29,17 @@ export const TEST_GROUPS: readonly TestGroup[] = [
     suite: 'release',
     load: 'platform',
     paths: /^e2e\/upgrade-from-older\./,
-    runsReleases: true,
+    runsEarlierReleases: true,
     watches: /^(sql|contracts\/(redis|operations)|platform\/(postgres|redis)|tests\/support\/compat)\/|\.lua$/,
   },
-  { name: 'upgrades', suite: 'release', load: 'platform', paths: /^e2e\/upgrade/, runsReleases: true },
+  { name: 'upgrades', suite: 'release', load: 'platform', paths: /^e2e\/upgrade/, runsEarlierReleases: true },
   { name: 'package', suite: 'release', load: 'platform', paths: /^e2e\/installed\./ },
   {
     name: 'rollbacks',
     suite: 'release',
     load: 'servers',
     paths: /^integration\/backup\/previous-release\./,
-    runsReleases: true,
+    runsEarlierReleases: true,
   },
   {
     name: 'installation',

@@ -3,21 +3,21 @@ import { waitForExit } from '../../runtime/process/exit-status.ts';
 
 /** Delay before SIGKILL, for a child whose blocked event loop cannot handle SIGTERM. */
 const GRACE_MS = 5000;
-const ENDING_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'];
+const TERMINATION_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'];
 
-/** The exit code of a test process that has given up a file, because the file hung. */
-export const GAVE_UP_FILE = 75;
+/** Exit code of a test process whose current file has timed out. */
+export const EXIT_FILE_TIMEOUT = 75;
 
 /**
  * Runs a Node program in its own session and exits with its code. Linux's autogroup scheduler shares CPU per session,
  * and each server has one; in a single session, all tests together would get one server's share and appear to hang.
  *
- * A program that has given up a file still fails, but is started again, or the remaining files would have one core fewer.
+ * After a file times out, the program is restarted to keep the same concurrency. The exit code still reports the timeout.
  */
 export async function runInOwnSession(args: readonly string[]): Promise<never> {
   const firstCode = await runOnce(args);
   let code = firstCode;
-  while (code === GAVE_UP_FILE) code = await runOnce(args);
+  while (code === EXIT_FILE_TIMEOUT) code = await runOnce(args);
   process.exit(firstCode);
 }
 
@@ -37,9 +37,9 @@ async function runOnce(args: readonly string[]): Promise<number> {
     signalAll('SIGTERM');
     setTimeout(() => signalAll('SIGKILL'), GRACE_MS);
   };
-  for (const signal of ENDING_SIGNALS) process.on(signal, end);
+  for (const signal of TERMINATION_SIGNALS) process.on(signal, end);
   const { code } = await waitForExit(child);
   signalAll('SIGTERM');
-  for (const signal of ENDING_SIGNALS) process.off(signal, end);
+  for (const signal of TERMINATION_SIGNALS) process.off(signal, end);
   return code ?? 1;
 }

@@ -54,7 +54,7 @@ export async function runSuite(suite: Suite | 'gate', args: readonly string[]): 
   if (needs === 'quick') return await run({ TELLTALE_TEST_DATA: data.path });
 
   const installations = needs === 'release' ? await installOtherServers(stop) : undefined;
-  if (files.some((file) => groupOf(file).runsReleases)) await buildPreviousRelease();
+  if (files.some((file) => groupOf(file).runsEarlierReleases)) await buildPreviousRelease();
   await using scratch = await openScratchFolder(tmpdir(), 'telltale-image-');
   const needsImage = files.some((file) => file.startsWith('tests/integration/image/'));
   const image = needsImage ? await buildImage(installations ?? '', scratch.path, stop) : undefined;
@@ -72,7 +72,7 @@ export async function runSuite(suite: Suite | 'gate', args: readonly string[]): 
   });
 }
 
-/** Otherwise several test processes would each install its packages, while their files' deadlines run. */
+/** Runs before the tests, so that the release's `npm ci` happens once and does not count towards a file's timeout. */
 async function buildPreviousRelease(): Promise<void> {
   if ((await findCommit(PREVIOUS_RELEASE)) !== undefined) await buildRelease(PREVIOUS_RELEASE);
 }

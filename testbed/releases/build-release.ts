@@ -73,7 +73,7 @@ export async function buildRelease(release: string): Promise<string> {
         draft,
         present.split('\n').filter((name) => TREE.includes(name)),
       );
-      await linkModules(draft, await findLender(release));
+      await linkModules(draft, await findModuleSource(release));
       await compile(draft);
     });
   return join(folder, 'dist');
@@ -122,8 +122,11 @@ const NPM_OPTIONS = ['--omit=dev', '--no-audit', '--no-fund'];
 /** `node_modules/pg` and `node_modules/@fastify/cookie`, but no package within another one. */
 const TOP = /^node_modules\/((?:@[^/]+\/)?[^/]+)$/;
 
-/** The folder with the most similar packages. Those of older releases are closer to the previous release's than to today's. */
-async function findLender(release: string): Promise<string> {
+/**
+ * Returns the folder whose `node_modules` a release reuses. Older releases share almost all dependency versions with
+ * `PREVIOUS_RELEASE`; any other commit reuses this checkout's.
+ */
+async function findModuleSource(release: string): Promise<string> {
   const isOlder = Object.hasOwn(RELEASE_COMMITS, release) && release !== PREVIOUS_RELEASE;
   return isOlder ? dirname(await buildRelease(PREVIOUS_RELEASE)) : '.';
 }
@@ -133,18 +136,18 @@ function readInstalledVersion(folder: string): string | undefined {
   return existsSync(manifest) ? packageSchema.parse(JSON.parse(readFileSync(manifest, 'utf8'))).version : undefined;
 }
 
-/** Links the packages that the lender has in the same version, which saves 15 CPU seconds of npm and 570 requests to the registry. */
-async function linkModules(folder: string, lender: string): Promise<void> {
+/** Symlinks each dependency that `source` has at the locked version, and installs the rest. Much faster than `npm ci`. */
+async function linkModules(folder: string, source: string): Promise<void> {
   const { packages } = lockSchema.parse(JSON.parse(await readFile(join(folder, 'package-lock.json'), 'utf8')));
   const needed = Object.entries(packages)
     .filter(([path, { dev }]) => path !== '' && dev !== true)
-    .filter(([path, { optional }]) => optional !== true || existsSync(join(lender, path)));
-  const others = needed.filter(([path, { version }]) => readInstalledVersion(join(lender, path)) !== version);
+    .filter(([path, { optional }]) => optional !== true || existsSync(join(source, path)));
+  const others = needed.filter(([path, { version }]) => readInstalledVersion(join(source, path)) !== version);
   if (!others.every(([path]) => TOP.test(path))) {
     await run('npm', ['ci', ...NPM_OPTIONS], { cwd: folder });
     return;
   }
-  for (const [path] of needed.filter(([path]) => TOP.test(path))) link(join(lender, path), join(folder, path));
+  for (const [path] of needed.filter(([path]) => TOP.test(path))) link(join(source, path), join(folder, path));
   if (others.length === 0) return;
   const apart = join(folder, 'apart');
   mkdirSync(apart);

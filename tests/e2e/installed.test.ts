@@ -12,8 +12,8 @@ import { installPackage, packRepository, type InstalledPackage } from '../suppor
 import { outsideEnvironment } from '../../testbed/stack/outside-environment.ts';
 
 const run = promisify(execFile);
-/** Help runs about 470 functions. Loading the implementation of one command takes it beyond this. */
-const MOST_FUNCTIONS_FOR_HELP = 700;
+/** `--help` executes about 500 distinct functions. Eagerly importing one command's implementation doubles that. */
+const MAX_HELP_FUNCTIONS = 700;
 
 let folder: string;
 let app: InstalledPackage;
@@ -23,8 +23,8 @@ before(async () => {
 });
 after(() => rm(folder, { recursive: true, force: true }));
 
-/** Counts with V8's coverage, which gives the same number on a busy machine. */
-async function countFunctionsRun(...args: readonly string[]): Promise<number> {
+/** Uses V8 coverage because, unlike a timing, the count does not depend on machine load. */
+async function countExecutedFunctions(...args: readonly string[]): Promise<number> {
   const coverage = await mkdtemp(join(folder, 'coverage-'));
   const env = outsideEnvironment({ NODE_V8_COVERAGE: coverage });
   await run(process.execPath, ['node_modules/telltale/scripts/telltale.mjs', ...args], { cwd: app.folder, env });
@@ -61,8 +61,8 @@ test('the bundles are ASCII, because any other character doubles the memory for 
 });
 
 test('help is quick, because it loads none of the commands', async () => {
-  const functions = await countFunctionsRun('--help');
-  assert.ok(functions > 0 && functions < MOST_FUNCTIONS_FOR_HELP, `help runs ${functions} functions`);
+  const functions = await countExecutedFunctions('--help');
+  assert.ok(functions > 0 && functions < MAX_HELP_FUNCTIONS, `help runs ${functions} functions`);
 });
 
 test('installed in an empty folder, it runs at once: a device, a rule, an alert', async () => {

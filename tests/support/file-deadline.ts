@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { processFailurePath } from '../../scripts/test/failures.ts';
-import { GAVE_UP_FILE } from '../../scripts/test/own-session.ts';
+import { EXIT_FILE_TIMEOUT } from '../../scripts/test/own-session.ts';
 import { requireVariable } from './require-variable.ts';
 
 export interface FileDeadline {
@@ -27,7 +27,7 @@ export function createFileDeadline(): FileDeadline {
     const who = running ?? `The process of ${ended.join(', ') || 'tests that never began'}`;
     const report = running === undefined ? failWholeRun : console.error;
     report(`${who} did not end within ${deadlineMs} ms. Still open: ${kept}`);
-    process.exit(running === undefined ? 1 : GAVE_UP_FILE);
+    process.exit(running === undefined ? 1 : EXIT_FILE_TIMEOUT);
   };
   const timer = setTimeout(end, deadlineMs).unref();
   return {

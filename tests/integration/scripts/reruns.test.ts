@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { DATA_FAULT } from '../../../scripts/test/failures.ts';
 import { readTestFileTimings } from '../../../scripts/test/file-timing.ts';
-import { GAVE_UP_FILE } from '../../../scripts/test/own-session.ts';
+import { EXIT_FILE_TIMEOUT } from '../../../scripts/test/own-session.ts';
 import { writeTestRunners } from '../../../scripts/test/write-programs.ts';
 import { openScratchFolder } from '../../../testbed/stack/scratch-folder.ts';
 
@@ -70,12 +70,12 @@ test("an error outside any test fails the run, and another file's rerun does not
   assert.match(summary?.at(-1) ?? '', /^A test process failed outside its tests/);
 });
 
-test('a process that has given up a file fails, and a new one runs the next file', async () => {
+test('after a file times out, its process fails and a new one runs the next file', async () => {
   await using scratch = await openScratchFolder(tmpdir());
-  const runners = await writeTestRunners(scratch.path, [{ files: ['given-up', 'flaky'].map(pathOf), isSpare: false }]);
+  const runners = await writeTestRunners(scratch.path, [{ files: ['timed-out', 'flaky'].map(pathOf), isSpare: false }]);
   const env = { TELLTALE_TEST_FOLDER: scratch.path, TELLTALE_TEST_FILE_DEADLINE_MS: '60000' };
   await assert.rejects(promisify(execFile)(process.execPath, runners, { cwd: scratch.path, env }), {
-    code: GAVE_UP_FILE,
+    code: EXIT_FILE_TIMEOUT,
   });
   const ended = readTestFileTimings(scratch.path).map(({ file }) => file);
   assert.deepEqual(ended, [pathOf('flaky')]);
