@@ -1,5 +1,5 @@
 import { setFlagsFromString } from 'node:v8';
-import { PGlite, type ExecProtocolOptionsStream, type PGliteOptions } from '@electric-sql/pglite';
+import { PGlite, type PGliteOptions } from '@electric-sql/pglite';
 import { amcheck } from '@electric-sql/pglite/contrib/amcheck';
 import { toLoggableError } from '../../platform/log/loggable-error.ts';
 import { CommandFailure } from '../process/failure.ts';
@@ -10,57 +10,9 @@ import { SyncingFiles } from './syncing-files.ts';
 // By default V8 optimises WebAssembly functions that have barely run, which costs a third of the startup CPU time.
 setFlagsFromString('--wasm-tiering-budget=18000000');
 
-/** Frontend messages that begin or continue an extended query: Parse, Bind, Describe, Execute, Close, Flush. */
-const EXTENDED_QUERY = new Set(Array.from('PBDECH', (type) => type.charCodeAt(0)));
-/** Frontend messages that end a query: Sync, and the self-contained simple Query. */
-const END_OF_QUERY = new Set(Array.from('SQ', (type) => type.charCodeAt(0)));
-/** The type and length of ReadyForQuery, which one byte of status follows. */
-const READY_HEADER = Buffer.from('Z\0\0\0\x05');
-const READY_BYTES = READY_HEADER.length + 1;
-
-/**
- * Leaves out a ReadyForQuery at the end of a reply. PGlite sends one after an error, and another at the Sync. A client would
- * take the second for the end of its next query, and then get each query's reply for the one after it.
- */
-function withoutFinalReady(write: (data: Uint8Array) => void): (data: Uint8Array) => void {
-  /** These bytes were part of a row if more follow. */
-  let held: Uint8Array | undefined;
-  return (data) => {
-    if (held !== undefined) write(held);
-    const mayBeReady = data.length >= READY_BYTES && READY_HEADER.equals(data.subarray(-READY_BYTES, -1));
-    held = mayBeReady ? Uint8Array.from(data.subarray(-READY_BYTES)) : undefined;
-    const rest = mayBeReady ? data.subarray(0, -READY_BYTES) : data;
-    if (rest.length > 0) write(rest);
-  };
-}
-
-/**
- * PGlite for use behind its socket server. The server interleaves connections between messages unless a transaction is
- * open, and all connections share the unnamed statement, so a Bind that arrives in several chunks could bind another
- * connection's statement. An extended query is therefore reported as a transaction until its Sync.
- */
-export class EmbeddedDatabase extends PGlite {
-  #queryIsOpen = false;
-
-  override async execProtocolRawStream(message: Uint8Array, options: ExecProtocolOptionsStream): Promise<void> {
-    const type = message[0];
-    const isExtended = type !== undefined && EXTENDED_QUERY.has(type);
-    if (isExtended) this.#queryIsOpen = true;
-    if (type !== undefined && END_OF_QUERY.has(type)) this.#queryIsOpen = false;
-    const onRawData = isExtended ? withoutFinalReady(options.onRawData) : options.onRawData;
-    await super.execProtocolRawStream(message, { ...options, onRawData });
-  }
-
-  override isInTransaction(): boolean {
-    // The socket server still calls this when a connection ends after the database has closed.
-    if (this.closed) return false;
-    return this.#queryIsOpen || super.isInTransaction();
-  }
-}
-
-export async function openWithPostgis(options: PGliteOptions & { dataDir: string }): Promise<EmbeddedDatabase> {
+export async function openWithPostgis(options: PGliteOptions & { dataDir: string }): Promise<PGlite> {
   const postgis = new PostgisFiles(`${options.dataDir}-postgis`);
-  const db = new EmbeddedDatabase({ ...options, extensions: { postgis: postgis.extension, amcheck } });
+  const db = new PGlite({ ...options, extensions: { postgis: postgis.extension, amcheck } });
   await db.waitReady;
   await postgis.linkInto(db);
   return db;
@@ -86,7 +38,7 @@ interface FolderOptions {
   readonly onPanic?: (reason: string) => void;
 }
 
-export async function openPgliteFolder(dataDir: string, options: FolderOptions = {}): Promise<EmbeddedDatabase> {
+export async function openPgliteFolder(dataDir: string, options: FolderOptions = {}): Promise<PGlite> {
   await prepareDatabaseFolder(dataDir);
   const buffers = options.isSmall === true ? SHARED_BUFFERS.small : SHARED_BUFFERS.usual;
   const startParams = [...START_PARAMS, '-c', `shared_buffers=${buffers}`];

@@ -1,14 +1,13 @@
-import { PGLiteSocketServer } from '@electric-sql/pglite-socket';
 import { RunLoop } from '../../platform/lifecycle/run-loop.ts';
+import { toLoggableError } from '../../platform/log/loggable-error.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { closePostgresPool, openPostgresPool } from '../../platform/postgres/open-postgres.ts';
 import { CommandFailure, runMain } from '../process/failure.ts';
 import { runPgliteMaintenance } from './database-maintenance.ts';
+import { serveDatabase } from './database-listener.ts';
 import { openPgliteFolder } from './embedded-database.ts';
 import { freeLibrariesOnceCompiled } from './free-compiled-libraries.ts';
 
-/** Room for all services' pools. Connections are cheap, because PGlite runs one statement at a time. */
-const MAX_CONNECTIONS = 100;
 const MAINTENANCE_INTERVAL_MS = 10_000;
 /** The first vacuum of a large table can take minutes. */
 const MAINTENANCE_TIMEOUT_MS = 3_600_000;
@@ -27,8 +26,7 @@ await runMain(async () => {
   const stop = new Promise((resolve) => process.once('SIGTERM', resolve).once('SIGINT', resolve));
   freeLibrariesOnceCompiled();
   const db = await openPgliteFolder(folder, { isSmall: flag === '--small', onPanic: exitAtOnce });
-  const server = new PGLiteSocketServer({ db, host: '127.0.0.1', port: Number(port), maxConnections: MAX_CONNECTIONS });
-  await server.start();
+  const server = await serveDatabase(db, Number(port), (error) => exitAtOnce(toLoggableError(error).message));
   const log = createLogger('pglite', 'info');
   const url = `postgres://postgres@127.0.0.1:${port}/postgres`;
   const pool = openPostgresPool(
@@ -42,7 +40,7 @@ await runMain(async () => {
   await stop;
   await maintenance.close();
   await closePostgresPool(pool);
-  await server.stop();
+  await server.close();
   await db.close();
   return 0;
 });

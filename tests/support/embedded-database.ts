@@ -1,4 +1,4 @@
-import { PGLiteSocketServer } from '@electric-sql/pglite-socket';
+import assert from 'node:assert/strict';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,10 +6,9 @@ import type { Pool } from 'pg';
 import { createLogger } from '../../platform/log/logger.ts';
 import { migrate } from '../../platform/postgres/migrate.ts';
 import { openPostgresPool } from '../../platform/postgres/open-postgres.ts';
+import { serveDatabase } from '../../runtime/database/database-listener.ts';
 import { openPgliteFolder } from '../../runtime/database/embedded-database.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
-
-const MAX_CONNECTIONS = 8;
 
 export interface TestEmbeddedDatabase extends AsyncDisposable {
   readonly database: Pool;
@@ -18,10 +17,9 @@ export interface TestEmbeddedDatabase extends AsyncDisposable {
 async function serve(dataDir: string): Promise<{ readonly url: string; readonly close: () => Promise<void> }> {
   const db = await openPgliteFolder(dataDir);
   const port = await findFreePort();
-  const server = new PGLiteSocketServer({ db, host: '127.0.0.1', port, maxConnections: MAX_CONNECTIONS });
-  await server.start();
+  const server = await serveDatabase(db, port, assert.ifError);
   const close = async (): Promise<void> => {
-    await server.stop();
+    await server.close();
     await db.close();
   };
   return { url: `postgres://postgres@127.0.0.1:${port}/postgres`, close };

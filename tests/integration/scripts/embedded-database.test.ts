@@ -1,13 +1,21 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { pipeline } from 'node:stream/promises';
 import { after, before, test } from 'node:test';
-import { PGLiteSocketServer } from '@electric-sql/pglite-socket';
+import type { PGlite } from '@electric-sql/pglite';
 import pg from 'pg';
+import { from as copyFrom } from 'pg-copy-streams';
 import { findDamage } from '../../../platform/postgres/find-damage.ts';
-import { openPgliteFolder, type EmbeddedDatabase } from '../../../runtime/database/embedded-database.ts';
+import { serveDatabase, type DatabaseListener } from '../../../runtime/database/database-listener.ts';
+import { openPgliteFolder } from '../../../runtime/database/embedded-database.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
+import { eventually } from '../../support/eventually.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
+import { FLUSH, frontendMessage, simpleQuery, STARTUP, statement, SYNC } from '../../support/postgres-messages.ts';
 
 /** Its Bind arrives in many chunks, between which the other connections have their turn. */
 const LARGE = 100_000;
@@ -15,20 +23,20 @@ const ROUNDS = 2;
 
 let parent: string;
 let folder: string;
-let db: EmbeddedDatabase;
-let server: PGLiteSocketServer;
+let db: PGlite;
+let server: DatabaseListener;
+let port: number;
 let url: string;
 
 async function serve(): Promise<void> {
   db = await openPgliteFolder(folder);
-  const port = await findFreePort();
-  server = new PGLiteSocketServer({ db, host: '127.0.0.1', port, maxConnections: 20 });
-  await server.start();
+  port = await findFreePort();
+  server = await serveDatabase(db, port, assert.ifError);
   url = `postgres://postgres@127.0.0.1:${port}/postgres`;
 }
 
 async function stop(): Promise<void> {
-  await server.stop();
+  await server.close();
   await db.close();
 }
 
@@ -105,6 +113,92 @@ test('a connection that dies in a transaction leaves the others unharmed', async
   }).catch(() => undefined);
   const { rows } = await withClient((client) => client.query<{ count: string }>('SELECT count(*) FROM kept'));
   assert.equal(rows[0]?.count, '0');
+});
+
+/** Sends the bytes on a new connection, and waits until the reply matches. */
+async function sendRaw(messages: readonly Buffer[], reply: RegExp): Promise<Socket> {
+  const socket = connect(port, '127.0.0.1').on('error', () => undefined);
+  let received = '';
+  socket.on('data', (chunk: Buffer) => (received += chunk.toString('latin1')));
+  socket.write(Buffer.concat(messages));
+  await eventually(() => assert.match(received, reply));
+  return socket;
+}
+
+const GREETED = /server_version.*Z.{4}I/s;
+const INSERT = statement('INSERT INTO kept VALUES ($1)', '1');
+const FAILING = statement('SELECT 1 / $1::int', '0');
+
+async function assertNothingKept(): Promise<void> {
+  const sql = 'SELECT count(*)::int AS count, pg_current_xact_id_if_assigned() AS xid FROM kept WHERE value > $1';
+  assert.deepEqual((await withClient((client) => client.query(sql, [0]))).rows, [{ count: 0, xid: null }]);
+}
+
+for (const [when, messages, reply] of [
+  ['before the Sync of a statement that has run', [INSERT, FLUSH], /INSERT 0 1/],
+  ['before the Sync of a statement that has failed', [FAILING, FLUSH], /division by zero/],
+  ['before a Sync in a failed transaction', [simpleQuery('BEGIN'), INSERT, FAILING, FLUSH], /division by zero/],
+  ['after a query that PostgreSQL has skipped', [FAILING, simpleQuery('SELECT 1')], /division by zero/],
+  ['within a message of a transaction', [simpleQuery('BEGIN'), INSERT, SYNC, INSERT.subarray(0, 9)], /INSERT 0 1/],
+] as const) {
+  test(`a connection that is reset ${when} is rolled back, and the next client gets its own reply`, async () => {
+    const socket = await sendRaw([STARTUP, ...messages], reply);
+    const next = assertNothingKept();
+    socket.resetAndDestroy();
+    await next;
+  });
+}
+
+test('a client that stalls before its Sync holds up nobody', async () => {
+  const socket = await sendRaw([STARTUP, INSERT, SYNC.subarray(0, 2)], GREETED);
+  await assertNothingKept();
+  socket.destroy();
+});
+
+test('a client that stalls in a transaction is disconnected after a minute, as is one that never logs in', async () => {
+  using clock = new ManualClock('setTimeout');
+  const sslRequest = Buffer.from('0000000804d2162f', 'hex');
+  const stalled = [
+    await sendRaw([sslRequest], /^N$/),
+    await sendRaw([STARTUP, simpleQuery('BEGIN'), INSERT, SYNC], /INSERT/),
+  ];
+  const idle = await sendRaw([STARTUP], GREETED);
+  clock.advance(60_000);
+  await Promise.all(stalled.map((socket) => once(socket, 'close')));
+  await assertNothingKept();
+  assert.equal(idle.closed, false);
+  idle.destroy();
+});
+
+test('bytes that are not the protocol end only their own connection', async () => {
+  for (const messages of [
+    [Buffer.from('GET / HTTP/1.1\r\n\r\n')],
+    [simpleQuery('SELECT 1')],
+    [STARTUP, STARTUP],
+    [STARTUP, simpleQuery('BEGIN'), INSERT, SYNC, frontendMessage('?')],
+    [STARTUP, Buffer.from('Q\xff\xff\xff\xfe', 'latin1')],
+    [STARTUP, Buffer.from('Q\0\0\0\0')],
+    [STARTUP, frontendMessage('S', 'x'.repeat(10_000))],
+  ]) {
+    const socket = await sendRaw(messages, /FATAL.*08P01/s);
+    await eventually(() => assert.ok(socket.closed));
+    await assertNothingKept();
+  }
+});
+
+test('COPY FROM STDIN fails like any other statement', () =>
+  withClient(async (client) => {
+    await assert.rejects(pipeline(['1\n'], client.query(copyFrom('COPY kept FROM STDIN'))), /does not support/);
+    assert.deepEqual((await client.query('SELECT count(*)::int FROM kept')).rows, [{ count: 0 }]);
+  }));
+
+test('a client beyond the limit is told so, and connections that are reset free their slots', async () => {
+  for (let round = 0; round < 2; round += 1) {
+    const sockets = await Promise.all(Array.from({ length: 100 }, () => sendRaw([STARTUP], GREETED)));
+    await assert.rejects(assertNothingKept(), { code: '53300' });
+    for (const socket of [await sendRaw([STARTUP], /too many/), ...sockets]) socket.resetAndDestroy();
+    await eventually(assertNothingKept);
+  }
 });
 
 test('a new one has the PostGIS that is installed here', async () => {
