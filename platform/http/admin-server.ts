@@ -11,6 +11,7 @@ export interface AdminServerOptions extends ListenAddress {
 
 /** Longer than the scrape interval, so that a scrape never races with the closing of an idle connection. */
 const KEEP_ALIVE_MS = 75_000;
+const TEXT = 'text/plain; charset=utf-8';
 
 /** Serves `/metrics`, `/metrics/<name>`, `/healthz` (liveness) and `/readyz` (readiness) on a private port. */
 export class AdminServer {
@@ -20,9 +21,10 @@ export class AdminServer {
   constructor(options: AdminServerOptions) {
     this.#options = options;
     this.#server = createServer({ keepAliveTimeout: KEEP_ALIVE_MS }, (request, response) => {
-      void this.#respond(request.url ?? '').then(({ status, type, body }) => {
-        response.writeHead(status, { 'content-type': type }).end(body);
-      });
+      void this.#respond(request.url ?? '')
+        // A gauge is read during the scrape. If that fails, the scraper gets the reason, and the service goes on.
+        .catch((error: unknown) => ({ status: 500, type: TEXT, body: `${String(error)}\n` }))
+        .then(({ status, type, body }) => response.writeHead(status, { 'content-type': type }).end(body));
     });
   }
 
@@ -31,7 +33,6 @@ export class AdminServer {
   }
 
   async #respond(path: string): Promise<{ status: number; type: string; body: string }> {
-    const text = 'text/plain; charset=utf-8';
     const { registry } = this.#options;
     const name = /^\/metrics\/(\w+)$/.exec(path)?.[1] ?? '';
     if (registry.getSingleMetric(name) !== undefined)
@@ -40,15 +41,15 @@ export class AdminServer {
       case '/metrics':
         return { status: 200, type: registry.contentType, body: await registry.metrics() };
       case '/healthz':
-        return { status: 200, type: text, body: 'ok\n' };
+        return { status: 200, type: TEXT, body: 'ok\n' };
       case '/readyz': {
         const missing = this.#options.unready();
         return missing.length === 0
-          ? { status: 200, type: text, body: 'ready\n' }
-          : { status: 503, type: text, body: `${missing.join('\n')}\n` };
+          ? { status: 200, type: TEXT, body: 'ready\n' }
+          : { status: 503, type: TEXT, body: `${missing.join('\n')}\n` };
       }
       default:
-        return { status: 404, type: text, body: 'not found\n' };
+        return { status: 404, type: TEXT, body: 'not found\n' };
     }
   }
 

@@ -1,9 +1,10 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
-import { createServer, type Server } from 'node:tls';
+import type { Server } from 'node:tls';
 import { awaitWithTimeout } from '../lifecycle/await-with-timeout.ts';
 import { listen, type ListenAddress } from './listen.ts';
 import type { ServiceCertificate } from './service-certificate.ts';
+import { createTlsProxy } from './tls-proxy.ts';
 
 const DRAIN_TIMEOUT_MS = 500;
 
@@ -18,9 +19,12 @@ export class MutualTlsProxy {
   /** @param upstream listen address of this process's own server */
   constructor(certificate: ServiceCertificate, upstream: { readonly host: string; readonly port: number }) {
     const to = { host: connectHostOf(upstream.host), port: upstream.port };
-    this.#server = createServer({ ...certificate.current, requestCert: true, rejectUnauthorized: true }, (client) =>
-      this.#proxy(client, connect(to)),
-    );
+    const options = { ...certificate.current, requestCert: true, rejectUnauthorized: true };
+    this.#server = createTlsProxy(options, () => connect(to));
+    // These include the clients that are still in their handshake, which would otherwise hold up `close`.
+    this.#server.on('connection', (client: Socket) => {
+      this.#clients.add(client.once('close', () => this.#clients.delete(client)));
+    });
     certificate.onRenewal((tls) => this.#server.setSecureContext(tls));
   }
 
@@ -35,18 +39,6 @@ export class MutualTlsProxy {
     await awaitWithTimeout(DRAIN_TIMEOUT_MS, closed);
     for (const client of this.#clients) client.destroy();
     await closed;
-  }
-
-  #proxy(client: Socket, inner: Socket): void {
-    this.#clients.add(client);
-    for (const socket of [client, inner]) socket.setNoDelay(true);
-    client.pipe(inner).pipe(client);
-    inner.on('error', () => client.destroy());
-    client.on('error', () => inner.destroy());
-    client.on('close', () => {
-      this.#clients.delete(client);
-      inner.destroy();
-    });
   }
 }
 

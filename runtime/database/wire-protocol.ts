@@ -39,7 +39,7 @@ export class MessageReader {
   #hasStarted = false;
 
   /** Yields the messages that the chunk completes. Nothing can be read after an `invalid` one. */
-  *read(chunk: Buffer): Generator<FrontendMessage> {
+  *read(chunk: Buffer): Generator<FrontendMessage, void, void> {
     this.#chunks.push(chunk);
     this.#missingBytes -= chunk.length;
     if (this.#missingBytes > 0) return;

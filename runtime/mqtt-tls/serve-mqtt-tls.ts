@@ -1,11 +1,10 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
-import { createServer, type TLSSocket } from 'node:tls';
+import { createTlsProxy } from '../../platform/http/tls-proxy.ts';
 import type { Logger } from '../../platform/log/logger.ts';
 import { loadCaddyCertificate } from './caddy-certificate.ts';
 
-const HANDSHAKE_TIMEOUT_MS = 30_000;
 const CERTIFICATE_POLL_MS = 1000;
 
 export interface MqttTlsOptions {
@@ -22,15 +21,11 @@ export interface MqttTlsOptions {
  */
 export async function serveMqttTls(options: MqttTlsOptions, log: Logger, stop: AbortSignal): Promise<void> {
   const { domain, storage, port, broker } = options;
-  const server = createServer({ handshakeTimeout: HANDSHAKE_TIMEOUT_MS, noDelay: true }, (device) => {
-    const upstream = connect({ host: broker.hostname, port: Number(broker.port), noDelay: true });
-    device.on('error', () => device.destroy()).on('close', () => upstream.destroySoon());
-    upstream.on('error', (error) => log.warn({ err: error }, 'the connection to the broker failed'));
-    upstream.on('close', () => device.destroySoon());
-    device.pipe(upstream).pipe(device);
-  });
-  // A handshake that times out leaves its socket open.
-  server.on('tlsClientError', (_error, socket: TLSSocket) => socket.destroy());
+  const server = createTlsProxy({}, () =>
+    connect(Number(broker.port), broker.hostname).on('error', (error) =>
+      log.warn({ err: error }, 'the connection to the broker failed'),
+    ),
+  );
   await once(server.listen(port), 'listening');
   let [served, problem] = ['', ''];
   while (!stop.aborted) {

@@ -3,9 +3,10 @@ import { createServer, IncomingMessage, ServerResponse, type Server, type Server
 import { createServer as createTlsServer } from 'node:https';
 import { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
+import { lingeringClose } from '../lingering-close.ts';
 import type { HttpHandler, HttpResponse, TemplatedApp, WebSocketBehavior } from '../server-types.ts';
 import type { TlsFiles } from '../tls-files.ts';
-import { lingeringClose } from './close-soon.ts';
+import { isResponding, isWebSocketUpgrade, onWebSocketUpgrade } from '../websocket-upgrade.ts';
 import { rejectConnection, rejectHttpVersion } from './reject-connection.ts';
 import { FallbackHttpRequest, type RequestHead } from './request.ts';
 import { FallbackHttpResponse } from './response.ts';
@@ -48,7 +49,7 @@ export class FallbackHttpApp implements TemplatedApp {
   #onConnectionChange: ((response: HttpResponse, change: unknown) => void) | undefined;
 
   constructor(tls?: TlsFiles) {
-    const server = openServer(tls);
+    const server = openServer(tls, (request) => this.#socketRouteOf(request) !== undefined);
     this.#server = server;
     // Disables Node's silent truncation of headers; `#receive` enforces MAX_FIELDS instead.
     server.maxHeadersCount = 0;
@@ -57,6 +58,7 @@ export class FallbackHttpApp implements TemplatedApp {
     server.on('checkExpectation', (request: IncomingMessage, response: ServerResponse) =>
       this.#receive(request, response),
     );
+    onWebSocketUpgrade(server, (request, socket, head) => this.#upgrade(request, socket, head));
     server.on('clientError', (error: ParserError, socket) => {
       if (socket instanceof Socket) this.#handleError(error, socket);
     });
@@ -77,11 +79,6 @@ export class FallbackHttpApp implements TemplatedApp {
   }
 
   ws<UserData>(path: string, behavior: WebSocketBehavior<UserData>): this {
-    if (this.#socketRoutes.size === 0) {
-      this.#server.on('upgrade', (request: IncomingMessage, socket, head: Buffer) => {
-        if (socket instanceof Socket) this.#upgrade(request, socket, head);
-      });
-    }
     this.#socketRoutes.set(path, new FallbackWebSocketRoute(behavior, this.#topics));
     return this;
   }
@@ -172,13 +169,13 @@ export class FallbackHttpApp implements TemplatedApp {
     route.handler(response, request);
   }
 
+  #socketRouteOf(request: IncomingMessage): WebSocketRoute | undefined {
+    return this.#socketRoutes.get(new FallbackHttpRequest(request).getUrl());
+  }
+
   #upgrade(request: IncomingMessage, socket: Socket, head: Buffer): void {
     this.#idleSinceMs.delete(socket);
-    const reply = openReply(request, socket);
-    const path = new FallbackHttpRequest(request).getUrl();
-    const route = request.method === 'GET' ? this.#socketRoutes.get(path) : undefined;
-    if (route === undefined) this.#serve(request, new FallbackHttpResponse(request, reply));
-    else route.handleUpgrade({ request, reply, socket, head });
+    this.#socketRouteOf(request)?.handleUpgrade({ request, reply: openReply(request, socket), socket, head });
   }
 
   #handleError(error: ParserError, socket: Socket): void {
@@ -206,6 +203,12 @@ export class FallbackHttpApp implements TemplatedApp {
 
   /** Node's parser rejects unknown methods. Pass them to the route instead, so that it can respond with 405. */
   #serveUnknownMethod({ rawPacket }: ParserError, socket: Socket): void {
+    // The request is pipelined, so the packet begins with an earlier one, whose response still owns the socket.
+    if (isResponding(socket)) {
+      this.#rejected.add(socket);
+      lingeringClose(socket);
+      return;
+    }
     const line = /^([\w!#$%&'*+.^`|~-]+) (\/\S*) HTTP\/1\.1\r\n/.exec(
       rawPacket?.toString('latin1', 0, MAX_HEAD_BYTES) ?? '',
     );
@@ -249,8 +252,9 @@ function openReply(request: IncomingMessage, socket: Socket): ServerResponse {
   return reply;
 }
 
-function openServer(tls: TlsFiles | undefined): Server {
+function openServer(tls: TlsFiles | undefined, hasSocketRoute: (request: IncomingMessage) => boolean): Server {
   const options: ServerOptions = {
+    shouldUpgradeCallback: (request) => isWebSocketUpgrade(request) && hasSocketRoute(request),
     maxHeaderSize: MAX_HEAD_BYTES,
     headersTimeout: 0,
     requestTimeout: 0,

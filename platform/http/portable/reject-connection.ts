@@ -1,7 +1,7 @@
 import { STATUS_CODES } from 'node:http';
 import type { Socket } from 'node:net';
 import { createProblemDetails, type ProblemCode } from '../../../contracts/protocol/problem.ts';
-import { lingeringClose } from './close-soon.ts';
+import { lingeringClose } from '../lingering-close.ts';
 
 /** Responds to an unparsable request with a problem document and closes the connection. */
 export function rejectConnection(socket: Socket, code: ProblemCode, detail: string): void {

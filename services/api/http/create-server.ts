@@ -8,6 +8,8 @@ import type { z } from 'zod';
 import { parseInput, errorOutcome, type OperationError } from '../../../control/outcome.ts';
 import { explainExcessiveJson, MAX_JSON_CONTAINERS } from '../../../core/text/json-limits.ts';
 import { ArchiveError } from '../../../platform/archive/object-store.ts';
+import { requestTimeoutOptions } from '../../../platform/http/request-timeout.ts';
+import { isWebSocketUpgrade } from '../../../platform/http/websocket-upgrade.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import { isStoreUnavailable } from '../../../platform/lifecycle/store-unavailable.ts';
 import { isDatabaseClosed } from '../../../platform/postgres/data-error.ts';
@@ -110,10 +112,12 @@ const CODES: Readonly<Record<number, string>> = {
 };
 
 /** Creates the Fastify server with validation, security headers and error handling, but no routes. */
-export function createServer(log: Logger): FastifyInstance {
+export function createServer(log: Logger, requestTimeoutMs = REQUEST_TIMEOUT_MS): FastifyInstance {
   const server = Fastify({
     bodyLimit: MAX_BODY_BYTES,
-    requestTimeout: REQUEST_TIMEOUT_MS,
+    http: { ...requestTimeoutOptions(requestTimeoutMs), shouldUpgradeCallback: isWebSocketUpgrade },
+    // Fastify overwrites the server's value with this one.
+    requestTimeout: requestTimeoutMs,
     // Query strings may contain sensitive data.
     logger: false,
     return503OnClosing: true,

@@ -3,6 +3,7 @@ import { finished } from 'node:stream';
 import { promisify } from 'node:util';
 import { gunzip } from 'node:zlib';
 import { listen } from '../../../platform/http/listen.ts';
+import { requestTimeoutOptions } from '../../../platform/http/request-timeout.ts';
 import { deviceOfPath, isWritePath } from '../sources/decoder.ts';
 import { explainSizeLimit, isTooLarge, maxBytesOf } from '../sources/size-limits.ts';
 import type { Input, MessageHandler } from './input.ts';
@@ -67,8 +68,7 @@ export async function openWebhookInput({ host, port, secret, onMessage }: Webhoo
     return reply;
   };
 
-  const timeouts = { requestTimeout: REQUEST_TIMEOUT_MS, connectionsCheckingInterval: REQUEST_TIMEOUT_MS / 2 };
-  const server = createServer(timeouts, (request, response) => {
+  const server = createServer(requestTimeoutOptions(REQUEST_TIMEOUT_MS), (request, response) => {
     void handle(request).then((reply) => send(response, reply));
   });
   server.on('checkContinue', (request, response) => {

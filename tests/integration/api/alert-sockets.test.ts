@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
+import { connect } from 'node:net';
 import { after, before, test } from 'node:test';
 import { WebSocket } from 'ws';
 import { ALERT_STREAM_SUBPROTOCOL } from '../../../contracts/alerts/alert-stream.ts';
@@ -64,6 +65,18 @@ test('nobody else does', async () => {
   assert.equal(await refusal([ALERT_STREAM_SUBPROTOCOL, 'bearer.x.y.z'], { origin: api.url }), 401);
   assert.equal(await refusal(bearer, { origin: 'http://127.0.0.1:1' }), 403);
   assert.equal(await refusal(bearer, { origin: 'http://evil.example' }), 403);
+});
+
+test('a refused client that keeps its side open is disconnected', async () => {
+  const { hostname, host, port } = new URL(api.url);
+  const socket = connect({ host: hostname, port: Number(port), allowHalfOpen: true }).on('error', () => undefined);
+  socket.write(`GET /ws/alerts HTTP/1.1\r\nHost: ${host}\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n`);
+  assert.match(String(await once(socket, 'data')), /^HTTP\/1\.1 401/);
+  // Only a write shows that the server has closed its socket.
+  await eventually(() => {
+    socket.write('.');
+    assert.equal(socket.destroyed, true);
+  });
 });
 
 test('a connection ends with 1008 within five seconds after its account lost a right', async () => {

@@ -181,7 +181,7 @@ test('bytes that are not the protocol end only their own connection', async () =
     [STARTUP, frontendMessage('S', 'x'.repeat(10_000))],
   ]) {
     const socket = await sendRaw(messages, /FATAL.*08P01/s);
-    await eventually(() => assert.ok(socket.closed));
+    await eventually(() => assert.equal(socket.closed, true));
     await assertNothingKept();
   }
 });

@@ -1,14 +1,16 @@
 import type { IncomingMessage, Server } from 'node:http';
-import type { Duplex } from 'node:stream';
+import type { Socket } from 'node:net';
 import type { AccessPolicy } from '../../../../contracts/api/endpoint.ts';
 import { RESIDENT_SOCKET_PATH } from '../../../../contracts/residents/relay.ts';
 import { authorNameOf } from '../../../../control/alerting/alerts/stored-alert.ts';
 import type { CallerPermissions } from '../../../../control/identity/sessions/find-permissions.ts';
 import type { Outcome } from '../../../../control/outcome.ts';
 import type { PublicPageMode } from '../../../../core/residents/audience.ts';
+import { lingeringClose } from '../../../../platform/http/lingering-close.ts';
 import { startServiceRequest } from '../../../../platform/http/request-service.ts';
 import type { ServiceCertificate } from '../../../../platform/http/service-certificate.ts';
 import { SERVICE_SIGNATURE_HEADER } from '../../../../platform/http/service-signature.ts';
+import { onWebSocketUpgrade } from '../../../../platform/http/websocket-upgrade.ts';
 import type { Logger } from '../../../../platform/log/logger.ts';
 import { repeat } from '../../../../platform/lifecycle/ticks.ts';
 import type { AccessTokens, AlertStreamClaims } from '../../access/access-tokens.ts';
@@ -106,8 +108,7 @@ export class AlertWebSocketProxy {
   }
 
   listenTo(server: Server): void {
-    server.on('upgrade', (request: IncomingMessage, client: Duplex, head: Buffer) => {
-      client.on('error', () => client.destroy());
+    onWebSocketUpgrade(server, (request, client, head) => {
       this.#admit(request, client, head).catch((error: unknown) => {
         this.#options.log.error({ err: error }, 'cannot relay an alert stream connection');
         rejectUpgrade(client, 503, 'the alert stream is unavailable');
@@ -120,7 +121,7 @@ export class AlertWebSocketProxy {
     for (const socket of [...this.#sockets.keys(), ...this.#pages.keys()]) socket.destroy();
   }
 
-  async #admit(request: IncomingMessage, client: Duplex, head: Buffer): Promise<void> {
+  async #admit(request: IncomingMessage, client: Socket, head: Buffer): Promise<void> {
     const { explainDenial, tokens, findPermissions, pageSwitch, sign } = this.#options;
     const denial = explainDenial(request);
     if (denial !== undefined) return rejectUpgrade(client, denial.status, denial.detail);
@@ -145,7 +146,7 @@ export class AlertWebSocketProxy {
     this.#connect(client, head, { path: ALERTS_WEBSOCKET_PATH, headers }, this.#sockets, subscriber);
   }
 
-  #admitPage(request: IncomingMessage, client: Duplex, head: Buffer, forwardedFor: string): void {
+  #admitPage(request: IncomingMessage, client: Socket, head: Buffer, forwardedFor: string): void {
     if (this.#pages.size >= MAX_PAGES)
       return rejectUpgrade(client, 503, 'this server has reached its connection limit');
     const { mode, relayHeaders } = this.#options.pageSwitch;
@@ -159,12 +160,14 @@ export class AlertWebSocketProxy {
 
   /** Lists the connection in `open` with `state` for as long as it lasts. */
   #connect<State>(
-    client: Duplex,
+    client: Socket,
     head: Buffer,
     target: { readonly path: string; readonly headers: readonly string[] },
     open: Map<RelayedSocket, State>,
     state: State,
   ): void {
+    // The client has left while its token was checked, so no close event would end the connection to the broadcaster.
+    if (client.destroyed) return;
     const { broadcaster, certificate, log } = this.#options;
     const headers = ['Host', broadcaster.host, ...target.headers];
     const url = new URL(target.path, broadcaster);
@@ -178,7 +181,7 @@ export class AlertWebSocketProxy {
     });
     upstream.on('response', (response) => {
       client.write(headOf(response));
-      response.pipe(client);
+      response.once('close', () => lingeringClose(client)).pipe(client, { end: false });
     });
     upstream.on('upgrade', (response, socket, first) => {
       socket.setTimeout(0);
@@ -243,11 +246,12 @@ const REASONS: Readonly<Record<number, string>> = {
   503: 'Service Unavailable',
 };
 
-function rejectUpgrade(client: Duplex, status: number, detail: string): void {
-  if (client.destroyed) return;
+function rejectUpgrade(client: Socket, status: number, detail: string): void {
+  if (!client.writable) return;
   const body = `${detail}\n`;
-  client.end(
+  client.write(
     `HTTP/1.1 ${status} ${REASONS[status] ?? ''}\r\nContent-Type: text/plain; charset=utf-8\r\n` +
       `Content-Length: ${Buffer.byteLength(body)}\r\nConnection: close\r\n\r\n${body}`,
   );
+  lingeringClose(client);
 }
