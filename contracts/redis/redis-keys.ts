@@ -63,6 +63,8 @@ export const redisKeys = {
 
   /** Number of shards that the installation was created with. */
   shardCount: 'tt:{registry}:shards',
+  /** The secret group of ingest's shared MQTT subscription, unless a setting names one. */
+  mqttGroup: 'tt:{registry}:mqtt-group',
   /** Version of the registry projection; incremented on every change. */
   registryVersion: 'tt:{registry}:version',
   /** The last version projected in full. A projection that release 0.2.0 left lacks device names, places and rule extensions. */

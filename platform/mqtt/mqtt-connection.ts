@@ -13,6 +13,8 @@ export interface MqttConnectionOptions {
   /** Must be stable: the broker queues messages for this session while we are disconnected. */
   readonly clientId: string;
   readonly subscription: string;
+  /** A filter that a resumed session may have too, and through which it would get each message a second time. */
+  readonly staleSubscription?: string | undefined;
   readonly log: Logger;
   readonly keepAliveS?: number;
   /** Resolves to true to acknowledge the message, or to false to leave it with the broker. */
@@ -78,7 +80,7 @@ export class MqttConnection {
       resubscribe: false,
     };
     this.#client = connect(clientOptions);
-    this.#client.on('connect', () => this.#handleConnect());
+    this.#client.on('connect', ({ sessionPresent }) => this.#handleConnect(sessionPresent));
     // MQTT.js reads `reconnectPeriod` in its own close listener, so ours must run first to set it.
     this.#client.prependListener('close', () => this.#handleClose());
     // An unhandled error event would end the process. The close handler deals with the failure.
@@ -158,8 +160,8 @@ export class MqttConnection {
     return await isFinal;
   }
 
-  #handleConnect(): void {
-    const { log, clientId, subscription } = this.#options;
+  #handleConnect(isResumed: boolean): void {
+    const { log, clientId, subscription, staleSubscription } = this.#options;
     if (this.#isLossLogged) log.info({ client: clientId }, 'MQTT connection is back');
     this.#isLossLogged = false;
     this.#connectedAtMs = performance.now();
@@ -167,6 +169,8 @@ export class MqttConnection {
     this.#client.subscribe(subscription, { qos: 1, rh: 2 }, (error) => {
       if (error) log.error({ err: error, client: clientId }, 'the broker rejected the subscription');
     });
+    // This comes second, so that no message finds the session without a subscription.
+    if (isResumed && staleSubscription !== undefined) this.#client.unsubscribe(staleSubscription, () => undefined);
   }
 
   #handleClose(): void {

@@ -3,7 +3,7 @@ import { loadConfig } from '../../platform/config/load-config.ts';
 import type { EnvironmentVariables } from '../../platform/config/read-values.ts';
 import type { TlsFiles } from '../../platform/http/tls-files.ts';
 import { StartupError } from '../../platform/lifecycle/startup-error.ts';
-import type { DurabilityRequirement } from '../../platform/redis/wait-for-durability.ts';
+import type { DurabilityRequirement } from '../../platform/redis/durability-waiter.ts';
 import type { AdmitOptions } from './admit/admit-script.ts';
 import type { SourceBlockerOptions } from './blocking/source-blocker.ts';
 import type { TarpitOptions } from './http/tarpit.ts';
@@ -36,7 +36,9 @@ export interface IngestConfig {
   /** How long an enrolment or key request waits for the registry update before it gets 202. */
   readonly registryWaitMs: number;
   /** Undefined if MQTT is not configured. */
-  readonly broker: Pick<MqttConsumerOptions, 'url' | 'clientId' | 'group' | 'connections'> | undefined;
+  readonly broker:
+    | (Pick<MqttConsumerOptions, 'url' | 'clientId' | 'connections'> & { readonly group: string | undefined })
+    | undefined;
 }
 
 type PartialTlsFiles = { readonly [Name in keyof TlsFiles]: string | undefined };

@@ -38,6 +38,7 @@ import { watchIssuedVersions } from './management/issued-versions.ts';
 import { ManagementHandler } from './management/management-handler.ts';
 import { createIngestMetrics, registerIngestGauges, type IngestMetrics } from './metrics.ts';
 import type { MqttConsumer } from './mqtt/mqtt-consumer.ts';
+import { loadSubscriptionGroup } from './mqtt/subscription-group.ts';
 import { IngestOutcomeRecorder } from './outcome-recorder.ts';
 import { DetectionLagReader } from './overload/detection-lags.ts';
 import { LoadShedder } from './overload/load-shedder.ts';
@@ -64,7 +65,8 @@ export async function startIngest(context: Context): Promise<void> {
   const connections = await openRedisConnections(context, registry);
   const { redis } = connections;
   await reportHttpServer(redis, 'ingest', loadUwsBinding(config.httpServer).description, log);
-  reportProcess(redis, 'ingest', context, config.admission.safety?.replicas ?? 0);
+  const { safety } = config.admission;
+  reportProcess(redis, 'ingest', context, safety === undefined ? 0 : (safety.replicas ?? 1));
   const linger = config.lingerMs > 0 ? new Linger(config.lingerMs) : undefined;
   const caches = await watchRegistry(context, connections, linger);
   const pool = openVerifyPool(context, metrics);
@@ -128,7 +130,7 @@ export async function startIngest(context: Context): Promise<void> {
     metrics,
     unready,
   );
-  const mqtt = await createIntake(config, { packHandler, metrics, log, rejections });
+  const mqtt = await createIntake(config, redis, { packHandler, metrics, log, rejections });
   registerIngestGauges(registry, {
     connections: () => server.connections,
     inFlight: () => server.inFlight,
@@ -257,8 +259,10 @@ function createServer(
 /** Loads the MQTT client only if a broker is configured. A broker outage does not affect HTTP. */
 async function createIntake(
   { broker }: IngestConfig,
+  redis: Redis,
   dependencies: { packHandler: PackHandler; metrics: IngestMetrics; log: Context['log']; rejections: RejectionLog },
 ): Promise<MqttConsumer | undefined> {
   if (broker === undefined) return undefined;
-  return (await import('./mqtt/create-intake.ts')).createMqttConsumer(broker, dependencies);
+  const group = broker.group ?? (await loadSubscriptionGroup(redis, broker.url));
+  return (await import('./mqtt/create-intake.ts')).createMqttConsumer({ ...broker, group }, dependencies);
 }

@@ -58,8 +58,10 @@ export const ingestSettings = {
     .default(0)
     .describe('longest wait of a message for others; [saves CPU time, and delays alerts](install.md#linger)'),
   TELLTALE_INGEST_WAIT_REPLICAS: integerSetting(0, 5)
-    .default(0)
-    .describe('replicas of Redis that must have a reading before it is acknowledged'),
+    .optional()
+    .describe(
+      'replicas of Redis that must have a reading before it is acknowledged; by default [one, while there is one](reliability.md#replicas-of-redis)',
+    ),
   TELLTALE_INGEST_WAIT_MS: integerSetting(1, 1500)
     .default(500)
     .describe('timeout for those replicas; after it, devices get 503 and retry'),
@@ -123,9 +125,9 @@ export const ingestSettings = {
   TELLTALE_INGEST_MQTT_GROUP: z
     .string()
     .regex(/^[A-Za-z0-9_-]{1,64}$/, 'letters, digits, hyphen and underscore')
-    .default('telltale')
+    .optional()
     .describe(
-      'group of the shared subscription, the same for all ingest processes; [keep it secret](mqtt.md#set-up-mosquitto)',
+      'group of the shared subscription, the same for all ingest processes; by default [a secret one](mqtt.md#set-up-mosquitto)',
     ),
 };
 

@@ -36,8 +36,10 @@ export const workerSettings = {
       'an alert that returns within this time is another crossing of the same limit; at most 60 for on/off values',
     ),
   TELLTALE_WORKER_WAIT_REPLICAS: integerSetting(0, 5)
-    .default(0)
-    .describe('Redis replicas that must confirm an alert before the worker checkpoints past its cause'),
+    .optional()
+    .describe(
+      'Redis replicas that must confirm an alert before the worker checkpoints past its cause; by default one, while there is one',
+    ),
   TELLTALE_WORKER_WAIT_MS: integerSetting(1, 1500).default(500).describe('timeout for that confirmation'),
   TELLTALE_WORKER_WAIT_BEFORE_ALERTS: z
     .stringbool()

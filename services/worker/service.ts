@@ -178,7 +178,7 @@ async function openContext(
   await waitForRedis(redis, REDIS_START_TIMEOUT_MS);
   await assertSafeRedisConfig(redis, 'worker');
   await initOrVerifyShardCount(redis, config.TELLTALE_SHARDS);
-  reportProcess(redis, 'worker', { config, log, resources }, config.TELLTALE_WORKER_WAIT_REPLICAS);
+  reportProcess(redis, 'worker', { config, log, resources }, config.TELLTALE_WORKER_WAIT_REPLICAS ?? 1);
   setArchiveUrl(config.TELLTALE_ARCHIVE_URL);
   const pools = new PoolMetrics(registry);
   const databases = openWorkerDatabasePools(config.DATABASE_URL, { log, resources, metrics: pools });

@@ -45,7 +45,6 @@ test('on a Redis Cluster readings are stored and alerts raised, also after a mas
     await registry.registerDevices(devices.map((device) => device.registration()));
     await using _worker = await startWorkerProcess(cluster.url, made.url);
     await using ingest = await startIngestHere(cluster.url, {
-      TELLTALE_INGEST_WAIT_REPLICAS: '1',
       TELLTALE_INGEST_WAIT_MS: '1000',
     });
     let stored = 0;

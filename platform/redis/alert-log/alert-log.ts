@@ -23,7 +23,7 @@ import { RedisCallBatcher } from '../call-batcher.ts';
 import { databaseScopedChannel } from '../scoped-channel.ts';
 import { defineLuaScript, type RedisScript } from '../script.ts';
 import type { Redis } from '../open-redis.ts';
-import { waitForDurability, type DurabilityRequirement } from '../wait-for-durability.ts';
+import { DurabilityWaiter, type DurabilityRequirement } from '../durability-waiter.ts';
 import { evictOldest } from '../../../core/memory/evict-oldest.ts';
 
 /** A transition requested by a rule. The log assigns the alert id and version. */
@@ -109,7 +109,7 @@ export class AlertLog {
   readonly #append: RedisScript;
   readonly #raiseFence: RedisScript;
   readonly #confirm: RedisScript;
-  readonly #durability: DurabilityOptions | undefined;
+  readonly #durability: DurabilityWaiter | undefined;
   readonly #recurrenceWindowS: number | undefined;
   /** Concurrent appends share one wait: WAIT blocks its connection, so each would add a replica's fsync. */
   readonly #replicaProbe: RedisCallBatcher<undefined, undefined> | undefined;
@@ -124,13 +124,13 @@ export class AlertLog {
   constructor(redis: Redis, durability?: DurabilityOptions, recurrenceWindowS?: number) {
     this.#recurrenceWindowS = recurrenceWindowS;
     this.#redis = redis;
-    this.#durability = durability;
-    if (durability?.waitsFirst === true) {
+    const waiter = durability && new DurabilityWaiter(durability.redis, durability.wait);
+    this.#durability = waiter;
+    if (waiter !== undefined && durability?.waitsFirst === true) {
       this.#replicaProbe = new RedisCallBatcher({
         redis,
         maxBatch: Infinity,
-        run: (appends) =>
-          waitForDurability(durability.redis, redisKeys.alertReplicaProbe, true, durability.wait).then(() => appends),
+        run: (appends) => waiter.wait(redisKeys.alertReplicaProbe, true).then(() => appends),
       });
     }
     this.#confirm = defineLuaScript(
@@ -376,8 +376,7 @@ export class AlertLog {
       throw new Error('the alert stream was rolled back: re-evaluating from the last checkpoint');
     }
     if (this.#durability !== undefined) {
-      const { redis, wait } = this.#durability;
-      const isDurable = await waitForDurability(redis, redisKeys.alerts, false, wait).then(
+      const isDurable = await this.#durability.wait(redisKeys.alerts, false).then(
         () => true,
         () => false,
       );

@@ -3,7 +3,7 @@ import { MAX_CLOCK_AHEAD_MS } from '../../../contracts/redis/shard-epoch.ts';
 import { MAX_METRICS_PER_DEVICE } from '../../../core/telemetry/reading.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { defineLuaScript, type RedisScript } from '../../../platform/redis/script.ts';
-import { waitForDurability, type DurabilityRequirement } from '../../../platform/redis/wait-for-durability.ts';
+import { DurabilityWaiter, type DurabilityRequirement } from '../../../platform/redis/durability-waiter.ts';
 
 /** Unit by metric name; null for a unitless metric. */
 export type UnitsByMetric = ReadonlyMap<string, string | null>;
@@ -71,12 +71,12 @@ export interface AdmitOptions {
 
 /** Runs admit.lua for the shards of one Redis node. If Redis does not respond, rejects with the outcome unknown. */
 export class AdmitScript {
-  readonly #redis: Redis;
+  readonly #durability: DurabilityWaiter | undefined;
   readonly #script: RedisScript;
   readonly #options: AdmitOptions;
 
   constructor(redis: Redis, options: AdmitOptions) {
-    this.#redis = redis;
+    this.#durability = options.safety && new DurabilityWaiter(redis, options.safety);
     this.#options = options;
     this.#script = defineLuaScript(redis, 'ttAdmit', 'admit.lua', import.meta.url);
   }
@@ -115,11 +115,10 @@ export class AdmitScript {
    * a duplicate until the original is durable.
    */
   async #waitForDurability(requests: readonly AdmitRequest[], replies: readonly AdmitReply[]): Promise<void> {
-    const { safety } = this.#options;
     const [first] = requests;
-    if (safety === undefined || first === undefined) return;
+    if (first === undefined) return;
     const hasWritten = replies.some((reply) => reply.kind === 'decided' && reply.newest !== undefined);
-    await waitForDurability(this.#redis, redisKeys.barrier(first.shard), !hasWritten, safety);
+    await this.#durability?.wait(redisKeys.barrier(first.shard), !hasWritten);
   }
 }
 

@@ -6,12 +6,11 @@ import type { DeviceId } from '../../../core/identity/ids.ts';
 import { failureResult, type Result } from '../../../core/result.ts';
 import { serviceUnavailable, type IngestOutcome } from '../outcome.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
-import type { IngestConfig } from '../config.ts';
 import type { PackHandler } from '../pack-handler.ts';
 import type { IngestMetrics } from '../metrics.ts';
 import { IngestOutcomeRecorder } from '../outcome-recorder.ts';
 import type { RejectionLog } from '../rejections/rejection-log.ts';
-import { MqttConsumer, type MqttMessageResult } from './mqtt-consumer.ts';
+import { MqttConsumer, type MqttConsumerOptions, type MqttMessageResult } from './mqtt-consumer.ts';
 
 interface IntakeDependencies {
   readonly packHandler: PackHandler;
@@ -27,7 +26,7 @@ interface ReceivedMessage {
 }
 
 export function createMqttConsumer(
-  broker: NonNullable<IngestConfig['broker']>,
+  broker: Pick<MqttConsumerOptions, 'url' | 'clientId' | 'group' | 'connections'>,
   { packHandler, metrics, log, rejections }: IntakeDependencies,
 ): MqttConsumer {
   const observer = new IngestOutcomeRecorder('mqtt', metrics, log, rejections);

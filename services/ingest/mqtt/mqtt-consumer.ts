@@ -29,6 +29,8 @@ export interface MqttConsumerOptions {
 }
 
 const DEFAULT_RETRY_S = 1;
+/** The sessions that a broker has stored may still be in this group, which anybody can guess. */
+const GUESSABLE_GROUP = 'telltale';
 
 /**
  * Consumes envelopes from the MQTT broker. The broker is untrusted: the signature must be valid and the topic must name
@@ -46,6 +48,7 @@ export class MqttConsumer {
         url: options.url,
         clientId: `${options.clientId}-${index}`,
         subscription: mqttTopics.sharedTelemetry(options.group),
+        staleSubscription: options.group === GUESSABLE_GROUP ? undefined : mqttTopics.sharedTelemetry(GUESSABLE_GROUP),
         log: options.log,
         onMessage: (connection, message) => this.#handle(connection, message),
       });

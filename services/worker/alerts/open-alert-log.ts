@@ -2,7 +2,7 @@ import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { WorkerConfig } from '../config.ts';
 
-/** @param openWaiting opens the connection that waits for replicas, if any are required */
+/** @param openWaiting opens the connection that waits for replicas, unless the setting turns that off */
 export function openAlertLog(redis: Redis, config: WorkerConfig, openWaiting: () => Redis): AlertLog {
   const { TELLTALE_WORKER_WAIT_REPLICAS: replicas, TELLTALE_WORKER_WAIT_MS: timeoutMs } = config;
   const { TELLTALE_WORKER_RECURRENCE_WINDOW_S: windowS, TELLTALE_WORKER_WAIT_BEFORE_ALERTS: waitsFirst } = config;

@@ -5,6 +5,7 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { replicate } from '../../../testbed/stack/redis-server.ts';
 import { eventually } from '../../support/eventually.ts';
 import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-platform.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';
 import { send } from '../../../testbed/protocol/raw-http.ts';
 import { startRedis, type TestRedis } from '../../support/redis.ts';
@@ -16,10 +17,10 @@ interface Replicated extends AsyncDisposable {
   readonly client: Redis;
 }
 
-/** An ingest that waits so long for one replica, which has caught up. */
-async function openReplicated(waitMs: number): Promise<Replicated> {
+/** An ingest that waits so long, and whose Redis has a replica that has caught up. */
+async function openReplicated(waitMs: number, settings = {}): Promise<Replicated> {
   const platform = await openIngestPlatform({
-    TELLTALE_INGEST_WAIT_REPLICAS: '1',
+    ...settings,
     TELLTALE_INGEST_WAIT_MS: String(waitMs),
   });
   const replica = await startRedis();
@@ -67,6 +68,20 @@ test('while the replica stands still nothing is acknowledged, and what is sent a
   replica.resume();
   await eventually(async () => assertProblem(await send(platform.port, request), 409, 'replay-detected'));
   assert.equal((await platform.admitted(device)).length, 1);
+});
+
+test('when the only replica has gone, ingest goes on without one, unless the setting demands one', async () => {
+  for (const isDemanded of [false, true]) {
+    await using replicated = await openReplicated(100, isDemanded ? { TELLTALE_INGEST_WAIT_REPLICAS: '1' } : {});
+    const { platform, replica } = replicated;
+    const device = await platform.addDevice();
+    await eventually(async () => assertAccepted(await send(platform.port, device.request()), 1));
+    await replica.kill9();
+    await eventually(async () => assert.match(await platform.stores.redis.info('replication'), /connected_slaves:0/));
+    using clock = new ManualClock('performance.now');
+    clock.advance(1000);
+    assert.equal((await send(platform.port, device.request())).status, isDemanded ? 503 : 202);
+  }
 });
 
 async function hasWaitAof(): Promise<boolean> {
