@@ -594,7 +594,6 @@ services:
   # Scheduled backups: see docs/backup.md. The API's secrets include every key that stored data depends on.
   backup:
     <<: *service
-    profiles: [backup]
     user: '10005:10005'
     command:
       - node

@@ -2,6 +2,7 @@ import { rm } from 'node:fs/promises';
 import { resolve, sep } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { readFreeBytes } from '../../../platform/files/free-space.ts';
 import { CommandFailure, UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { VERSION } from '../../../platform/version.ts';
@@ -14,7 +15,7 @@ import { withRedis } from '../../stores/with-stores.ts';
 import { formatBytes } from '../retention/format-size.ts';
 import { archivePathAt, listArchives, type ArchiveKind } from './archive-folder.ts';
 import { readArchive, writeArchive } from './archive.ts';
-import { dumpDatabase } from './database.ts';
+import { dumpDatabase, isUnmigrated } from './database.ts';
 import { dumpRedis } from './dump-redis.ts';
 import type { BackupRecord } from './records.ts';
 import { recordResult, recordSchedule, recordUnmonitored } from './schedule-record.ts';
@@ -31,6 +32,9 @@ export interface BackupOptions extends OutputOptions {
 const RETRY_MS = 15 * 60_000;
 /** A partial archive that has not grown for this long belongs to a backup that was killed. */
 const ABANDONED_MS = 3_600_000;
+/** Above the amount at which health reports a disk as almost full. */
+const MIN_FREE_BYTES = 300_000_000;
+const FIRST_MIGRATION_POLL_MS = 2000;
 
 export async function backUp(
   folder: string | undefined,
@@ -51,9 +55,12 @@ export async function backUp(
     await withRedis(stores.redisUrl, async (redis) => {
       if (everyMs) await recordSchedule(redis, everyMs);
       try {
-        await writeBackup({ folder, kind: 'requested', keep }, options, redis, stores.databaseUrl).catch(
-          rethrowWithFix,
-        );
+        await writeBackup(
+          { folder, kind: 'requested', keep, leavesRoom: options.repeat },
+          options,
+          redis,
+          stores.databaseUrl,
+        ).catch(rethrowWithFix);
       } catch (error) {
         await recordResult(redis, everyMs, explainFailure(error)).catch(() => undefined);
         throw error;
@@ -62,6 +69,9 @@ export async function backUp(
     });
   };
   if (!options.repeat || everyMs === undefined) return await run();
+  // A new installation starts its backup service together with its first migration, and has nothing to back up before that.
+  const isNew = async (): Promise<boolean> => await isUnmigrated((await openRunningStores()).databaseUrl);
+  while (await isNew().catch(() => false)) await delay(FIRST_MIGRATION_POLL_MS);
   for (let isFirst = true; ; isFirst = false) {
     const found = await listArchives(folder).catch(() => undefined);
     // Counted from the newest archive, so that restarts do not rotate the older ones away.
@@ -86,12 +96,19 @@ interface BackupPlan {
   readonly folder: string;
   readonly kind: ArchiveKind;
   readonly keep: number;
-  /** Called before each record of the stores is written. If it throws, the backup is abandoned. */
-  readonly beforeRecord?: () => Promise<void>;
+  /** For the backups that run by default. They may share the stores' disk, and must fail before they fill it. */
+  readonly leavesRoom: boolean;
+}
+
+async function requireRoom(folder: string, bytesToWrite = 0): Promise<void> {
+  const freeBytes = await readFreeBytes(folder);
+  const needed = MIN_FREE_BYTES + bytesToWrite;
+  if (freeBytes === undefined || freeBytes >= needed) return;
+  throw new CommandFailure(`${folder} has ${formatBytes(freeBytes)} free, and a backup needs ${formatBytes(needed)}`);
 }
 
 export async function writeBackup(
-  { folder, kind, keep, beforeRecord }: BackupPlan,
+  { folder, kind, keep, leavesRoom }: BackupPlan,
   options: OutputOptions & Pick<BackupOptions, 'secrets'>,
   redis: Redis,
   databaseUrl: string,
@@ -110,13 +127,14 @@ export async function writeBackup(
   const { archives, warnings } = await listArchives(folder, kind);
   printWarnings(warnings);
   for (const each of archives) if (each.isPartial && each.modifiedMs < createdMs - ABANDONED_MS) await rm(each.path);
+  if (leavesRoom) await requireRoom(folder, archives.find(({ isPartial }) => !isPartial)?.bytes);
   async function* records(): AsyncGenerator<BackupRecord> {
     yield { type: 'start', version: VERSION, createdMs, shards: shards === null ? null : Number(shards) };
     yield* files;
     // Redis first: a reading that leaves the log in between is then in the database's snapshot.
     for (const dump of [dumpRedis(redis), dumpDatabase(databaseUrl)]) {
       for await (const record of dump) {
-        await beforeRecord?.();
+        if (leavesRoom) await requireRoom(folder);
         yield record;
       }
     }

@@ -30,6 +30,12 @@ export async function connectToDatabase(url: string): Promise<pg.Client & AsyncD
   return Object.assign(client, { [Symbol.asyncDispose]: () => client.end() });
 }
 
+export async function isUnmigrated(url: string): Promise<boolean> {
+  await using database = await connectToDatabase(url);
+  const { rowCount } = await database.query(`SELECT WHERE to_regclass('schema_migrations') IS NULL`);
+  return rowCount === 1 || (await listAppliedMigrations(database)).length === 0;
+}
+
 /** Returns a test of whether one of the database's migrations created a table or function. */
 async function loadOwnNames(database: pg.Client): Promise<(name: string) => boolean> {
   const migrations = await listAppliedMigrations(database);

@@ -278,6 +278,26 @@ test('--repeat goes on after a failure', async () => {
   await eventually(() => assert.match(output(), /Deleted/));
 });
 
+test('--repeat waits for the first migration of a new installation, instead of failing', async () => {
+  await using site = await openInstallation();
+  await site.database.query('ALTER TABLE schema_migrations RENAME TO not_yet');
+  const countSessions = async () =>
+    Number(
+      (
+        await site.database.query<{ sessions: string }>(
+          'SELECT sessions FROM pg_stat_database WHERE datname = current_database()',
+        )
+      ).rows[0]?.sessions,
+    );
+  const before = await countSessions();
+  const args = ['backup', site.backups, '--secrets', site.secrets, '--repeat', '--every', '1d'];
+  await using program = await startProgram('cli/main.js', args, site.settings);
+  await eventually(async () => assert.ok((await countSessions()) > before, 'it has not looked yet'));
+  await site.database.query('ALTER TABLE not_yet RENAME TO schema_migrations');
+  await eventually(() => assert.match(program.running.lastLines(Infinity).join('\n'), /^Wrote /m));
+  assert.doesNotMatch(program.running.lastLines(Infinity).join(), /failed/);
+});
+
 test('Redis is restored into a cluster, and backed up from it, without the entries that are already stored', async () => {
   await using site = await openInstallation();
   await using cluster = await startRedisCluster();

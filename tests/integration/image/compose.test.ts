@@ -341,9 +341,14 @@ describe('the image under Docker Compose', { skip }, () => {
     }
   });
 
-  test('the backup profile writes an archive that passes the check of restore', async () => {
+  test('backups run without a profile, and write an archive that passes the check of restore', async () => {
+    const findArchive = () =>
+      eventually(() => project.exec('backup', ['sh', '-c', 'ls /backups/*.backup']), DEADLINE_MS);
+    // The first archive is from the first start. The tests below restore one with today's devices.
+    await project.exec('backup', ['rm', await findArchive()]);
+    await project.stop('backup');
     await project.start('backup');
-    const archive = await eventually(() => project.exec('backup', ['sh', '-c', 'ls /backups/*.backup']), DEADLINE_MS);
+    const archive = await findArchive();
     await project.exec('backup', ['node', 'dist/cli/main.js', 'restore', archive, '--check']);
     await project.stop('backup');
   });

@@ -60,11 +60,20 @@ test('every part of the architecture is there, in its profile', () => {
       .filter(([, { profiles }]) => (profile === undefined ? profiles.length === 0 : profiles.includes(profile)))
       .map(([name]) => name)
       .sort();
-  const others = ['broker-logins', 'grafana', 'init', 'migrate', 'mosquitto', 'postgres', 'prometheus', 'redis'];
+  const others = [
+    'backup',
+    'broker-logins',
+    'grafana',
+    'init',
+    'migrate',
+    'mosquitto',
+    'postgres',
+    'prometheus',
+    'redis',
+  ];
   assert.deepEqual(names(), [...SERVICE_NAMES, ...others, ...TLS_SERVICES].sort());
   assert.deepEqual(names('demo'), ['demo', 'demo-register']);
   assert.deepEqual(names('gateway'), ['gateway']);
-  assert.deepEqual(names('backup'), ['backup']);
   assert.deepEqual(names('tools'), ['admin']);
   const nodes = ['redis-1', 'redis-2', 'redis-3', 'redis-4', 'redis-5', 'redis-6'];
   assert.deepEqual(names('cluster'), [...nodes, 'redis-cluster']);
