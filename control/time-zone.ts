@@ -7,3 +7,11 @@ export async function loadTimeZone(database: Queryable): Promise<string> {
   );
   return rows[0]?.zone ?? 'UTC';
 }
+
+/** The installation's language, for messages whose recipient has none. */
+export async function loadLanguage(database: Queryable): Promise<'en' | 'es'> {
+  const { rows } = await database.query<{ language: 'en' | 'es' | null }>(
+    `SELECT settings->>'language' AS language FROM public_page`,
+  );
+  return rows[0]?.language ?? 'en';
+}

@@ -2,7 +2,7 @@ import { join, resolve } from 'node:path';
 import { createLocalAlertTokenProvider } from '../cli/identity/tokens/sign-token.ts';
 import type { PublicPageMode } from '../core/residents/audience.ts';
 import { applyPublicPageMode } from './terminal/public-page-mode.ts';
-import { createFirstAdminSignInUrl } from './terminal/welcome-link.ts';
+import { createWelcomeUrl } from './terminal/welcome-link.ts';
 import { countRaisedAlerts, readLatestAlertCursor } from './audit/raised-alerts.ts';
 import type { RunSummary } from './audit/run-summary.ts';
 import { ZERO_READING_COUNTS } from './audit/rolling-audit.ts';
@@ -30,6 +30,8 @@ export interface LocalStackRunOptions {
   readonly gateway: boolean;
   /** Whether to check that the demo's acknowledged readings are stored, for `finish`. */
   readonly counted: boolean;
+  /** Whether the output goes neither to a person's terminal nor to a program that asked for JSON. */
+  readonly isOutputLogged: boolean;
 }
 
 export class LocalStackRun {
@@ -74,11 +76,11 @@ export class LocalStackRun {
     const gateway = await this.#stack.patiently('the database', () =>
       openGateway(this.#stack, { databaseUrl: stores.databaseUrl, consoleUrl, ingestUrl }),
     );
-    const { counted } = this.#options;
+    const { counted, isOutputLogged } = this.#options;
     const fleet =
       'fleetFolder' in demo ? await startDemoFleet(this.#stack, { ...demo, ingestUrl, stores, counted }) : undefined;
     const origin = publicUrl === undefined ? consoleUrl : new URL(publicUrl).origin;
-    const welcome = await this.#stack.patiently('the database', () => createFirstAdminSignInUrl(stores, origin));
+    const welcome = await this.#stack.patiently('the database', () => createWelcomeUrl(stores, origin, isOutputLogged));
     const mode = await this.#stack.patiently('the database', () => applyPublicPageMode(stores));
     const publicPage = { url: `${origin}/public`, mode };
     await fetchText(consoleUrl);
@@ -106,6 +108,7 @@ export class LocalStackRun {
   #startUpkeep(stores: StackConnections): void {
     const backups = new NightlyBackups(this.#stack, stores);
     const pass = async (signal: AbortSignal): Promise<void> => {
+      await this.#stack.supervisor.reportRestarts();
       await keepReserve(this.#stack.settings.TELLTALE_DEV_DIR);
       await backups.pass(signal);
     };
@@ -130,7 +133,7 @@ export class LocalStackRun {
       alerts: await countRaisedAlerts(run.stores.redisUrl, run.alertCursor),
       delivered: run.alerts?.delivered ?? 0,
       lost,
-      console: run.welcome,
+      console: run.welcome ?? run.origin,
       console_ready_s: run.consoleReadyS,
     };
   }
@@ -150,8 +153,8 @@ export interface StartedRun {
   readonly alertsUrl: string;
   /** The console's address for browsers. */
   readonly origin: string;
-  /** One-time sign-in link for the first admin. */
-  readonly welcome: string;
+  /** One-time sign-in link for the first admin; undefined if it would end up in a log. */
+  readonly welcome: string | undefined;
   readonly publicPage: { readonly url: string; readonly mode: PublicPageMode };
   readonly consoleReadyS: number;
   readonly access: AlertStreamAccess;

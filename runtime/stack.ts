@@ -7,14 +7,13 @@ import { ALL_INTERFACES } from '../contracts/api/network-access.ts';
 import { hasSealedSecrets } from '../control/security/secrets/reseal.ts';
 import { explainTimeout } from '../platform/lifecycle/explain-timeout.ts';
 import { signalBrokerReload } from '../services/broker-logins/signal-broker.ts';
-import type { CommandFailure } from './process/failure.ts';
 import { loadOrCreateSigningKeys } from '../platform/crypto/signing-keys.ts';
 import { describeExit } from './process/exit-status.ts';
 import { startOrphanProcessGuard, type OrphanProcessGuard } from './process/guard.ts';
 import { runProcess, startProcess, type ProcessSpec, type RunningProcess } from './process/running-process.ts';
 import { lowerPriority } from './process/lower-priority.ts';
 import { stopPatiently } from './process/stop-patiently.ts';
-import { startBroker } from './servers/broker.ts';
+import { prepareBroker } from './servers/broker.ts';
 import { listOwnPorts, requireFreePorts } from './servers/check-ports.ts';
 import { compiledProgramPath } from './settings/compiled.ts';
 import { StartMigration } from './database/start-migration.ts';
@@ -24,20 +23,21 @@ import { BrokerLoginSync } from '../services/broker-logins/broker-login-sync.ts'
 import { loadOrCreateKeyRing, loadOrCreateSecret } from './settings/secrets.ts';
 import type { StackSettings } from './settings/settings.ts';
 import { createWarningLogForwarder } from './terminal/show-important-lines.ts';
-import { startPglite } from './database/start-pglite.ts';
+import { embeddedDatabaseUrl, startPglite } from './database/start-pglite.ts';
 import { withStartPool } from './database/with-start-pool.ts';
 import { requireRedis } from './servers/require-redis.ts';
-import { startRedis } from './servers/start-redis.ts';
+import { localRedisUrl, startRedis } from './servers/start-redis.ts';
 import { shouldStartBroker } from './servers/starts-broker.ts';
 import { waitForService } from './services/wait-for-service.ts';
 import { planSeparateProcesses, planSharedProcess, type ServiceProcessPlan } from './services/plan-processes.ts';
 import { sayWhileWaiting } from './process/while-waiting.ts';
 import { withoutCredentials } from './settings/urls.ts';
 import { stretchable } from '../platform/lifecycle/deadlines.ts';
+import type { PartSpec, SupervisedPart } from './supervisor/supervised-part.ts';
+import { Supervisor } from './supervisor/supervisor.ts';
 import { dozeBetweenCommits } from '../platform/lifecycle/solo.ts';
 
 const STOP_DEADLINE_MS = 10_000;
-const BROKER_CRASH_ADVICE = 'Mosquitto crashed. If it is older than 2.0.23, upgrade it: see docs/mqtt.md.';
 const STEP_RETRY_MS = 1000;
 
 interface StackOptions {
@@ -45,8 +45,14 @@ interface StackOptions {
   readonly lanOverride?: string | undefined;
 }
 
+interface StopOptions {
+  readonly stopDeadlineMs?: number;
+  readonly mustStopCleanly?: boolean;
+}
+
 export class LocalStack {
   readonly settings: StackSettings;
+  readonly supervisor: Supervisor;
   readonly #print: (line: string) => void;
   readonly #isSmall: boolean;
   readonly #lanOverride: string | undefined;
@@ -58,10 +64,6 @@ export class LocalStack {
   #closing = false;
   #haveServicesStarted = false;
   #isKilling = false;
-  #hasFailed = false;
-  #fail: (failure: CommandFailure) => void = () => undefined;
-  /** Resolves when a supervised process exits unexpectedly. */
-  readonly failed: Promise<CommandFailure>;
 
   constructor(
     settings: StackSettings,
@@ -72,8 +74,7 @@ export class LocalStack {
     this.#isSmall = isSmall;
     this.#lanOverride = lanOverride;
     this.#print = print;
-    this.failed = new Promise((resolve) => (this.#fail = resolve));
-    void this.failed.then(() => (this.#hasFailed = true));
+    this.supervisor = new Supervisor(settings.TELLTALE_DEV_DIR, print);
   }
 
   logPath(name: string): string {
@@ -157,17 +158,27 @@ export class LocalStack {
     );
   }
 
-  /** Starts a process that must run for the stack's lifetime. */
+  /** Starts a part that is restarted whenever it exits, and stopped with the stack. */
   async startSupervised(
-    spec: ProcessSpec,
-    { mustStopCleanly }: { readonly mustStopCleanly: boolean },
-  ): Promise<RunningProcess> {
-    const running = await this.startUnsupervised(spec);
-    this.#supervise(running, STOP_DEADLINE_MS, mustStopCleanly);
-    return running;
+    spec: PartSpec,
+    { stopDeadlineMs = STOP_DEADLINE_MS, mustStopCleanly = true }: StopOptions = {},
+  ): Promise<SupervisedPart> {
+    const part = await this.supervisor.start(spec);
+    this.onClose({
+      [Symbol.asyncDispose]: async () => {
+        const running = part.release();
+        const deadlineMs = this.#isKilling ? 0 : stretchable(stopDeadlineMs);
+        const isPatient = mustStopCleanly && !this.#isKilling;
+        const onBusy = () => this.#print(`${running.name} is still busy. To stop at once, press Ctrl-C again.`);
+        const status = await (isPatient ? stopPatiently(running, deadlineMs, onBusy) : running.stop(deadlineMs));
+        if (mustStopCleanly && status.code !== 0)
+          this.#uncleanStops.push(`${running.name} exited with ${describeExit(status)}`);
+      },
+    });
+    return part;
   }
 
-  /** Starts a process whose exit does not stop the stack. The caller stops it. */
+  /** Starts a process that is not restarted. The caller stops it. */
   async startUnsupervised(spec: ProcessSpec): Promise<RunningProcess> {
     return await startProcess({ ...spec, logPath: this.logPath(spec.name) }, this.#openGuard());
   }
@@ -193,6 +204,7 @@ export class LocalStack {
   /** Stops everything in reverse start order. Returns a message for each process that exited uncleanly. */
   async close(): Promise<readonly string[]> {
     this.#closing = true;
+    this.supervisor.endRestarts();
     for (const close of this.#closers.splice(0).reverse()) await close();
     return this.#uncleanStops;
   }
@@ -205,7 +217,7 @@ export class LocalStack {
 
   /** Every loop of every service fails without a store, which would bury the one message that explains it. */
   #repeatsOutage(warning: string): boolean {
-    if (this.#hasFailed) return true;
+    if (this.supervisor.hasOutage) return true;
     // The embedded database is busy while the services start. Their logs have these lines.
     if (!this.#haveServicesStarted && warning.startsWith('failed, trying again')) return true;
     const outage = this.#migration?.outage;
@@ -213,36 +225,30 @@ export class LocalStack {
   }
 
   async #startRedis(): Promise<string> {
-    const folder = this.settings.TELLTALE_DEV_DIR;
-    const starting = startRedis(
-      {
-        port: this.settings.TELLTALE_DEV_REDIS_PORT,
-        password: await loadOrCreateSecret(folder, 'redis-password'),
-        folder: join(folder, 'redis'),
-        logPath: this.logPath('redis'),
-      },
-      this.#openGuard(),
-    );
-    const redis = await sayWhileWaiting(starting, () => `Redis to load; see ${this.logPath('redis')}`, this.#print);
-    this.#supervise(redis.process);
-    return redis.url;
+    const { TELLTALE_DEV_DIR: folder, TELLTALE_DEV_REDIS_PORT: port } = this.settings;
+    const logPath = this.logPath('redis');
+    const password = await loadOrCreateSecret(folder, 'redis-password');
+    const options = { port, password, folder: join(folder, 'redis'), logPath };
+    const start = async (): Promise<RunningProcess> => {
+      const starting = startRedis(options, this.#openGuard());
+      return (await sayWhileWaiting(starting, () => `Redis to load; see ${logPath}`, this.#print)).process;
+    };
+    await this.startSupervised({ name: 'redis', logPath, start });
+    return localRedisUrl(options);
   }
 
   async #startDatabase(): Promise<string> {
     this.#print('Opening the embedded database...');
-    const starting = startPglite(
-      {
-        port: this.settings.TELLTALE_DEV_POSTGRES_PORT,
-        folder: join(this.settings.TELLTALE_DEV_DIR, 'pglite'),
-        logPath: this.logPath('pglite'),
-        isSmall: this.#isSmall,
-      },
-      this.#openGuard(),
-    );
-    const describe = (): string => `the embedded database to open; see ${this.logPath('pglite')}`;
-    const pglite = await sayWhileWaiting(starting, describe, this.#print);
-    this.#supervise(pglite.process);
-    return pglite.url;
+    const { TELLTALE_DEV_DIR: folder, TELLTALE_DEV_POSTGRES_PORT: port } = this.settings;
+    const logPath = this.logPath('pglite');
+    const options = { port, folder: join(folder, 'pglite'), logPath, isSmall: this.#isSmall };
+    const start = async (): Promise<RunningProcess> => {
+      const starting = startPglite(options, this.#openGuard());
+      return (await sayWhileWaiting(starting, () => `the embedded database to open; see ${logPath}`, this.#print))
+        .process;
+    };
+    await this.startSupervised({ name: 'database', logPath, start });
+    return embeddedDatabaseUrl(port);
   }
 
   /** Uses MQTT_URL if set, or else starts a local broker. Undefined if Mosquitto is not installed. */
@@ -261,18 +267,22 @@ export class LocalStack {
     const logPath = this.logPath('mosquitto');
     const host = this.settings.TELLTALE_DEV_LAN_HOST === undefined ? undefined : ALL_INTERFACES;
     const options = { host, port, devDir, databaseUrl, logPath, useSavedLogins };
-    const broker = await this.patiently('the database', () => startBroker(options, this.#openGuard()));
-    this.#supervise(broker.process);
-    const { process: running, logins: target } = broker;
-    void running.exited.then(({ signal }) => {
-      if (signal === 'SIGSEGV' || signal === 'SIGABRT') this.#print(BROKER_CRASH_ADVICE);
+    const broker = await this.patiently('the database', () => prepareBroker(options));
+    const part = await this.startSupervised({
+      name: 'broker',
+      logPath,
+      start: () => broker.start(this.#openGuard(), this.#print),
     });
     // Before 2.0.23, a reload crashes Mosquitto unless ingest has resumed its restored sessions.
-    const reload = () => this.#haveServicesStarted && !running.hasExited && signalBrokerReload(running.pid);
+    const reload = (): boolean =>
+      this.#haveServicesStarted &&
+      !this.supervisor.hasJustRestarted &&
+      !part.running.hasExited &&
+      signalBrokerReload(part.running.pid);
     const logError = (line: string): void => {
       if (!this.#repeatsOutage(line)) this.#print(line);
     };
-    this.onClose(new BrokerLoginSync({ target, reload, isBrokerCurrent: true, redisUrl, logError }));
+    this.onClose(new BrokerLoginSync({ target: broker.logins, reload, isBrokerCurrent: true, redisUrl, logError }));
     this.#mqttUrl = broker.url;
     return broker.ingest;
   }
@@ -281,45 +291,41 @@ export class LocalStack {
     this.#print('Starting the services...');
     const plans = this.#isSmall ? [planSharedProcess(process.env, stores)] : planSeparateProcesses(process.env, stores);
     const started = [];
-    for (const plan of plans) started.push({ ...plan, running: await this.#startServiceProcess(plan) });
-    if (isMigrationDeferred) await this.#migration?.runWhenReachable();
-    for (const { name, services, running } of started) {
-      for (const service of services) {
-        const { adminPort } = this.settings.services[service];
-        await waitForService({ name: service, running, adminPort }, this.logPath(name), this.#print);
-      }
+    for (const plan of plans) started.push({ plan, part: await this.#startServicePart(plan) });
+    if (isMigrationDeferred) {
+      // Alerts already depend on the services, and the wait for the database can be long.
+      this.supervisor.beginRestarts(stores.redisUrl);
+      await this.#migration?.runWhenReachable();
     }
+    for (const { plan, part } of started) await this.#waitForServices(plan, part.running);
     this.#haveServicesStarted = true;
-    for (const { hasLowPriority, running } of started) if (hasLowPriority) await lowerPriority(running.pid);
+    this.supervisor.beginRestarts(stores.redisUrl);
+    for (const { plan, part } of started) if (plan.hasLowPriority) await lowerPriority(part.running.pid);
   }
 
-  async #startServiceProcess({ name, services, program, env, memory }: ServiceProcessPlan): Promise<RunningProcess> {
-    const running = await this.startUnsupervised({
-      name,
-      command: process.execPath,
-      args: [...memory.nodeOptions, compiledProgramPath(program)],
-      env: { ...memory.env, ...env },
-      onLine: createWarningLogForwarder(name, (warning) => this.#repeatsOutage(warning)),
-    });
+  async #startServicePart(plan: ServiceProcessPlan): Promise<SupervisedPart> {
+    const { name, services, program, env, memory, hasLowPriority } = plan;
+    const start = async (): Promise<RunningProcess> => {
+      const running = await this.startUnsupervised({
+        name,
+        command: process.execPath,
+        args: [...memory.nodeOptions, compiledProgramPath(program)],
+        env: { ...memory.env, ...env },
+        onLine: createWarningLogForwarder(name, (warning) => this.#repeatsOutage(warning)),
+      });
+      if (this.#haveServicesStarted && hasLowPriority) await lowerPriority(running.pid);
+      return running;
+    };
     // The services of a process stop one after another.
-    this.#supervise(running, services.length * STOP_DEADLINE_MS);
-    return running;
+    const stopDeadlineMs = services.length * STOP_DEADLINE_MS;
+    return await this.startSupervised({ name, logPath: this.logPath(name), start }, { stopDeadlineMs });
   }
 
-  #supervise(running: RunningProcess, stopDeadlineMs = STOP_DEADLINE_MS, mustStopCleanly = true): void {
-    void running.exited.then((status) => {
-      if (!running.isStopping) this.#fail(running.failure(`exited unexpectedly (${describeExit(status)})`));
-    });
-    this.onClose({
-      [Symbol.asyncDispose]: async () => {
-        const deadlineMs = this.#isKilling ? 0 : stretchable(stopDeadlineMs);
-        const isPatient = mustStopCleanly && !this.#isKilling;
-        const onBusy = () => this.#print(`${running.name} is still busy. To stop at once, press Ctrl-C again.`);
-        const status = await (isPatient ? stopPatiently(running, deadlineMs, onBusy) : running.stop(deadlineMs));
-        if (mustStopCleanly && status.code !== 0)
-          this.#uncleanStops.push(`${running.name} exited with ${describeExit(status)}`);
-      },
-    });
+  async #waitForServices({ name, services }: ServiceProcessPlan, running: RunningProcess): Promise<void> {
+    for (const service of services) {
+      const { adminPort } = this.settings.services[service];
+      await waitForService({ name: service, running, adminPort }, this.logPath(name), this.#print);
+    }
   }
 
   #openGuard(): OrphanProcessGuard {

@@ -6,9 +6,10 @@ import { assertDataNotMoved } from '../runtime/settings/moved-marker.ts';
 import { LocalStackRun, type StartedRun } from '../runtime/platform-run.ts';
 import { formatReadyMessage } from '../runtime/terminal/ready-message.ts';
 import { parseStackSettings } from '../runtime/settings/settings.ts';
-import { explainFullDisk, releaseReserve } from '../runtime/process/full-disk.ts';
+import { describeReleasedReserve, explainFullDisk, isDiskFull, releaseReserve } from '../runtime/process/full-disk.ts';
 import { readFreeBytes } from '../platform/files/free-space.ts';
 import { LocalStack } from '../runtime/stack.ts';
+import { sendStopNotice } from '../runtime/supervisor/send-stop-notice.ts';
 import { parseStartOptions, type StartOptions } from '../runtime/settings/start-options.ts';
 import { StatusLine } from '../runtime/terminal/status-line.ts';
 import { runMain } from '../runtime/process/failure.ts';
@@ -48,9 +49,10 @@ async function runPlatform(
   const print = options.json ? console.error : console.log;
   const isCounted = options.json || options.exitAfter !== undefined;
   const demo = options.demo ? 'on' : options.sim ? 'auto' : 'off';
-  const platform = new LocalStackRun(stack, { demo, gateway: options.gateway, counted: isCounted });
+  const isOutputLogged = !options.json && !process.stdout.isTTY;
+  const platform = new LocalStackRun(stack, { demo, gateway: options.gateway, counted: isCounted, isOutputLogged });
   const stopped = stop.aborted ? Promise.resolve() : once(stop, 'abort');
-  const failed = stack.failed.then((failure) => Promise.reject(failure));
+  const failed = stack.supervisor.failed.then((failure) => Promise.reject(failure));
 
   const run = await Promise.race([platform.start(), failed, stopped.then(() => undefined)]);
   if (run === undefined) return { exitCode: 130 };
@@ -99,14 +101,18 @@ async function runStack(options: StartOptions, stop: AbortSignal, control: RunCo
     return unclean.length === 0 ? exitCode : 1;
   } catch (error) {
     const freeBytes = await readFreeBytes(folder);
-    if (stop.aborted || !(await releaseReserve(folder, freeBytes))) throw explainFullDisk(error, folder, freeBytes);
+    if (stop.aborted || !(await releaseReserve(folder, freeBytes))) {
+      const { fatalExit, hasRun } = stack.supervisor;
+      // Somebody who has just started Telltale in a terminal sees the failure there.
+      if (fatalExit !== undefined && !stop.aborted && (hasRun || !process.stderr.isTTY))
+        console.error(await sendStopNotice(settings, { ...fatalExit, isDiskFull: isDiskFull(freeBytes) }, hasRun));
+      throw explainFullDisk(error, folder, freeBytes);
+    }
     await stack.kill();
   } finally {
     await stack.close();
   }
-  console.error(
-    `The disk of ${folder} is full. Telltale has released its reserve and starts again: free some space soon.`,
-  );
+  console.error(describeReleasedReserve(folder));
   return await runStack(options, stop, control);
 }
 

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { parseJsonWithSchema } from '../../core/text/parse-json-with.ts';
+import { parseRestarts } from './restart-record.ts';
 
 /** Unix milliseconds by the clock of Redis. */
 const checked = { checkedMs: z.number() };
@@ -69,4 +70,5 @@ export const parseInstallationRecord = ({
   isBackupFailureSent: backupFailureSent !== undefined,
   isBackupOff: backupOff !== undefined,
   packingFailure,
+  restarts: parseRestarts(others),
 });

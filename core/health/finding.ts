@@ -7,6 +7,7 @@ import type { KeyValidity } from '../identity/key-validity.ts';
 import type { ReadingSkipReason } from '../sensor-health/skipped-readings.ts';
 import type { EntryDefect } from '../seismic-formats/unusable-entry.ts';
 import type { ProbeOffset } from '../records/calibration.ts';
+import type { PartRestart } from './restarts.ts';
 
 /**
  * Finding levels, most severe first. `problem`: an alert would be missed, late or lost. `unknown`: the check could not
@@ -130,6 +131,7 @@ export interface SystemFindingParams {
     readonly defects: readonly EntryDefect[];
   };
   'api-down': NoFacts;
+  'part-restarted': PartRestart;
   'notices-unreachable': NoFacts;
   'no-heartbeat': NoFacts;
   'switch-failing': { readonly name: string; readonly failure: string };
@@ -355,6 +357,7 @@ export const findingKey = ({ code, subject, facts }: Finding): string =>
     'link' in facts && facts.link,
     'stream' in facts && facts.stream,
     'feed' in facts && 'feed',
+    'part' in facts && facts.part,
     code === 'push-service-failing' && facts.service,
   ]
     .filter(Boolean)

@@ -3,6 +3,7 @@ import { hasClockJumped } from '../time/clock-jump.ts';
 import { forecastDiskSpace, type GrowthRate } from './disk-space.ts';
 import type { Finding } from './finding.ts';
 import type { NightlyBackupState } from './nightly-backups.ts';
+import type { PartRestart } from './restarts.ts';
 
 /** After a Redis outage or a clock step, a running API takes up to 20 s to report again. */
 const API_GRACE_S = 30;
@@ -48,6 +49,8 @@ export interface InstallationState {
   readonly trustedMs?: number | undefined;
   /** Why the last attempt to pack closed days failed. */
   readonly packingFailure?: string | undefined;
+  /** The last restart of each process of `telltale start` that has had one. */
+  readonly restarts?: readonly PartRestart[];
 }
 
 interface InstallationContext {

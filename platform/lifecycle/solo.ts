@@ -1,6 +1,6 @@
 /**
- * A process runs solo if `telltale start` has started both it and its Redis. The supervisor stops everything when one part
- * exits, so the process never outlives what Redis holds in memory. A service that someone else starts is never solo.
+ * A process runs solo if `telltale start` has started both it and its Redis. That Redis has no replica and syncs every other
+ * write, so its restart loses only the transient writes. A service that someone else starts is never solo.
  *
  * With the embedded database, a solo process also dozes while nothing is committed. Every reading, alert and operator's
  * change ends in a commit, which the kernel reports to each process as a write to the database's log.

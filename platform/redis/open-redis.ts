@@ -1,5 +1,6 @@
 import { Cluster, Redis as RedisConnection, type CommonRedisOptions } from 'ioredis';
 import { isSentinelUrl, splitRedisUrl } from '../config/host-list.ts';
+import { stayAwake } from '../lifecycle/solo.ts';
 import { StartupError } from '../lifecycle/startup-error.ts';
 import type { Logger } from '../log/logger.ts';
 import { corkDuringTick } from '../lifecycle/ticks.ts';
@@ -204,6 +205,8 @@ function reportOutages(redis: Redis, name: string, log: Logger): void {
     reported = true;
   };
   redis.on('error', onError);
+  // A restart of Redis forgets the transient writes, such as leases, and a dozing process would be late to renew them.
+  redis.once('ready', () => redis.on('ready', stayAwake));
   redis.on('ready', () => {
     if (reported) log.info({ connection: name }, 'Redis connection is back');
     reported = false;

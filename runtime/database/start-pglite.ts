@@ -31,6 +31,8 @@ export interface PgliteOptions {
   readonly isSmall?: boolean;
 }
 
+export const embeddedDatabaseUrl = (port: number): string => `postgres://postgres@127.0.0.1:${port}/postgres`;
+
 export async function startPglite(
   options: PgliteOptions,
   guard?: OrphanProcessGuard,
@@ -54,7 +56,7 @@ export async function startPglite(
     },
     guard,
   );
-  const url = `postgres://postgres@127.0.0.1:${options.port}/postgres`;
+  const url = embeddedDatabaseUrl(options.port);
   // No deadline: recovery on a slow machine takes as long as it takes, and giving up would only repeat it.
   await waitUntilReady(running, () => canConnect(url), Infinity).catch((error: unknown) => {
     const reason = running.lastLines().find((line) => line.startsWith(CANNOT_OPEN));

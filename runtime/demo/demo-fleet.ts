@@ -1,11 +1,13 @@
 import { z } from 'zod';
 import { ZERO_READING_COUNTS, DataLossChecker, type ReadingCounts } from '../audit/rolling-audit.ts';
-import type { ProcessSpec, RunningProcess } from '../process/running-process.ts';
+import type { RunningProcess } from '../process/running-process.ts';
 import { withoutTelltaleSettings, type StackConnections } from '../settings/environment.ts';
 import type { LocalStack } from '../stack.ts';
+import type { SupervisedPart } from '../supervisor/supervised-part.ts';
 import { DemoControls, demoSimulatorArgs } from './demo-simulator.ts';
 import { readHistoryStartMs } from './history-start.ts';
 
+const PROCESS_NAME = 'firmware-sim';
 const DRAIN_DEADLINE_MS = 30_000;
 
 export interface DemoFleetOptions {
@@ -20,12 +22,12 @@ const simSummarySchema = z.object({ rejected: z.int() });
 type FleetCounts = ReadingCounts & z.infer<typeof simSummarySchema>;
 
 export class DemoFleet {
-  readonly #running: RunningProcess;
+  readonly #part: SupervisedPart;
   readonly #audit: DataLossChecker | undefined;
   #stopped: Promise<FleetCounts> | undefined;
 
-  constructor(running: RunningProcess, audit: DataLossChecker | undefined) {
-    this.#running = running;
+  constructor(part: SupervisedPart, audit: DataLossChecker | undefined) {
+    this.#part = part;
     this.#audit = audit;
   }
 
@@ -39,12 +41,13 @@ export class DemoFleet {
   }
 
   async #drain(): Promise<FleetCounts> {
-    await this.#running.stop(DRAIN_DEADLINE_MS);
+    const running = this.#part.release();
+    await running.stop(DRAIN_DEADLINE_MS);
     const counts = (await this.#audit?.finish()) ?? ZERO_READING_COUNTS;
     try {
-      return { ...counts, ...simSummarySchema.parse(JSON.parse(this.#running.result)) };
+      return { ...counts, ...simSummarySchema.parse(JSON.parse(running.result)) };
     } catch {
-      throw this.#running.failure('ended without its summary');
+      throw running.failure('ended without its summary');
     }
   }
 }
@@ -52,21 +55,26 @@ export class DemoFleet {
 export async function startDemoFleet(stack: LocalStack, options: DemoFleetOptions): Promise<DemoFleet> {
   const audit = options.counted ? new DataLossChecker(options.stores.databaseUrl) : undefined;
   if (audit !== undefined) stack.onClose(audit);
-  const historySinceMs = await readHistoryStartMs(options.stores.redisUrl);
-  const spec: ProcessSpec = {
-    name: 'firmware-sim',
-    command: process.execPath,
-    args: [
-      ...demoSimulatorArgs(options.ingestUrl, options.fleetFolder, historySinceMs),
-      ...(audit === undefined ? [] : ['--ledger', '/dev/fd/3']),
-    ],
-    env: withoutTelltaleSettings(process.env),
-    ...(audit !== undefined && { onDataLine: (line: string) => audit.add(line) }),
+  const start = async (): Promise<RunningProcess> => {
+    const historySinceMs = await readHistoryStartMs(options.stores.redisUrl);
+    return await stack.startUnsupervised({
+      name: PROCESS_NAME,
+      command: process.execPath,
+      args: [
+        ...demoSimulatorArgs(options.ingestUrl, options.fleetFolder, historySinceMs),
+        ...(audit === undefined ? [] : ['--ledger', '/dev/fd/3']),
+      ],
+      env: withoutTelltaleSettings(process.env),
+      ...(audit !== undefined && { onDataLine: (line: string) => audit.add(line) }),
+    });
   };
-  // A simulator that is stopped before its first reading reports a failure, which matters only to a counted run.
-  const running = await stack.startSupervised(spec, { mustStopCleanly: options.counted });
-  const fleet = new DemoFleet(running, audit);
-  const simulator = { signal: (signal: NodeJS.Signals) => running.signal(signal), stop: () => fleet.stop() };
+  const part = await stack.startSupervised(
+    { name: 'demo', logPath: stack.logPath(PROCESS_NAME), start, isOptional: true },
+    // A simulator that is stopped before its first reading reports a failure, which matters only to a counted run.
+    { mustStopCleanly: options.counted },
+  );
+  const fleet = new DemoFleet(part, audit);
+  const simulator = { signal: (signal: NodeJS.Signals) => part.running.signal(signal), stop: () => fleet.stop() };
   stack.onClose(new DemoControls(options.stores.redisUrl, options.fleetFolder, simulator));
   return fleet;
 }

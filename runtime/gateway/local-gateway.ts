@@ -1,10 +1,8 @@
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { ALL_INTERFACES } from '../../contracts/api/network-access.ts';
 import { GATEWAY_EXIT_CODES } from '../../services/gateway/config.ts';
 import { withStartPool } from '../database/with-start-pool.ts';
-import { describeExit } from '../process/exit-status.ts';
-import type { RunningProcess } from '../process/running-process.ts';
+import type { ExitStatus } from '../process/exit-status.ts';
 import { waitUntilReady } from '../process/wait-until-ready.ts';
 import { compiledProgramPath } from '../settings/compiled.ts';
 import { withoutTelltaleSettings } from '../settings/environment.ts';
@@ -17,8 +15,6 @@ import { chooseGateway, findEnrolledGateway } from './choose-gateway.ts';
 const DIRECTORY = 'gateway';
 const SECRET_FILE = 'gateway-secret';
 const READY_RECORD = '"msg":"ready"';
-const RESTART_DELAY_MS = 2000;
-const STOP_DEADLINE_MS = 10_000;
 
 export interface LocalGateway {
   readonly id: string;
@@ -59,8 +55,8 @@ export async function startLocalGateway(stack: LocalStack, urls: PlatformUrls): 
     );
 
   let isReady = false;
-  const forwardWarning = createWarningLogForwarder('gateway');
-  const spawn = () =>
+  const forwardWarning = createWarningLogForwarder('gateway', () => stack.supervisor.hasOutage);
+  const start = () =>
     stack.startUnsupervised({
       name: 'gateway',
       command: process.execPath,
@@ -80,37 +76,17 @@ export async function startLocalGateway(stack: LocalStack, urls: PlatformUrls): 
         forwardWarning(line);
       },
     });
-  let running = await spawn();
-  const stopping = new AbortController();
-  stack.onClose({
-    [Symbol.asyncDispose]: async () => {
-      stopping.abort();
-      await running.stop(STOP_DEADLINE_MS);
-    },
-  });
-  await waitUntilReady(running, () => Promise.resolve(isReady), Infinity);
-  const restartAfterCrashes = async (): Promise<void> => {
-    while (await hasCrashed(running)) {
-      await delay(RESTART_DELAY_MS, undefined, { signal: stopping.signal });
-      running = await spawn();
-    }
-  };
-  restartAfterCrashes().catch((error: unknown) => {
-    if (!stopping.signal.aborted) console.error(`The gateway cannot be restarted: ${String(error)}`);
-  });
+  const gateway = await stack.startSupervised(
+    { name: 'gateway', logPath: stack.logPath('gateway'), start, isOptional: true, isFinal: reportIfRevoked },
+    { mustStopCleanly: false },
+  );
+  await waitUntilReady(gateway.running, () => Promise.resolve(isReady), Infinity);
   const url = `http://${lanHost ?? host}:${port}`;
   return { id: chosen.id, input: { url, secret, secretPath: join(folder, SECRET_FILE) } };
 }
 
-/** Waits for the gateway to exit, and reports why. Other devices must keep alerting, so no exit stops the platform. */
-async function hasCrashed(running: RunningProcess): Promise<boolean> {
-  const status = await running.exited;
-  if (running.isStopping) return false;
-  const isRevoked = status.code === GATEWAY_EXIT_CODES.refused;
-  console.error(
-    isRevoked
-      ? 'Telltale runs on without the gateway. Its next start with --gateway enrols a new one.'
-      : `The gateway exited unexpectedly (${describeExit(status)}), and is restarted.`,
-  );
-  return !isRevoked;
+function reportIfRevoked({ code }: ExitStatus): boolean {
+  const isRevoked = code === GATEWAY_EXIT_CODES.refused;
+  if (isRevoked) console.error('Telltale runs on without the gateway. Its next start with --gateway enrols a new one.');
+  return isRevoked;
 }

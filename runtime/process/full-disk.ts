@@ -27,17 +27,20 @@ export async function keepReserve(folder: string): Promise<void> {
  * filling the disk would otherwise take that space too.
  */
 export async function releaseReserve(folder: string, freeBytes: number | undefined): Promise<boolean> {
-  if (!isFull(freeBytes) || !existsSync(reserveIn(folder))) return false;
+  if (!isDiskFull(freeBytes) || !existsSync(reserveIn(folder))) return false;
   await rm(reserveIn(folder));
   return true;
 }
 
-const isFull = (freeBytes: number | undefined): freeBytes is number =>
+export const isDiskFull = (freeBytes: number | undefined): freeBytes is number =>
   freeBytes !== undefined && freeBytes < FULL_BELOW_BYTES;
+
+export const describeReleasedReserve = (folder: string): string =>
+  `The disk of ${folder} is full. Telltale has released its reserve in order to go on: free some space soon.`;
 
 /** Puts the cause ahead of a failure on a full disk, whose own message is usually the end of a server's log. */
 export function explainFullDisk(error: unknown, folder: string, freeBytes: number | undefined): unknown {
-  if (!(error instanceof Error) || !isFull(freeBytes)) return error;
+  if (!(error instanceof Error) || !isDiskFull(freeBytes)) return error;
   const cause = `Telltale has stopped because the disk is full: ${Math.floor(freeBytes / 1e6)} MB are free for ${folder}.`;
   const fix = 'Free disk space and start it again; a retention period limits its growth (docs/storage.md).';
   return new CommandFailure(`${cause} ${fix}\n\n${error.message}`, { cause: error });

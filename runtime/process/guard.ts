@@ -25,16 +25,17 @@ const GUARDIAN_SCRIPT = `
 
 /** Terminates the watched processes if this process dies without stopping them, even on SIGKILL. */
 export class OrphanProcessGuard {
-  readonly #guardian: ChildProcess;
   readonly #watched = new Set<number>();
+  #guardian: ChildProcess;
+  #isClosed = false;
 
-  constructor(guardian: ChildProcess) {
-    this.#guardian = guardian;
-    // A dead guardian is not fatal: the command still stops its children on a normal exit.
-    guardian.stdin?.on('error', () => undefined);
+  constructor() {
+    this.#guardian = this.#startGuardian();
   }
 
   watch(pid: number): void {
+    // A restart that was under way during the shutdown has spawned this process too late.
+    if (this.#isClosed) process.kill(pid, 'SIGKILL');
     this.#watched.add(pid);
     this.#sendWatched();
   }
@@ -45,10 +46,24 @@ export class OrphanProcessGuard {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    this.#isClosed = true;
     if (this.#guardian.exitCode !== null || this.#guardian.signalCode !== null) return;
     const exited = once(this.#guardian, 'exit');
     this.#guardian.stdin?.end();
     await exited;
+  }
+
+  #startGuardian(): ChildProcess {
+    const args = ['-c', GUARDIAN_SCRIPT, 'telltale-guardian'];
+    const guardian = spawn('/bin/sh', args, { stdio: ['pipe', 'ignore', 'inherit'], detached: true });
+    // A write to a guardian that has just been killed fails. Its successor gets the whole list.
+    guardian.stdin.on('error', () => undefined);
+    guardian.once('exit', (_code, signal) => {
+      if (this.#isClosed || signal === null) return;
+      this.#guardian = this.#startGuardian();
+      this.#sendWatched();
+    });
+    return guardian;
   }
 
   #sendWatched(): void {
@@ -57,6 +72,5 @@ export class OrphanProcessGuard {
 }
 
 export function startOrphanProcessGuard(): OrphanProcessGuard {
-  const args = ['-c', GUARDIAN_SCRIPT, 'telltale-guardian'];
-  return new OrphanProcessGuard(spawn('/bin/sh', args, { stdio: ['pipe', 'ignore', 'inherit'], detached: true }));
+  return new OrphanProcessGuard();
 }

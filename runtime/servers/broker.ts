@@ -15,6 +15,8 @@ import type { IngestBrokerConfig } from '../settings/environment.ts';
 import { loadOrCreateSecret } from '../settings/secrets.ts';
 import { startMosquitto } from './start-mosquitto.ts';
 
+const CRASH_ADVICE = 'Mosquitto crashed. If it is older than 2.0.23, upgrade it: see docs/mqtt.md.';
+
 export interface BrokerOptions {
   /** Bind address for devices; loopback by default. */
   readonly host?: string | undefined;
@@ -27,7 +29,8 @@ export interface BrokerOptions {
 }
 
 export interface LocalBroker {
-  readonly process: RunningProcess;
+  /** Starts Mosquitto, each time on the same ports. */
+  readonly start: (guard: OrphanProcessGuard, print: (line: string) => void) => Promise<RunningProcess>;
   readonly url: string;
   readonly ingest: IngestBrokerConfig;
   readonly logins: BrokerLoginsTarget;
@@ -36,7 +39,8 @@ export interface LocalBroker {
 export const hasBrokerLoginFiles = (devDir: string): boolean =>
   [PASSWORD_FILE, ACL_FILE].every((name) => existsSync(join(devDir, 'mosquitto', name)));
 
-export async function startBroker(options: BrokerOptions, guard: OrphanProcessGuard): Promise<LocalBroker> {
+/** Writes the broker's logins, and chooses the port for ingest. */
+export async function prepareBroker(options: BrokerOptions): Promise<LocalBroker> {
   const { host, port, devDir, databaseUrl, logPath } = options;
   const folder = join(devDir, 'mosquitto');
   await mkdir(folder, { recursive: true, mode: 0o700 });
@@ -44,10 +48,18 @@ export async function startBroker(options: BrokerOptions, guard: OrphanProcessGu
   const logins = { databaseUrl, folder, ingestHash: await hashIngestPassword(folder, password) };
   if (options.useSavedLogins !== true) await refreshBrokerLogins(logins);
   const ingestPort = await findFreePort();
-  const running = await startMosquitto({ host, port, folder, logins: { folder, ingestPort }, logPath }, guard);
   return {
-    process: running.process,
-    url: running.url,
+    start: async (guard, print) => {
+      const { process: running } = await startMosquitto(
+        { host, port, folder, logins: { folder, ingestPort }, logPath },
+        guard,
+      );
+      void running.exited.then(({ signal }) => {
+        if (signal === 'SIGSEGV' || signal === 'SIGABRT') print(CRASH_ADVICE);
+      });
+      return running;
+    },
+    url: `mqtt://127.0.0.1:${port}`,
     ingest: {
       url: `mqtt://${INGEST_LOGIN}:${password}@127.0.0.1:${ingestPort}`,
       group: await loadOrCreateSecret(devDir, 'mqtt-group'),

@@ -37,6 +37,9 @@ export interface RunningRedis {
   readonly url: string;
 }
 
+export const localRedisUrl = ({ password, port }: Pick<RedisServerOptions, 'password' | 'port'>): string =>
+  `redis://:${password}@127.0.0.1:${port}`;
+
 async function respondsToPing(url: string): Promise<boolean> {
   const redis = new Redis(url, { lazyConnect: true, retryStrategy: () => null, maxRetriesPerRequest: 0 });
   redis.on('error', () => undefined);
@@ -94,7 +97,7 @@ export async function startRedis(options: RedisServerOptions, guard?: OrphanProc
     },
     guard,
   );
-  const url = `redis://:${options.password}@127.0.0.1:${options.port}`;
+  const url = localRedisUrl(options);
   // No deadline: loading a long log on a slow machine takes minutes.
   await waitUntilReady(running, () => respondsToPing(url), Infinity);
   return { process: running, url };

@@ -1,4 +1,5 @@
 import { SERVICE_NAMES, SERVICES, type ServiceName } from '../../contracts/services.ts';
+import type { PartName } from '../../core/health/restarts.ts';
 import { SERVICE_MEMORY_OPTIONS, SHARED_MEMORY_OPTIONS, type MemoryOptions } from '../process/small-memory.ts';
 import { serviceEnvironment, type StackConnections } from '../settings/environment.ts';
 import { SHARED_PROCESS_NAME, sharedProcessEnvironment } from './shared-environment.ts';
@@ -7,7 +8,7 @@ import { SHARED_PROCESS_NAME, sharedProcessEnvironment } from './shared-environm
 const LOW_PRIORITY_SERVICES: readonly ServiceName[] = ['api', 'jobs'];
 
 export interface ServiceProcessPlan {
-  readonly name: string;
+  readonly name: PartName;
   readonly services: readonly ServiceName[];
   readonly program: string;
   readonly env: NodeJS.ProcessEnv;

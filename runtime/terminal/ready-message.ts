@@ -51,7 +51,8 @@ export function formatReadyMessage(
         ]),
     'Ctrl-C stops everything.',
     '',
-    `Console  ${run.welcome}`,
+    ...(run.welcome === undefined ? ['If you cannot sign in, "telltale accounts link" prints a sign-in link.'] : []),
+    `Console  ${run.welcome ?? run.origin}`,
     '',
   ].join('\n');
 }

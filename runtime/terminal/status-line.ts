@@ -7,13 +7,28 @@ import type { StackSettings } from '../settings/settings.ts';
 const TERMINAL_INTERVAL_MS = 1000;
 const LOG_INTERVAL_MS = 10_000;
 
+/** Follows a service's counter, which begins at zero again when the service is restarted. */
+class CounterIncrease {
+  #last = 0;
+
+  /** Returns the increase since the last call. */
+  next(count: number): number {
+    const increase = count < this.#last ? count : count - this.#last;
+    this.#last = count;
+    return increase;
+  }
+}
+
 /** Shows throughput as a live line on a TTY; otherwise prints a line every 10 s. */
 export class StatusLine {
   readonly #settings: StackSettings;
   readonly #alerts: AlertListener | undefined;
   readonly #output: NodeJS.WriteStream;
   #stop: (() => void) | undefined;
-  #accepted = { count: 0, atMs: 0 };
+  readonly #accepted = new CounterIncrease();
+  readonly #stored = new CounterIncrease();
+  #storedTotal = 0;
+  #shownAtMs = 0;
 
   constructor(settings: StackSettings, alerts: AlertListener | undefined, output: NodeJS.WriteStream) {
     this.#settings = settings;
@@ -23,7 +38,7 @@ export class StatusLine {
 
   /** Assumes that the services have just started, with their counters at zero. */
   start(): void {
-    this.#accepted = { count: 0, atMs: performance.now() };
+    this.#shownAtMs = performance.now();
     const pauseMs = this.#output.isTTY ? TERMINAL_INTERVAL_MS : LOG_INTERVAL_MS;
     this.#stop = repeat({ pauseMs, idle: UNTIL_COMMIT }, () => void this.#show().catch(() => undefined));
   }
@@ -44,18 +59,14 @@ export class StatusLine {
       read(worker.adminPort, 'persist_rows_total'),
     ]);
     if (this.#stop === undefined) return;
+    const elapsedMs = performance.now() - this.#shownAtMs;
+    this.#shownAtMs += elapsedMs;
+    this.#storedTotal += this.#stored.next(stored);
     const line = [
-      `accepted ${this.#rateOf(accepted).toFixed(0)}/s`,
-      `stored ${stored.toLocaleString('en')}`,
+      `accepted ${((this.#accepted.next(accepted) * 1000) / elapsedMs).toFixed(0)}/s`,
+      `stored ${this.#storedTotal.toLocaleString('en')}`,
       ...(this.#alerts === undefined ? [] : [`alerts delivered ${this.#alerts.delivered.toLocaleString('en')}`]),
     ].join(' · ');
     this.#output.write(this.#output.isTTY ? `\r\u001b[2K${line}` : `${line}\n`);
-  }
-
-  #rateOf(count: number): number {
-    const before = this.#accepted;
-    const atMs = performance.now();
-    this.#accepted = { count, atMs };
-    return ((count - before.count) * 1000) / (atMs - before.atMs);
   }
 }

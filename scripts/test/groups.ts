@@ -140,7 +140,7 @@ export const TEST_GROUPS: readonly TestGroup[] = [
     name: 'main journeys',
     suite: 'full',
     load: 'platform',
-    paths: /^e2e\/(cold-store|data-plane|kill|late-data|start|stop|town)\./,
+    paths: /^e2e\/(cold-store|data-plane|kill|late-data|restarts|start|stop|town)\./,
   },
   {
     name: 'earthquake journeys',

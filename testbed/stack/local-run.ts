@@ -1,6 +1,6 @@
 import { SERVICE_PORTS } from '../../contracts/services.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
-import { startProcess, type RunningProcess } from '../../runtime/process/running-process.ts';
+import { runProcess, startProcess, type RunningProcess } from '../../runtime/process/running-process.ts';
 import { waitUntilReady } from '../../runtime/process/wait-until-ready.ts';
 import { Child, type Supervision } from './child.ts';
 import { programSpec } from './program.ts';
@@ -21,7 +21,10 @@ export async function findPlatformPorts(): Promise<Settings> {
   return Object.fromEntries(entries);
 }
 
-/** Waits for the last line of the ready message of `npm start`, and returns the first admin's sign-in link. */
+/**
+ * Waits for the last line of the ready message of `npm start`, and returns the console's address. That is the first
+ * admin's sign-in link until somebody has signed in.
+ */
 export async function waitForSignInLink(running: RunningProcess): Promise<string> {
   let link = '';
   const hasLink = (): Promise<boolean> => {
@@ -30,6 +33,12 @@ export async function waitForSignInLink(running: RunningProcess): Promise<string
   };
   await waitUntilReady(running, hasLink, DEADLINE_MS);
   return link;
+}
+
+/** Runs `telltale accounts link` for the installation that is running in this folder. */
+export async function createSignInLink(folder: string): Promise<string> {
+  const spec = programSpec('cli/main.js', ['accounts', 'link'], { settings: { TELLTALE_DEV_DIR: folder } });
+  return (await runProcess(spec)).result;
 }
 
 /** The product's own supervisor, with its embedded servers and demo. */

@@ -13,6 +13,7 @@ import { runTelltale } from '../support/command-line.ts';
 import { openConsoleBrowser } from '../support/console-browser.ts';
 import { eventually } from '../support/eventually.ts';
 import { findRecording } from '../support/find-recording.ts';
+import { createSignInLink } from '../../testbed/stack/local-run.ts';
 import { npmStart } from '../support/npm-start.ts';
 import { findPlatformPorts } from '../support/platform-ports.ts';
 import { createEmptyDatabase } from '../support/postgres.ts';
@@ -111,6 +112,6 @@ test('after the demo is removed, a recorded earthquake raises one alert, which s
   await expected.add([...acceptedBefore, ...acceptedAfter]);
   await expected.assertStored(acceptedBefore.length + acceptedAfter.length);
   assert.deepEqual((await stores.database.query('SELECT id FROM alerts')).rows, [{ id: alertId }]);
-  await assertConsoleListsOnly(production.link, alertId);
+  await assertConsoleListsOnly(await createSignInLink(folder), alertId);
   await production.stop();
 });

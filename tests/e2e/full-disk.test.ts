@@ -36,13 +36,14 @@ test('on a disk that fills at once, Telltale goes on alerting, reports it, and l
   const bytes = 2 * ((await readFreeBytes(disk.path)) ?? 0);
   spawnSync('fallocate', ['-l', String(bytes), join(disk.path, 'video')]);
   await network.send('during', [1, 2, 3]);
-  await eventually(() => assert.match(running.output(), /released its reserve[^]*is ready/), RESTART_DEADLINE_MS);
+  await eventually(() => assert.match(running.output(), /released its reserve/), RESTART_DEADLINE_MS);
   await network.send('heat', [9]);
 
   await eventually(async () => {
     assert.equal((await admin.call<{ items: unknown[] }>('GET', '/alerts?state=active')).items.length, 8);
     const { findings } = await admin.call<HealthResponse>('GET', '/health');
     assert.equal(findings.find(({ code }) => code === 'disk-low')?.level, 'problem');
+    assert.match(findings.find(({ code }) => code === 'part-restarted')?.cause ?? '', /because the disk was full/);
     const url = `postgres://postgres@127.0.0.1:${ports['TELLTALE_DEV_POSTGRES_PORT']}/postgres`;
     const { lost, altered } = await auditReadings(url, network.acknowledged);
     assert.deepEqual({ lost, altered }, { lost: 0, altered: 0 });

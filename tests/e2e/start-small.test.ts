@@ -20,7 +20,6 @@ import { npmStart } from '../support/npm-start.ts';
 import { findPlatformPorts } from '../support/platform-ports.ts';
 
 const RULE = thresholdRule({ id: 'shaken', scope: { metrics: ['acc_x'] }, limit: 0.3, clear_limit: 0.1 });
-const STOP_DEADLINE_MS = 120_000;
 const SERVICE_PROGRAM = /\/services\/.*main\.js/;
 
 function findProcesses(supervisor: number, command: RegExp): number[] {
@@ -64,11 +63,7 @@ test('--small raises alerts from one process, and neither kill -9 nor switching 
   fleet.measure();
   await fleet.accepts(20);
   await fleet.rest();
-  // A service manager restarts Telltale only if it exits.
-  signalAll(findProcesses(separate.running.pid, /redis-server/), 'SIGKILL');
-  await eventually(() => assert.ok(separate.running.hasExited, 'it hangs without Redis'), STOP_DEADLINE_MS);
-  assert.equal((await separate.running.exited).code, 1);
-  assert.match(separate.output(), /redis-server exited unexpectedly/);
+  await separate.stop();
 
   await using small = await npmStart(['--no-sim', '--small'], settings);
   await using subscriber = new AlertListener(info.alerts_url);

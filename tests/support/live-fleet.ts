@@ -16,6 +16,7 @@ import { createQuakeScenario } from '../../firmware-sim/scenarios/quake.ts';
 import { ScenarioSource } from '../../firmware-sim/scenarios/scenario-source.ts';
 import { createTransportFactory } from '../../firmware-sim/transport/open-transports.ts';
 import type { Transport } from '../../firmware-sim/transport/transport.ts';
+import type { AcknowledgedReading } from '../../runtime/audit/ledger.ts';
 import { ReadingLedger } from '../../testbed/load/ledger.ts';
 import { toRegistrations } from '../../testbed/load/register-fleet.ts';
 import { sum } from '../../testbed/report/statistics.ts';
@@ -180,12 +181,15 @@ export class LiveFleet implements AsyncDisposable {
   /**
    * Of a fleet that rests: all that was acknowledged since it was opened is stored, once and with the value that was sent;
    * nothing else is, and the rollups say the same.
+   *
+   * @param others what other senders have had acknowledged since the last call
    */
-  async assertStoredOnce(): Promise<void> {
+  async assertStoredOnce(others: readonly AcknowledgedReading[] = []): Promise<void> {
     this.#expected ??= await openExpected(this.#databaseUrl);
     const accounts = this.#notAudited.splice(0);
     for (const { ledger } of accounts) await this.#expected.add(ledger.readings);
-    await this.#expected.assertStored(sum(accounts.map(({ acceptedReadings }) => acceptedReadings)));
+    await this.#expected.add(others);
+    await this.#expected.assertStored(others.length + sum(accounts.map(({ acceptedReadings }) => acceptedReadings)));
   }
 
   #current(): Stretch {

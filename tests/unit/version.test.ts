@@ -23,7 +23,7 @@ const COPIES: readonly (readonly [files: readonly string[], pattern: RegExp])[] 
   [['deploy/docker/Dockerfile'], /-t telltale:(\S+)/g],
   [manifests, /(?:image: telltale:|name: telltale, newTag: )(\S+)/g],
   [['docs/get-started.md', 'docs/install.md'], /telltale-(\S+)\.tgz/g],
-  [['CHANGELOG.md'], /^# Changelog\s+## (\S+)/g],
+  [['CHANGELOG.md'], /^# Changelog\s+(?:## \S+ - unreleased[^]*?^)?## (\S+)/gm],
 ];
 
 test('every copy of the version equals that of package.json', () => {

@@ -16,3 +16,8 @@ export async function createFirstAdminSignInLink(stores: AccountStores, actor: A
   const first = known === undefined ? await addAccount(stores, actor, FIRST_ADMIN) : successResult({ handle: known });
   return first.ok ? await createSignInLink(stores, actor, first.value.handle) : first;
 }
+
+export async function hasAnybodySignedIn({ database }: Pick<AccountStores, 'database'>): Promise<boolean> {
+  const { rowCount } = await database.query('SELECT FROM accounts WHERE last_seen_at IS NOT NULL LIMIT 1');
+  return rowCount === 1;
+}

@@ -20,6 +20,7 @@ import {
 import { checkNightlyBackups } from '../../../core/health/nightly-backups.ts';
 import { checkLeftOutEntries } from '../../../core/health/left-out-entries.ts';
 import { findZonesWithOfflineDevices } from '../../../core/health/offline-zones.ts';
+import { checkRestarts } from '../../../core/health/restarts.ts';
 import { hasRole, type Actor } from '../../actor.ts';
 import { channelVisibleSql } from '../../notifications/channels/channel-scope.ts';
 import { zonesOfRoute } from '../../notifications/routes/route-scope.ts';
@@ -73,6 +74,7 @@ export async function buildHealthReport(
     ...(isGlobalAdmin ? checkNightlyBackups(nightly, snapshot.nowMs) : []),
     ...(isGlobalAdmin ? checkHeartbeat(snapshot.installation, hasRealDevices && snapshot.hasChannels) : []),
     ...(isGlobalAdmin ? checkRetention(snapshot.installation, snapshot.nowMs) : []),
+    ...(isGlobalAdmin ? checkRestarts(snapshot.installation.restarts ?? [], snapshot.nowMs) : []),
     ...(isGlobalAdmin ? checkPhoneChannels(snapshot.installation) : []),
     ...(unsent ? [{ code: 'report-unsent', level: 'warning', facts: { failure: unsent.failure } } as const] : []),
     ...(isGlobalAdmin ? (snapshot.machineLoss ?? []) : []),

@@ -24,6 +24,7 @@ import {
   type FindingTranslations,
   type FindingTextContext,
 } from './catalogue.ts';
+import { englishPartTexts } from './parts.ts';
 
 const REPAIR_NEEDS_ALL_ZONES = 'ask an operator of all zones to repair this limit';
 
@@ -328,7 +329,7 @@ export const englishFindingTexts: FindingTranslations = {
   'machine-loss-redis-asynchronous': () => [
     'a Redis failover could lose acknowledged readings and alerts',
     'an ingest or worker process does not wait for a replica',
-    'set TELLTALE_INGEST_WAIT_REPLICAS=1 and TELLTALE_WORKER_WAIT_REPLICAS=1',
+    'remove the value 0 of TELLTALE_INGEST_WAIT_REPLICAS and TELLTALE_WORKER_WAIT_REPLICAS, or set both to 1',
   ],
   'machine-loss-standbys': ({ left, needed }) => [
     'PostgreSQL would have too few servers after losing a machine',
@@ -354,6 +355,11 @@ export const englishFindingTexts: FindingTranslations = {
     'the API is not running',
     'no API process reports to Redis: alerts are still sent, but the console and acknowledge links do not work',
     'start it (node dist/services/api/main.js), and read its log',
+  ],
+  'part-restarted': (restart) => [
+    `${englishPartTexts.names[restart.part]} was restarted`,
+    `it stopped ${englishPartTexts.describeExit(restart)} at ${formatUtcMinute(restart.atMs)}${restart.count > 1 ? `, and has been restarted ${restart.count} times in 24 hours` : ''}`,
+    englishPartTexts.describeFix(restart),
   ],
   'replies-failing': ({ name, failure }) => [
     `the Acknowledge button of ${name} does not work`,

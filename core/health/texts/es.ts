@@ -24,6 +24,7 @@ import {
   type FindingTranslations,
   type FindingTextContext,
 } from './catalogue.ts';
+import { spanishPartTexts } from './parts.ts';
 
 const REPAIR_NEEDS_ALL_ZONES = 'pida a un operador de todas las zonas que corrija este límite';
 
@@ -332,7 +333,7 @@ export const spanishFindingTexts: FindingTranslations = {
   'machine-loss-redis-asynchronous': () => [
     'un cambio de maestro de Redis podría perder lecturas confirmadas y alertas',
     'un proceso ingest o worker no espera a ninguna réplica',
-    'defina TELLTALE_INGEST_WAIT_REPLICAS=1 y TELLTALE_WORKER_WAIT_REPLICAS=1',
+    'quite el valor 0 de TELLTALE_INGEST_WAIT_REPLICAS y TELLTALE_WORKER_WAIT_REPLICAS, o ponga ambos a 1',
   ],
   'machine-loss-standbys': ({ left, needed }) => [
     'PostgreSQL tendría muy pocos servidores tras perder una máquina',
@@ -358,6 +359,11 @@ export const spanishFindingTexts: FindingTranslations = {
     'la API no está en marcha',
     'ningún proceso de la API informa a Redis: las alertas se siguen enviando, pero la consola y los enlaces de confirmación no funcionan',
     'iníciela (node dist/services/api/main.js) y revise su registro',
+  ],
+  'part-restarted': (restart) => [
+    `se reinició ${spanishPartTexts.names[restart.part]}`,
+    `se detuvo ${spanishPartTexts.describeExit(restart)} el ${formatUtcMinute(restart.atMs)}${restart.count > 1 ? `, y se ha reiniciado ${restart.count} veces en 24 horas` : ''}`,
+    spanishPartTexts.describeFix(restart),
   ],
   'replies-failing': ({ name, failure }) => [
     `el botón Reconocer de ${name} no funciona`,

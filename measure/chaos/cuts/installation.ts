@@ -4,7 +4,12 @@ import { join } from 'node:path';
 import { loadLocalRuntimeInfo, type LocalRuntimeInfo } from '../../../platform/config/run-file.ts';
 import type { OrphanProcessGuard } from '../../../runtime/process/guard.ts';
 import { killWithChildren } from '../../../testbed/stack/child.ts';
-import { createLocalRun, type LocalRun, type LocalRunOptions } from '../../../testbed/stack/local-run.ts';
+import {
+  createLocalRun,
+  createSignInLink,
+  type LocalRun,
+  type LocalRunOptions,
+} from '../../../testbed/stack/local-run.ts';
 import { Workload } from './workload.ts';
 
 const KEY_FILES = ['key-ring', 'redis-password', 'mqtt-ingest-password', 'tokens/signing-key.json', 'tokens/jwks.json'];
@@ -33,7 +38,8 @@ export class Installation implements AsyncDisposable {
     await this.#run?.stop();
     const args = this.isSmall ? ['--no-sim', '--small'] : ['--no-sim'];
     this.#run = await createLocalRun(this.folder, { ...options, args, guard: this.#guard });
-    await this.workload.connect(await this.#run.start());
+    const { ports } = await this.#run.start();
+    await this.workload.connect(ports, await createSignInLink(this.folder));
   }
 
   async kill(): Promise<void> {

@@ -31,7 +31,7 @@ export class Workload {
   #token = '';
   #devices = 0;
 
-  async connect({ ports, link }: LocalRun): Promise<void> {
+  async connect(ports: LocalRun['ports'], link: string): Promise<void> {
     this.#ports = ports;
     this.#token = await signIn(new URL(link));
   }

@@ -6,7 +6,7 @@ import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { defineLuaScript, type RedisScript } from '../../../platform/redis/script.ts';
 import {
   LAST_AUDIT_ENTRY_FIELD,
-  DIRECTORY_QUERIES,
+  loadDirectoryParts,
   DIRECTORY_REVISION_FIELD,
   SUBSCRIBER_FINGERPRINTS_QUERY,
   SUBSCRIBER_QUERY,
@@ -57,13 +57,8 @@ export class RoutingDirectoryReplicator {
     return waits || writes.length > 0;
   }
 
-  /** Uses one statement, so that all parts come from one snapshot. */
   async #changedParts(stored: ReadonlyMap<string, string>): Promise<readonly Write[]> {
-    const columns = Object.entries(DIRECTORY_QUERIES).map(
-      ([part, query]) => `(SELECT coalesce(json_agg(t), '[]')::text FROM (${query}) t) AS "${part}"`,
-    );
-    const { rows } = await this.#database.query<Record<string, string>>(`SELECT ${columns.join(', ')}`);
-    return Object.entries(rows[0] ?? {})
+    return Object.entries(await loadDirectoryParts(this.#database))
       .map(([part, json]): Write => [part, createHash('sha256').update(json).digest('base64url'), json])
       .filter(([part, fingerprint]) => stored.get(part) !== fingerprint);
   }

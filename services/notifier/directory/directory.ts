@@ -1,3 +1,4 @@
+import type { Pool } from 'pg';
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { decryptChannel, type StoredChannel } from '../../../control/notifications/channels/stored-channel.ts';
@@ -7,6 +8,7 @@ import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { AllowedAddresses } from '../../../platform/sending/web/allowed-addresses.ts';
 import {
+  loadDirectoryParts,
   subscriberPartitionOf,
   DIRECTORY_REVISION_FIELD,
   SUBSCRIBER_PARTITION_PREFIX,
@@ -66,6 +68,11 @@ export class RoutingDirectory {
     const refreshed = this.#refreshed.then(async () => await this.#read());
     this.#refreshed = refreshed.catch(() => undefined);
     await refreshed;
+  }
+
+  /** Loads everything but the subscribers without Redis, for a program that must send while Redis is down. */
+  async loadFromDatabase(database: Pool): Promise<void> {
+    for (const [part, json] of Object.entries(await loadDirectoryParts(database))) this.#apply(part, JSON.parse(json));
   }
 
   async #read(): Promise<void> {

@@ -1,3 +1,4 @@
+import type { Pool } from 'pg';
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import { CHANNEL_COLUMNS, type ChannelRow } from '../../../control/notifications/channels/stored-channel.ts';
 import { MAX_PUSH_SUBSCRIPTIONS } from '../../../control/notifications/channels/push-subscriptions.ts';
@@ -51,6 +52,15 @@ export const DIRECTORY_QUERIES: Readonly<Record<keyof DirectoryRows, string>> = 
     FROM alerts WHERE cause IS NOT NULL
       AND (state = 'active' OR (rule_kind = 'quorum' AND ended_at > now() - interval '15 minutes')) ORDER BY id`,
 };
+
+/** Returns the JSON of each part but the subscribers. Uses one statement, so that all come from one snapshot. */
+export async function loadDirectoryParts(database: Pool): Promise<Readonly<Record<string, string>>> {
+  const columns = Object.entries(DIRECTORY_QUERIES).map(
+    ([part, query]) => `(SELECT coalesce(json_agg(t), '[]')::text FROM (${query}) t) AS "${part}"`,
+  );
+  const { rows } = await database.query<Record<string, string>>(`SELECT ${columns.join(', ')}`);
+  return rows[0] ?? {};
+}
 
 /** Subscribers are split into 256 parts by their id, so that one new subscriber rewrites little. */
 export const SUBSCRIBER_PARTITION_PREFIX = 'subscribers:';

@@ -1,6 +1,7 @@
 import type { Pool } from 'pg';
 import { z } from 'zod';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { restartToldField } from '../../../contracts/redis/restart-record.ts';
 import type { HealthReport } from '../../../control/system/health/report.ts';
 import type { RuleNames } from '../../../core/health/describe-finding.ts';
 import { calibratedProbes } from '../../../core/health/calibrations.ts';
@@ -17,6 +18,7 @@ import {
 } from '../../../core/health/notices.ts';
 import { findOutageAudience } from '../../../core/health/outage-audience.ts';
 import type { FoundOutage } from '../../../core/health/outage.ts';
+import { isUntold } from '../../../core/health/restarts.ts';
 import { isOverdue } from '../../../core/records/calibration.ts';
 import { DAY_S } from '../../../core/time/units.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
@@ -24,7 +26,7 @@ import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { writeTransient } from '../../../platform/redis/script.ts';
 import type { HealthEvent } from '../channels/health-events.ts';
 import type { Language } from '../messages/texts.ts';
-import { buildDowntimeNotice, buildHealthNotice } from './notice-text.ts';
+import { buildDowntimeNotice, buildHealthNotice, MAX_LISTED } from './notice-text.ts';
 import type { OutageTracker } from './outage-tracker.ts';
 import { findNoticeRecipients, sendToAdmins, type AdminSenderContext, type NoticeRecipient } from './send-to-admins.ts';
 import { tellOfFailures } from './track-record-notice.ts';
@@ -106,6 +108,7 @@ export class AdminHealthNotifier {
     this.#state = isSent ? { ...notice.state, told: notice.kind === 'degraded' ? nowTold : undefined } : state;
     if (!isRedisUp) return;
     await this.#save(this.#state, !isSent && checksSinceStart % CHECKS_PER_LASTING_SAVE !== 0);
+    await this.#notifyRestarts(findings).catch(() => undefined);
     await this.#notifyOverdue(snapshot).catch(() => undefined);
     await this.#notifyFailedBackup(snapshot, findings).catch(() => undefined);
   }
@@ -131,6 +134,20 @@ export class AdminHealthNotifier {
       return audiences.every(({ finding, informed }) => !listed.has(finding) || (!isMachine && informed.has(key)));
     };
     return recipients.filter(isSpared).map(({ key }) => key);
+  }
+
+  /** A restarted process works again, so its notice opens no incident, and has no recovery. */
+  async #notifyRestarts(findings: readonly Finding[]): Promise<void> {
+    const untold = findings
+      .filter((finding) => finding.code === 'part-restarted')
+      .filter(({ facts }) => isUntold(facts))
+      // Each part is to be named, so the others wait for the next check.
+      .slice(0, MAX_LISTED);
+    // Any lower level would read as a recovery.
+    const listed = untold.map((finding): Finding => ({ ...finding, level: 'problem' }));
+    if (untold.length === 0 || !(await this.#send('notice', listed))) return;
+    const told = untold.flatMap(({ facts }) => [restartToldField(facts.part), facts.atMs]);
+    await this.#context.redis.hset(redisKeys.installation, ...told);
   }
 
   async #notifyOverdue({ model, nowMs }: HealthReport['snapshot']): Promise<void> {

@@ -1,6 +1,8 @@
 import { describeFinding, deviceNamesIn, type RuleNames } from '../../../core/health/describe-finding.ts';
 import type { Finding } from '../../../core/health/finding.ts';
 import type { FoundOutage } from '../../../core/health/outage.ts';
+import type { PartExit } from '../../../core/health/restarts.ts';
+import { englishPartTexts, spanishPartTexts } from '../../../core/health/texts/parts.ts';
 import { describeOutage } from '../../../core/notifications/group-facts.ts';
 import { capitaliseClause } from '../../../core/text/capitalise-clause.ts';
 import type { SystemNotice } from '../messages/notice.ts';
@@ -8,10 +10,12 @@ import { describeOutageEnd } from '../messages/people/describe-group.ts';
 import { formatMinute, type Clock } from '../messages/people/scene.ts';
 import type { Language } from '../messages/texts.ts';
 
-const MAX_LISTED = 5;
+/** A notice only counts further findings. */
+export const MAX_LISTED = 5;
 
 const TEXTS = {
   en: {
+    parts: englishPartTexts,
     degraded: (title: string) => `Telltale needs attention: ${title}`,
     recovered: 'Telltale has recovered',
     recoveredText: 'The problems reported earlier are resolved.',
@@ -27,10 +31,14 @@ const TEXTS = {
     stopped: 'Telltale is not working or is unreachable',
     lastHeard: (at: string) =>
       `It last checked in at ${at}, and stopped some time after that. Alerts may not reach you. Check its power, internet and health.`,
+    ended: (part: string) => `Telltale has stopped, because ${part} fails`,
+    lastExit: (exit: string) =>
+      `No reading is accepted and no alert is raised until Telltale runs again. The process last stopped ${exit}.`,
     back: 'Telltale is working again',
     gap: (from: string, to: string) => `Alerts may not have reached you between ${from} and ${to}. Check the console.`,
   },
   es: {
+    parts: spanishPartTexts,
     degraded: (title: string) => `Telltale requiere atención: ${title}`,
     recovered: 'Telltale se ha recuperado',
     recoveredText: 'Los problemas notificados antes están resueltos.',
@@ -46,6 +54,9 @@ const TEXTS = {
     stopped: 'Telltale no funciona o no tiene conexión',
     lastHeard: (at: string) =>
       `Su última señal fue a las ${at}, y se detuvo algo después. Puede que no reciba alertas. Revise su alimentación, red y estado.`,
+    ended: (part: string) => `Telltale se ha detenido porque falla ${part}`,
+    lastExit: (exit: string) =>
+      `No se aceptan lecturas ni se emiten alertas hasta que Telltale vuelva a funcionar. La última vez, el proceso se detuvo ${exit}.`,
     back: 'Telltale vuelve a funcionar',
     gap: (from: string, to: string) => `Puede que no haya recibido alertas entre ${from} y ${to}. Revise la consola.`,
   },
@@ -97,6 +108,15 @@ export function buildDowntimeNotice(outage: FoundOutage, clock: Clock, publicUrl
 export function buildStoppedNotice(heardMs: number, clock: Clock): SystemNotice {
   const texts = TEXTS[clock.language];
   return { title: texts.stopped, text: texts.lastHeard(formatMinute(heardMs, clock)) };
+}
+
+/** Has no link, because the console stops too. */
+export function buildPartFailedNotice(exit: PartExit, language: Language): SystemNotice {
+  const { parts, ended, lastExit, fix } = TEXTS[language];
+  return {
+    title: ended(parts.names[exit.part]),
+    text: `${lastExit(parts.describeExit(exit))} ${fix}: ${parts.describeFix(exit)}.`,
+  };
 }
 
 export function buildBackNotice(heardMs: number, backMs: number, clock: Clock): SystemNotice {

@@ -7,6 +7,8 @@ import { createLogger } from '../../../platform/log/logger.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { RoutingDirectory } from '../../../services/notifier/directory/directory.ts';
 import { NotifierRegistryCache } from '../../../services/notifier/directory/registry-cache.ts';
+import { MINUTE_MS } from '../../../core/time/units.ts';
+import { RestartReporter } from '../../../runtime/supervisor/restart-reporter.ts';
 import { AdminHealthNotifier } from '../../../services/notifier/health/admin-health-notifier.ts';
 import { openTestSenders } from '../../support/channels/senders.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -142,4 +144,28 @@ test('when the network is back, the delayed notice does not say that the other c
   // No worker runs here, which is still worth a notice.
   await eventually(() => assert.equal(back.posts.length, 2), 60_000);
   assert.doesNotMatch(back.posts.map(({ body }) => body).join(), /failing/);
+});
+
+test('a restart is told once it can be, and further restarts of that part within the hour only show in health', async () => {
+  const reporter = new RestartReporter(platform.stores.server.url);
+  const exit = { part: 'worker', exit: 'exit code 1', logPath: '/data/logs/worker.log', isDiskFull: false } as const;
+  const findRestarts = async () => {
+    await reporter.flush();
+    return (await new HealthMonitor(platform.stores).report()).findings.filter(({ code }) => code === 'part-restarted');
+  };
+  const nowMs = Date.now();
+  reporter.add(exit, nowMs - 90 * MINUTE_MS);
+  assert.deepEqual(await (await start(refused))(1, await findRestarts()), []);
+  const check = await start();
+  const [first = ''] = await check(1, await findRestarts());
+  assert.match(
+    first,
+    /needs attention: the worker was restarted .* stopped with exit code 1 .* in \/data\/logs\/worker\.log/,
+  );
+  assert.deepEqual(await check(20, await findRestarts()), [], 'it has no recovery either');
+
+  reporter.add(exit, nowMs - 80 * MINUTE_MS);
+  assert.deepEqual(await check(1, await findRestarts()), []);
+  reporter.add(exit, nowMs);
+  assert.match((await check(1, await findRestarts())).join(), /restarted 3 times in 24 hours/);
 });

@@ -74,11 +74,21 @@ for (const [name, loader, guard] of [
   });
 }
 
-test('what a command started ends when the command is killed with SIGKILL', async () => {
+test('what a command started ends when the command is killed with SIGKILL, even after its guardian was', async () => {
   const parent = spawn(process.execPath, [holder], { stdio: ['ignore', 'pipe', 'inherit'] });
   const [line] = (await once(createInterface({ input: parent.stdout }), 'line')) as unknown[];
   const child = Number(line);
   assert.ok(isAlive(child));
+  const findGuardians = async () => (await childrenOf(parent.pid ?? 0)).filter((pid) => pid !== child);
+  const [first = assert.fail('no guardian')] = await findGuardians();
+  process.kill(first, 'SIGKILL');
+  await eventually(async () => {
+    const [next = first] = await findGuardians();
+    assert.notEqual(next, first);
+    // The holder has sent it the list of processes once it sleeps again.
+    assert.ok((await commandLineOf(next)).includes('telltale-guardian'), 'it is still starting');
+    assert.match(await readFile(`/proc/${parent.pid}/stat`, 'utf8'), /\) S /);
+  });
   parent.kill('SIGKILL');
   await eventually(() => assert.ok(!isAlive(child), 'the child lives'));
 });
