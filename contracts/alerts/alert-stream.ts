@@ -72,6 +72,9 @@ export const streamErrorCodeSchema = z.enum([
 ]);
 export type StreamErrorCode = z.infer<typeof streamErrorCodeSchema>;
 
+/** Explains to a client without a token that its filters ask for more than the public view, and how to get a token. */
+const notice = z.string().optional();
+
 export const streamServerMessageSchema = z.discriminatedUnion('type', [
   z.object({
     type: z.literal('hello'),
@@ -93,7 +96,7 @@ export const streamServerMessageSchema = z.discriminatedUnion('type', [
     expires_in_s: z.number(),
   }),
   /** Confirms the filters. Alerts after this cursor follow. */
-  z.object({ type: z.literal('subscribed'), ...streamPosition.shape }),
+  z.object({ type: z.literal('subscribed'), ...streamPosition.shape, notice }),
   /** The replay is complete; further alerts arrive in real time. */
   z.object({ type: z.literal('live'), ...streamPosition.shape }),
   alertMessageSchema,
@@ -118,7 +121,7 @@ export const streamServerMessageSchema = z.discriminatedUnion('type', [
 export type StreamServerMessage = z.infer<typeof streamServerMessageSchema>;
 
 /** Response of `GET /v1/alerts/active`. */
-export const activeAlertsSchema = z.object({ ...streamPosition.shape, alerts: z.array(transitionSchema) });
+export const activeAlertsSchema = z.object({ ...streamPosition.shape, alerts: z.array(transitionSchema), notice });
 
 export const webSocketCloseCodes = {
   invalidPayload: 1007,

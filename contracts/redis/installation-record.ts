@@ -14,6 +14,8 @@ const ntfyQuotaSchema = z.object({ ...checked, lowHosts: z.array(z.string()) });
 /** The last result of pushing to residents; `failure` is null after a delivery. */
 const repliesSchema = z.object({ ...checked, failures: z.array(z.object({ name: z.string(), failure: z.string() })) });
 const residentPushSchema = z.object({ ...checked, failure: z.string().nullable() });
+/** The latest subscriber without a token that asked for more than the public view. */
+const restrictedClientSchema = z.object({ ...checked, address: z.string() });
 /** The last scheduled backup. `lastMs` is when one last succeeded. */
 const backupSchema = z.object({
   ...checked,
@@ -42,6 +44,7 @@ export const parseInstallationRecord = ({
   ntfyQuota = '',
   replies = '',
   residentPush = '',
+  restrictedClient = '',
   backup = '',
   backupOff,
   backupFailureSent,
@@ -57,6 +60,7 @@ export const parseInstallationRecord = ({
   ntfyQuota: parseJsonWithSchema(ntfyQuotaSchema, ntfyQuota),
   replies: parseJsonWithSchema(repliesSchema, replies),
   residentPush: parseJsonWithSchema(residentPushSchema, residentPush),
+  restrictedClient: parseJsonWithSchema(restrictedClientSchema, restrictedClient),
   pushServices: Object.entries(others)
     .filter(([field]) => field.startsWith(PUSH_SERVICE_FIELD_PREFIX))
     .map(

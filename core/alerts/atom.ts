@@ -5,6 +5,7 @@ export interface AtomFeed {
   /** Absolute URL of the feed, also used as its id. */
   readonly url: string;
   readonly title: string;
+  readonly subtitle?: string | undefined;
   readonly author: string;
   /** Time of the latest change, in Unix microseconds. */
   readonly updatedUs: number;
@@ -23,12 +24,13 @@ export interface AtomEntry {
   readonly capUrl: string;
 }
 
-export function renderAtomFeed({ url, title, author, updatedUs, entries }: AtomFeed): string {
+export function renderAtomFeed({ url, title, subtitle, author, updatedUs, entries }: AtomFeed): string {
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     '<feed xmlns="http://www.w3.org/2005/Atom">',
     xmlElement('id', url),
     xmlElement('title', title),
+    ...(subtitle === undefined ? [] : [xmlElement('subtitle', subtitle)]),
     xmlElement('updated', atomTime(updatedUs)),
     `<author>${xmlElement('name', author)}</author>`,
     `<link rel="self" type="application/atom+xml" href="${escapeXmlAttribute(url)}"/>`,

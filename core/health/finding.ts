@@ -132,6 +132,7 @@ export interface SystemFindingParams {
   };
   'api-down': NoFacts;
   'part-restarted': PartRestart;
+  'subscriber-without-token': { readonly address: string };
   'notices-unreachable': NoFacts;
   'no-heartbeat': NoFacts;
   'switch-failing': { readonly name: string; readonly failure: string };

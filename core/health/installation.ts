@@ -27,6 +27,8 @@ export interface InstallationState {
   /** The channels whose replies cannot be fetched. */
   readonly replies?: { readonly failures: readonly Readonly<Record<'name' | 'failure', string>>[] } | undefined;
   readonly ntfyQuota?: { readonly lowHosts: readonly string[] } | undefined;
+  /** A recent subscriber without a token that asked for more than the public view. */
+  readonly restrictedClient?: { readonly address: string } | undefined;
   /** Why the latest pushes to residents all failed. */
   readonly pushFailure?: string | undefined;
   readonly failingPushServices?: readonly { readonly service: string; readonly failure: string }[];
@@ -108,6 +110,13 @@ export function checkHeartbeat({ heartbeat }: InstallationState, isInUse: boolea
   });
   const isOn = heartbeat.hasUrl || heartbeat.switches.some(({ failure }) => failure === undefined);
   return isOn || !isInUse ? findings : [...findings, { code: 'no-heartbeat', level: 'info', facts: {} }];
+}
+
+/** @param hasPublicAlerts whether a rule can detect real earthquakes, for which a client may well subscribe without a token */
+export function checkSubscribers({ restrictedClient }: InstallationState, hasPublicAlerts: boolean): Finding[] {
+  if (restrictedClient === undefined) return [];
+  const facts = { address: restrictedClient.address };
+  return [{ code: 'subscriber-without-token', level: hasPublicAlerts ? 'info' : 'warning', facts }];
 }
 
 export function checkPhoneChannels({ ntfyQuota, replies }: InstallationState): Finding[] {

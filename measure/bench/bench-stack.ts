@@ -62,10 +62,14 @@ export function findComponentPids(stack: Stack) {
   };
 }
 
-/** Starts a broadcaster that lets this many subscribers connect at once from one address. */
+/** Starts a broadcaster that lets this many subscribers connect at once from one address and account. */
 export function startOpenBroadcaster(stack: Stack, subscribers: number) {
   const limit = String(subscribers);
-  const settings = { TELLTALE_BROADCASTER_MAX_PER_ADDRESS: limit, TELLTALE_BROADCASTER_CONNECTS_PER_S: limit };
+  const settings = {
+    TELLTALE_BROADCASTER_MAX_PER_ADDRESS: limit,
+    TELLTALE_BROADCASTER_MAX_PER_ACCOUNT: limit,
+    TELLTALE_BROADCASTER_CONNECTS_PER_S: limit,
+  };
   return stack.start('broadcaster', { settings });
 }
 

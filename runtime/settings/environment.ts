@@ -88,20 +88,18 @@ export function serviceSettings(
 }
 
 /**
- * Alerts need no token unless the user configures a JWKS or a proxy. Console users get tokens for their own zones. Other
- * web sites are admitted only if clients without a token get no private data.
+ * Clients without a token get the public view of earthquakes, or nothing if the user has configured a JWKS. Other web
+ * sites are admitted unless the user has made every alert public.
  */
 function publicSettings(env: NodeJS.ProcessEnv, people: StackAuthConfig | undefined): Record<string, string> {
   const read = (name: string): string | undefined => readSettingValues([name], env).values[name];
-  const hasOwnKeys = (env['TELLTALE_BROADCASTER_JWKS_PATH'] ?? '') !== '';
-  const mode = read('TELLTALE_BROADCASTER_TRUSTED_PROXIES') === undefined ? String(!hasOwnKeys) : 'earthquakes';
-  const isAllPublic = z.stringbool().safeParse(read('TELLTALE_BROADCASTER_PUBLIC') ?? mode).data === true;
+  const isAllPublic = z.stringbool().safeParse(read('TELLTALE_BROADCASTER_PUBLIC')).data === true;
   const pages = isAllPublic ? { TELLTALE_BROADCASTER_LOCAL_PAGES: 'true' } : undefined;
-  if (hasOwnKeys) return { ...pages };
+  if (read('TELLTALE_BROADCASTER_JWKS_PATH') !== undefined) return { ...pages };
   const origins = isAllPublic ? URL.parse(read('TELLTALE_API_PUBLIC_URL') ?? '')?.origin : '*';
   return {
     ...pages,
-    TELLTALE_BROADCASTER_PUBLIC: mode,
+    ...(read('TELLTALE_BROADCASTER_PUBLIC') === undefined && { TELLTALE_BROADCASTER_PUBLIC: 'earthquakes' }),
     ...(origins !== undefined && { TELLTALE_BROADCASTER_ORIGINS: origins }),
     ...(people !== undefined && { TELLTALE_BROADCASTER_JWKS_PATH: join(people.tokensFolder, 'jwks.json') }),
   };

@@ -13,7 +13,6 @@ export function withLanDefaults(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
     TELLTALE_API_HOST: ALL_INTERFACES,
     TELLTALE_API_PUBLIC_URL: `http://${host}:${env['TELLTALE_API_PORT'] || SERVICES.api.port}`,
     TELLTALE_BROADCASTER_PUBLIC_URL: `http://${host}:${env['TELLTALE_BROADCASTER_PORT'] || SERVICES.broadcaster.port}`,
-    ...(!isSetIn(env, 'TELLTALE_BROADCASTER_JWKS_PATH') && { TELLTALE_BROADCASTER_PUBLIC: 'earthquakes' }),
   };
   return { ...env, ...Object.fromEntries(Object.entries(defaults).filter(([name]) => !isSetIn(env, name))) };
 }

@@ -55,7 +55,6 @@ import { addPublicPushRoutes } from './notifications/public/push-routes.ts';
 import { addNotificationRoutingRoutes } from './notifications/route-routes.ts';
 import { addAuditRoutes } from './security/audit-routes.ts';
 import { addTrafficRoutes } from './security/traffic/traffic-routes.ts';
-import type { BroadcasterAuthModeDetector } from './system/alert-access.ts';
 import { addDemoRoutes } from './system/demo-routes.ts';
 import { addJobRoutes } from './system/jobs/job-routes.ts';
 import { addNetworkAccessRoutes } from './system/network-access-routes.ts';
@@ -69,7 +68,6 @@ export interface ApiParts extends RouterOptions, SessionRouteOptions {
   readonly jobs: JobService;
   readonly queuesCookie: HttpOnlyCookie;
   readonly places: GeoIpLookup;
-  readonly broadcasterAccess: BroadcasterAuthModeDetector;
   readonly running: RunningExports;
   readonly streetMap: StreetMapPolicy;
   readonly pageSwitch: PublicPageSwitch;
@@ -131,7 +129,7 @@ export async function addApiRoutes(server: FastifyInstance, parts: ApiParts): Pr
   addDataCentreRoutes(server, operations, fleet, config);
   addRuleRoutes(operations, fleet, jobs);
 
-  addPlatformRoutes(operations, fleet, parts.broadcasterAccess);
+  addPlatformRoutes(operations, fleet);
   addDemoRoutes(operations, fleet);
   addStreetMapRoutes(operations, stores, parts.streetMap);
   addNetworkAccessRoutes(operations, stores, config);

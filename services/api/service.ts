@@ -48,7 +48,6 @@ import { serveHealthChecks } from './http/health-checks.ts';
 import { IdempotencyStore } from './http/idempotency.ts';
 import { addSecurityHeaders } from './http/security-headers.ts';
 import { addApiRoutes } from './routes.ts';
-import { BroadcasterAuthModeDetector } from './system/alert-access.ts';
 import { createQueueDashboardCookie, serveQueueDashboard } from './system/jobs/queue-pages.ts';
 import { createApiMetrics, observeConnectionHoldTime, observeRequests, registerApiGauges } from './metrics.ts';
 import { relayActiveAlerts } from './notifications/public/active-alerts-route.ts';
@@ -205,7 +204,6 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
     idempotency: new IdempotencyStore(redis, stores.keyRing),
     jobs: jobService,
     places: traffic.places,
-    broadcasterAccess: new BroadcasterAuthModeDetector(broadcaster, certificate),
   });
   relayActiveAlerts(server, { broadcaster, certificate, pageSwitch });
   const mayOpenQueues = traffic.guard.limited(createQueueDashboardAuthenticator(access, queuesCookie));

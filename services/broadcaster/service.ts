@@ -22,6 +22,7 @@ import { ConnectionAdmission } from './access/connection-admission.ts';
 import { JwtVerifier } from './access/jwt-verifier.ts';
 import { OriginPolicy } from './access/origin-policy.ts';
 import { ResidentRelayVerifier } from './access/resident-relay.ts';
+import { RestrictedClientReporter } from './access/restricted-clients.ts';
 import type { BroadcasterConfig } from './config.ts';
 import { createFanOut } from './delivery/fan-out.ts';
 import { FilterSetIndex, type FilterSet } from './delivery/filter-sets.ts';
@@ -149,6 +150,7 @@ export async function startBroadcaster({ config, log, resources }: ServiceContex
     queue,
     services: keys && new ServiceRequestVerifier(keys, redis, 'broadcaster'),
     residents: new ResidentRelayVerifier(redis),
+    restricted: new RestrictedClientReporter(redis, log),
     clientAddress: new ClientAddressResolver(config.TELLTALE_BROADCASTER_TRUSTED_PROXIES, log),
     origins: new OriginPolicy({
       origins: config.TELLTALE_BROADCASTER_ORIGINS,

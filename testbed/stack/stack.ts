@@ -1,8 +1,10 @@
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import type { Pool } from 'pg';
+import { createLocalAlertTokenProvider } from '../../cli/identity/tokens/sign-token.ts';
 import { SERVICE_NAMES, SERVICES, type ServiceName } from '../../contracts/services.ts';
 import { KeyRing } from '../../platform/crypto/key-ring.ts';
+import { loadOrCreateSigningKeys } from '../../platform/crypto/signing-keys.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
 import { serviceSettings, type StackAuthConfig } from '../../runtime/settings/environment.ts';
 import { createFirstAdminSignInUrl } from '../../runtime/terminal/welcome-link.ts';
@@ -26,7 +28,7 @@ export interface StackOptions extends StoreOptions, Supervision {
 
 export type StackService = Service & { readonly port: number; readonly url: string };
 
-/** Whatever `env` says, a private stack listens on loopback, and its alerts need no token. */
+/** Whatever `env` says, a private stack listens on loopback, and its subscribers need a token from `createAlertToken`. */
 const FIXED_SETTINGS = {
   ...Object.fromEntries(Object.values(SERVICES).map(({ settingsPrefix }) => [`${settingsPrefix}HOST`, ''])),
   TELLTALE_BROADCASTER_JWKS_PATH: '',
@@ -83,8 +85,8 @@ export class Stack implements AsyncDisposable {
     const { name = service, tree = this.#options.tree } = options;
     const port = name === service ? this.ports[service] : await findFreePort();
     const defaults = { ...this.settingsOf(service, port) };
-    // Another tree may be an earlier release, which rejects settings that it does not know.
-    if (tree !== undefined && tree !== 'dist') delete defaults['TELLTALE_BROADCASTER_LOCAL_PAGES'];
+    // Another tree may be an earlier release, which has no public view and rejects the setting's value.
+    if (tree !== undefined && tree !== 'dist') delete defaults['TELLTALE_BROADCASTER_PUBLIC'];
     const settings = { ...defaults, ...options.settings };
     const { supervision, folder: logFolder } = this.parts;
     const started = await startService(service, { ...supervision, logFolder, ...options, tree, settings });
@@ -122,9 +124,13 @@ export class Stack implements AsyncDisposable {
       redisUrl,
       databaseUrl,
       broker: mqttUrl === '' ? undefined : { url: mqttUrl },
-      people: SERVICES[service].plane === 'people' ? this.auth : undefined,
+      people: this.auth,
     });
   }
+
+  /** Signs a subscriber token for all zones, valid for an hour. */
+  readonly createAlertToken = (): Promise<string> =>
+    createLocalAlertTokenProvider({ folder: this.auth.tokensFolder, audience: 'telltale-alerts' }, 'testbed')();
 
   /** Returns a one-time link that signs the first admin in to the console. */
   createSignInLink(): Promise<string> {
@@ -147,6 +153,7 @@ export async function openStack(options: StackOptions): Promise<Stack> {
     const ports = await Promise.all(SERVICE_NAMES.map(async (name) => [name, await findFreePort()] as const));
     const urls = await startStores(parts, options);
     const stack = new Stack(parts, urls, Object.fromEntries(ports) as Stack['ports'], options);
+    await loadOrCreateSigningKeys(stack.auth.tokensFolder, false);
     await settleAll(services.map((service) => stack.start(service)));
     return stack;
   } catch (error) {

@@ -65,6 +65,7 @@ async function connectAsReader(platform: TestPlatform): Promise<pg.Client> {
 /** Subscribers of every kind: one that stays, one that resumes where nobody has been, one that ends. */
 async function subscribe(platform: TestPlatform): Promise<AsyncDisposable> {
   const stays = await openSubscriber(platform.alertsUrl);
+  stays.say({ type: 'authenticate', token: await platform.createAlertToken() });
   stays.say({ type: 'subscribe', filters: ALL });
   const lost = await openSubscriber(platform.alertsUrl);
   lost.say({ type: 'subscribe', filters: ALL, resume: { epoch: 'another', cursor: '1-0' } });
@@ -235,9 +236,11 @@ test('no log has a key, a token, a payload, a signature or a password, whatever 
   await post('/v1/telemetry', planted, { 'x-api-key': planted, 'content-digest': planted, signature: planted });
   await post(`/v1/${planted}`, planted);
   using subscriber = await openSubscriber(platform.alertsUrl);
-  subscriber.say({ type: 'authenticate', token: jwt });
   subscriber.say({ type: planted });
   subscriber.socket.send(`{"token":"${planted}"`);
+  // Like invalid JSON, a rejected token ends its connection.
+  using impostor = await openSubscriber(platform.alertsUrl);
+  impostor.say({ type: 'authenticate', token: jwt });
   await fetch(`${platform.alertsUrl.replace('ws:', 'http:').replace('/ws/alerts', '/v1/alerts/active')}?${planted}`, {
     headers: { authorization: `Bearer ${jwt}` },
   });

@@ -77,7 +77,7 @@ const deliveredTransition = ({ cursor, alert_id, version, kind, subject, positio
 test('a quake that a signed fleet feels is stored reading by reading and reaches a subscriber as alerts', async () => {
   const frames: AlertMessage[] = [];
   await using client = new AlertListener(platform.alertsUrl, (frame) => frames.push(frame));
-  await client.open();
+  await client.open(platform.createAlertToken);
 
   const args = ['--devices', String(DEVICES), '--rate', String(RATE), '--duration', String(DURATION_S)];
   await using fleet = await startFleet(platform, [...args, '--scenario', 'quake', '--quake-after', '1']);
@@ -107,7 +107,7 @@ test('a quake that a signed fleet feels is stored reading by reading and reaches
 test('a recorded quake is stored as it was recorded, and raises alerts only near it and after it', async () => {
   const frames: AlertMessage[] = [];
   await using client = new AlertListener(platform.alertsUrl, (frame) => frames.push(frame));
-  await client.open();
+  await client.open(platform.createAlertToken);
 
   const recordingPath = writeExcerpt(platform.folder);
   await using fleet = await startFleet(platform, ['--replay', recordingPath, '--speed', String(REPLAY_SPEED)]);

@@ -27,9 +27,10 @@ const RECORDING = 'openeew/2020_1_29';
 const EXCERPT = process.env['TELLTALE_TEST_FULL_REPLAY'] === 'true' ? [] : ['--skip', '143', '--duration', '45'];
 const DEADLINE_MS = 120_000;
 
-async function telltale(settings: ServiceSettings, ...args: string[]): Promise<void> {
-  const { code, stderr } = await runTelltale(args, settings);
+async function telltale(settings: ServiceSettings, ...args: string[]): Promise<string> {
+  const { code, stdout, stderr } = await runTelltale(args, settings);
   assert.equal(code, 0, stderr);
+  return stdout.trim();
 }
 
 /** Runs the simulator at real-time speed, and returns the distinct readings that were acknowledged. */
@@ -82,7 +83,9 @@ test('after the demo is removed, a recorded earthquake raises one alert, which s
   await telltale(settings, 'demo', 'remove', '--yes');
   await telltale(settings, 'rules', 'apply', 'deploy/rules/earthquake-sparse.json');
 
-  using subscriber = await connectSubscriber(`ws://127.0.0.1:${ports['TELLTALE_BROADCASTER_PORT']}/ws/alerts`);
+  using subscriber = await connectSubscriber(`ws://127.0.0.1:${ports['TELLTALE_BROADCASTER_PORT']}/ws/alerts`, () =>
+    telltale(settings, 'token'),
+  );
   const acceptedBefore = await replay(['scripts/sim.js', ...EXCERPT], settings, ledgers[0]);
   const { alert_id: alertId } = await eventually(
     () => subscriber.alerts.find(({ kind }) => kind === 'raised') ?? assert.fail('no alert was raised'),

@@ -104,7 +104,7 @@ test('a worker that is killed right after an alert does not raise it again', asy
   let onAlert: () => void = () => undefined;
   const firstAlert = new Promise<void>((resolve) => (onAlert = resolve));
   await using subscriber = new AlertListener(platform.alertsUrl, () => onAlert());
-  await subscriber.open();
+  await subscriber.open(platform.createAlertToken);
   fleet.measure('quake');
   await firstAlert;
   await platform.kill9('worker');

@@ -86,7 +86,7 @@ for (let turn = 0; turn < turns; turn += 1) {
 
     const alerts: AlertMessage[] = [];
     await using client = new AlertListener(platform.alertsUrl, (alert) => alerts.push(alert));
-    await client.open();
+    await client.open(platform.createAlertToken);
     const args = ['--devices', '10', '--rate', '2', '--duration', '6', '--scenario', 'quake', '--quake-after', '1'];
     await using fleet = await startFleet(platform, args);
     await assertStoredOnce(expected, fleet, await fleet.outcome());

@@ -4,6 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { createLocalAlertTokenProvider } from '../../cli/identity/tokens/sign-token.ts';
 import { waitForProjection } from '../../cli/stores/with-stores.ts';
 import { SERVICE_NAMES } from '../../contracts/services.ts';
 import { loadLocalRuntimeInfo } from '../../platform/config/run-file.ts';
@@ -67,7 +68,7 @@ test('--small raises alerts from one process, and neither kill -9 nor switching 
 
   await using small = await npmStart(['--no-sim', '--small'], settings);
   await using subscriber = new AlertListener(info.alerts_url);
-  await subscriber.open();
+  await subscriber.open(createLocalAlertTokenProvider(info.alert_tokens ?? assert.fail('no keys'), 'test'));
   fleet.measure('quake');
   await eventually(() => assert.ok(subscriber.delivered > 0, 'no alert'));
   await fleet.rest();

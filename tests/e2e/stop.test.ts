@@ -103,7 +103,9 @@ test('the worker ends in order with batches under way, and the next one goes on 
 
 test('the broadcaster tells every subscriber that it restarts, in the middle of a burst of alerts', async () => {
   await platform.register((registry) => registry.applyRules([EVERY_TREMOR]));
-  const subscribers = await Promise.all(Array.from({ length: 20 }, () => connectSubscriber(platform.alertsUrl)));
+  const subscribers = await Promise.all(
+    Array.from({ length: 20 }, () => connectSubscriber(platform.alertsUrl, platform.createAlertToken)),
+  );
   fleet.measure();
   await eventually(() =>
     assert.ok(

@@ -22,7 +22,7 @@ import {
 test('0.6.0: its data opens, and it continues with all data after a rollback', await needs('0.6.0'), async () => {
   const release = await buildRelease('0.6.0');
   await using platform = await startPlatform(SETTINGS, release);
-  using subscriber = await Subscriber.connect(release, platform.alertsUrl);
+  using subscriber = await Subscriber.connect(release, platform);
   const admin = await startControlPlane(platform);
   const foundTown = async (town: Town, longitude: number): Promise<void> => {
     await town.create(longitude);

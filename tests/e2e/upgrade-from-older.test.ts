@@ -29,7 +29,7 @@ test('0.1.0: its data opens, and its simulator and client keep working', first, 
   // That release has no server but uWebSockets.js.
   t.mock.property(process, 'execPath', await prepareNativeNode(folder.path));
   await using platform = await startPlatform({}, release).finally(() => t.mock.reset());
-  using subscriber = await Subscriber.connect(release, platform.alertsUrl);
+  using subscriber = await Subscriber.connect(release, platform);
   await using fleet = await startLoad(platform);
   await subscriber.receives(20);
 
@@ -43,7 +43,7 @@ test('0.1.0: its data opens, and its simulator and client keep working', first, 
 test('0.2.0: its earthquakes, accounts and pending deliveries survive an upgrade', await needs('0.2.0'), async () => {
   const release = await buildRelease('0.2.0');
   await using platform = await startPlatform(SETTINGS, release);
-  using subscriber = await Subscriber.connect(release, platform.alertsUrl);
+  using subscriber = await Subscriber.connect(release, platform);
   await using town = new Town('town', await startControlPlane(platform), ingestPortOf(platform));
   await town.create(10);
   await town.raiseEarthquake();
@@ -62,7 +62,7 @@ test('0.2.0: its earthquakes, accounts and pending deliveries survive an upgrade
 test('0.3.0: its data opens with packing off', await needs('0.3.0'), async () => {
   const release = await buildRelease('0.3.0');
   await using platform = await startPlatform(SETTINGS, release);
-  using subscriber = await Subscriber.connect(release, platform.alertsUrl);
+  using subscriber = await Subscriber.connect(release, platform);
   await using town = new Town('town', await startControlPlane(platform), ingestPortOf(platform));
   await town.create(10);
   await town.createExtended();
@@ -85,7 +85,7 @@ test('0.3.0: its data opens with packing off', await needs('0.3.0'), async () =>
 test('0.4.0: its data opens with its minutes kept', await needs('0.4.0'), async () => {
   const release = await buildRelease('0.4.0');
   await using platform = await startPlatform(SETTINGS, release);
-  using subscriber = await Subscriber.connect(release, platform.alertsUrl);
+  using subscriber = await Subscriber.connect(release, platform);
   await using town = new Town('town', await startControlPlane(platform), ingestPortOf(platform));
   await town.create(10);
   await town.createExtended();
@@ -108,7 +108,7 @@ test('0.4.0: its data opens with its minutes kept', await needs('0.4.0'), async 
 test("0.5.0: its data opens, and a silent sensor's alert continues", await needs('0.5.0'), async () => {
   const release = await buildRelease('0.5.0');
   await using platform = await startPlatform(SETTINGS, release);
-  using subscriber = await Subscriber.connect(release, platform.alertsUrl);
+  using subscriber = await Subscriber.connect(release, platform);
   const admin = await startControlPlane(platform);
   await using town = new Town('town', admin, ingestPortOf(platform));
   await town.create(10);

@@ -43,8 +43,8 @@ test(
   async () => {
     const release = await buildRelease(PREVIOUS_RELEASE);
     await using platform = await startPlatform(SETTINGS, release);
-    using released = await Subscriber.connect(release, platform.alertsUrl);
-    using current = await Subscriber.connect(THIS_BUILD, platform.alertsUrl);
+    using released = await Subscriber.connect(release, platform);
+    using current = await Subscriber.connect(THIS_BUILD, platform);
     const admin = await startControlPlane(platform);
     const foundTown = async (town: Town, longitude: number): Promise<void> => {
       await town.create(longitude);

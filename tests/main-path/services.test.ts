@@ -112,7 +112,7 @@ describe('each service', { concurrency: true }, () => {
 
   test('the broadcaster sends a subscriber an alert and its end', async () => {
     const fridge = FRIDGES.broadcaster;
-    using subscriber = await connectSubscriber(platform.alertsUrl);
+    using subscriber = await connectSubscriber(platform.alertsUrl, platform.createAlertToken);
     await report(fridge, 12, 4);
     await eventually(() => {
       const own = subscriber.alerts.filter(({ subject }) => subject === fridge.id);

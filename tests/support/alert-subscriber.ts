@@ -90,8 +90,9 @@ export async function openSubscriber(
 }
 
 /** Live, with alerts of every status. */
-export async function connectSubscriber(url: string): Promise<AlertSubscriber> {
+export async function connectSubscriber(url: string, token?: () => Promise<string>): Promise<AlertSubscriber> {
   const subscriber = await openSubscriber(url);
+  if (token !== undefined) subscriber.say({ type: 'authenticate', token: await token() });
   subscriber.say({ type: 'subscribe', filters: ALL });
   await subscriber.told('live');
   return subscriber;

@@ -35,6 +35,7 @@ export class TestPlatform {
   readonly redis: TestRedis;
   readonly ingestUrl: string;
   readonly alertsUrl: string;
+  readonly createAlertToken: () => Promise<string>;
   /** Serves the API and the console once `api` is started. */
   readonly consoleUrl: string;
   /** The build that `start` runs by default. */
@@ -57,6 +58,7 @@ export class TestPlatform {
     this.consoleUrl = `http://127.0.0.1:${stack.ports.api}`;
     this.ingestUrl = `http://127.0.0.1:${stack.ports.ingest}`;
     this.alertsUrl = `ws://127.0.0.1:${stack.ports.broadcaster}/ws/alerts`;
+    this.createAlertToken = stack.createAlertToken;
   }
 
   /** Starts a new instance on the service's port and waits until it is ready. An earlier instance keeps running. */

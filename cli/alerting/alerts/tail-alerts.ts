@@ -76,7 +76,8 @@ export async function tailAlerts(options: TailOptions): Promise<void> {
           `${url} requires a token (${detail}): create one with "telltale token" and pass it with --token-file`,
         ),
       );
-    } else printNotice(`${url}: ${detail}; retrying`);
+    } else if (code === 'public-view') printNotice(`warning: ${detail}; pass it with --token-file`);
+    else printNotice(`${url}: ${detail}; retrying`);
   });
   if (!finished.signal.aborted) await once(finished.signal, 'abort');
   client.close();

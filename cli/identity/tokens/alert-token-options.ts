@@ -10,7 +10,7 @@ export interface AlertTokenOptions {
   /** Zones that the token is limited to; undefined for all zones. */
   readonly zone?: readonly string[];
   /** Directory of the private key and the JWKS file. */
-  readonly dir: string;
+  readonly dir?: string;
   readonly newKey: boolean;
   readonly json: boolean;
 }
@@ -49,7 +49,7 @@ export function addAlertTokenOptions(command: Command): Command {
     .option('--audience <name>', 'must match TELLTALE_BROADCASTER_TOKEN_AUDIENCE', 'telltale-alerts')
     .option('--issuer <name>', 'must match TELLTALE_BROADCASTER_TOKEN_ISSUER')
     .option('--zone <id>', 'limit the token to a site or zone; repeatable', addZone)
-    .option('--dir <folder>', 'folder of the signing keys', '.telltale/tokens')
+    .option('--dir <folder>', 'folder of the signing keys (default: tokens in the data folder, .telltale)')
     .option(
       '--new-key',
       'generate a new signing key; tokens of older keys stay valid while those are in the JWKS file',

@@ -1,8 +1,9 @@
-import { resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { SignJWT } from 'jose';
 import type { LocalRuntimeInfo } from '../../../platform/config/run-file.ts';
+import { dataFolderOf } from '../../../platform/config/settings-file.ts';
 import { loadOrCreateSigningKeys, type TokenSigningKeys } from '../../../platform/crypto/signing-keys.ts';
-import { currentCommandIo } from '../../terminal.ts';
+import { commandEnvironment, currentCommandIo } from '../../terminal.ts';
 import type { AlertTokenOptions } from './alert-token-options.ts';
 
 const LOCAL_TOKEN_TTL_S = 3600;
@@ -42,7 +43,8 @@ export function createLocalAlertTokenProvider(
 /** Signs an alert subscriber token and prints only the token on stdout. */
 export async function printAlertToken(options: AlertTokenOptions): Promise<void> {
   const { ttl, account, audience, issuer, zone, dir, newKey, json } = options;
-  const keys = await loadOrCreateSigningKeys(resolve(dir), newKey);
+  const localFolder = join(dataFolderOf(commandEnvironment()), 'tokens');
+  const keys = await loadOrCreateSigningKeys(resolve(dir ?? localFolder), newKey);
   const { keyId, jwksPath } = keys;
   const nowS = Math.floor(Date.now() / 1000);
   const zones = zone && [...new Set(zone)];
@@ -54,7 +56,7 @@ export async function printAlertToken(options: AlertTokenOptions): Promise<void>
     return;
   }
   currentCommandIo().stderr.write(
-    `for ${account}${zones ? `, limited to ${zones.join(', ')}` : ''}, until ${expiresAt}; the broadcaster needs TELLTALE_BROADCASTER_JWKS_PATH=${jwksPath}\n`,
+    `for ${account}${zones ? `, limited to ${zones.join(', ')}` : ''}, until ${expiresAt}; ${dir === undefined ? '"telltale start" accepts it, and a separate' : 'the'} broadcaster needs TELLTALE_BROADCASTER_JWKS_PATH=${jwksPath}\n`,
   );
   currentCommandIo().stdout.write(`${token}\n`);
 }

@@ -86,7 +86,7 @@ function completeEnvironment(
   const hasDefaultAccess = isNpmStart && !hasSettings(environment, 'TELLTALE_BROADCASTER_JWKS_PATH');
   const jwksPath = join(folder, 'tokens', 'jwks.json');
   return {
-    ...(hasDefaultAccess && { TELLTALE_BROADCASTER_PUBLIC: 'true' }),
+    ...(hasDefaultAccess && { TELLTALE_BROADCASTER_PUBLIC: 'earthquakes' }),
     ...(hasDefaultAccess && existsSync(jwksPath) && { TELLTALE_BROADCASTER_JWKS_PATH: jwksPath }),
     ...(isNpmStart && !hasSettings(environment, 'TELLTALE_API_KEY_RING') && GENERATED_BY_START),
     ...rest,

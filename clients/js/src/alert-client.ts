@@ -187,6 +187,8 @@ export class AlertClient implements AsyncIterable<AlertMessage> {
         if (this.#position.takeLoss()) this.#listeners.emit('gap', { ...message, type: 'gap', reason: 'other-epoch' });
         // The server also sends `subscribed` when a renewed token grants different zones.
         if (this.#state === 'live') this.#emitFilters();
+        if (message.notice !== undefined && !this.#auth.hasToken)
+          this.#listeners.emit('problem', { code: 'public-view', detail: message.notice });
         return;
       case 'live': {
         const place = this.#advance(message);

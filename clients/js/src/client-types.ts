@@ -23,8 +23,14 @@ export interface ClientEvents {
   hearing: boolean;
   /** `isRestricted` changed. */
   restricted: boolean;
-  /** A server error or connection failure. The client recovers automatically. */
-  problem: { readonly code: ErrorCode | 'connection-lost' | 'silent' | 'no-token'; readonly detail: string };
+  /**
+   * A server error or connection failure, from which the client recovers automatically. `public-view`: the filters ask
+   * for alerts that need a token, and none is configured.
+   */
+  problem: {
+    readonly code: ErrorCode | 'connection-lost' | 'silent' | 'no-token' | 'public-view';
+    readonly detail: string;
+  };
 }
 
 export interface AlertClientOptions {

@@ -194,7 +194,7 @@ export type ServerMessage =
       readonly expires_at: string;
       readonly expires_in_s: number;
     }
-  | ({ readonly type: 'subscribed' } & Place)
+  | ({ readonly type: 'subscribed'; readonly notice?: string | undefined } & Place)
   | ({ readonly type: 'live' } & Place)
   | AlertMessage
   | GapMessage

@@ -102,11 +102,16 @@ export async function readProbeResult(
 /** Pushes are rare, so a failure stands until the next delivery, or for this long. */
 const PUSH_FAILURE_LASTS_MS = 7 * 24 * 3_600_000;
 
+/** Long enough to bridge the pauses of a program that polls. */
+const RESTRICTED_CLIENT_LASTS_MS = 15 * 60_000;
+
 /** Omits what no notifier has observed recently, as after a rollback. */
 export async function readInstallationState(redis: Redis): Promise<InstallationState> {
   const [nowMs, hash] = await Promise.all([readRedisClockMs(redis), redis.hgetall(redisKeys.installation)]);
-  const recent = <Part extends { readonly checkedMs: number }>(part: Part | undefined): Part | undefined =>
-    part !== undefined && Math.abs(nowMs - part.checkedMs) <= PROBE_STALE_AFTER_MS ? part : undefined;
+  const recent = <Part extends { readonly checkedMs: number }>(
+    part: Part | undefined,
+    withinMs = PROBE_STALE_AFTER_MS,
+  ): Part | undefined => (part !== undefined && Math.abs(nowMs - part.checkedMs) <= withinMs ? part : undefined);
   const { disk, api, notices, heartbeat, residentPush, pushServices, backup, ...asRecorded } =
     parseInstallationRecord(hash);
   const failureOf = (result: typeof residentPush): string | undefined =>
@@ -128,6 +133,7 @@ export async function readInstallationState(redis: Redis): Promise<InstallationS
     ...asRecorded,
     ntfyQuota: recent(asRecorded.ntfyQuota),
     replies: recent(asRecorded.replies),
+    restrictedClient: recent(asRecorded.restrictedClient, RESTRICTED_CLIENT_LASTS_MS),
   };
 }
 

@@ -1,6 +1,11 @@
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { markAlertedOutages } from '../../../core/health/alerted-outages.ts';
-import { findIncompleteSetup, overallHealthStatus, type RuleHealth } from '../../../core/health/assess.ts';
+import {
+  canDetectEarthquakes,
+  findIncompleteSetup,
+  overallHealthStatus,
+  type RuleHealth,
+} from '../../../core/health/assess.ts';
 import {
   sortFindingsBySeverity,
   truncateDeviceList,
@@ -16,6 +21,7 @@ import {
   checkPhoneChannels,
   checkInstallation,
   checkRetention,
+  checkSubscribers,
 } from '../../../core/health/installation.ts';
 import { checkNightlyBackups } from '../../../core/health/nightly-backups.ts';
 import { checkLeftOutEntries } from '../../../core/health/left-out-entries.ts';
@@ -76,6 +82,7 @@ export async function buildHealthReport(
     ...(isGlobalAdmin ? checkRetention(snapshot.installation, snapshot.nowMs) : []),
     ...(isGlobalAdmin ? checkRestarts(snapshot.installation.restarts ?? [], snapshot.nowMs) : []),
     ...(isGlobalAdmin ? checkPhoneChannels(snapshot.installation) : []),
+    ...(isGlobalAdmin ? checkSubscribers(snapshot.installation, canDetectEarthquakes(rules) !== 'no') : []),
     ...(unsent ? [{ code: 'report-unsent', level: 'warning', facts: { failure: unsent.failure } } as const] : []),
     ...(isGlobalAdmin ? (snapshot.machineLoss ?? []) : []),
     ...(isGlobalAdmin ? checkLeftOutEntries(snapshot.leftOutEntries, snapshot.nowMs) : []),

@@ -381,6 +381,11 @@ export const englishFindingTexts: FindingTranslations = {
     `the latest pushes all failed: ${failure}`,
     'check that the notifier can reach the push services, then send a test from the public page',
   ],
+  'subscriber-without-token': ({ address }) => [
+    'a program gets no alerts except earthquakes',
+    `a client at ${address} has asked for other alerts without a token in the last 15 minutes`,
+    'if it is yours, give it a token from "telltale token --ttl 365d"; if it wants only earthquakes, filter on the kind quorum',
+  ],
   'no-heartbeat': () => [
     'nobody is told if Telltale itself stops',
     'TELLTALE_NOTIFIER_HEARTBEAT_URL is not set, and no ntfy channel has a working dead man’s switch',

@@ -385,6 +385,11 @@ export const spanishFindingTexts: FindingTranslations = {
     `los últimos envíos fallaron todos: ${failure}`,
     'compruebe que el notificador llega a los servicios push y envíe una prueba desde la página pública',
   ],
+  'subscriber-without-token': ({ address }) => [
+    'un programa no recibe más alertas que las de sismos',
+    `un cliente en ${address} pidió otras alertas sin token en los últimos 15 minutos`,
+    'si es suyo, dele un token de "telltale token --ttl 365d"; si solo quiere sismos, filtre por el tipo quorum',
+  ],
   'no-heartbeat': () => [
     'nadie recibe un aviso si Telltale se detiene',
     'falta TELLTALE_NOTIFIER_HEARTBEAT_URL, y ningún canal de ntfy tiene un aviso de parada que funcione',

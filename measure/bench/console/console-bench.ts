@@ -1,10 +1,8 @@
-import { join } from 'node:path';
 import type { Redis } from 'ioredis';
 import type { Pool } from 'pg';
 import type { Page } from 'puppeteer-core';
 import { serialiseLastSeen } from '../../../contracts/redis/ingest-counts.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { loadOrCreateSigningKeys } from '../../../platform/crypto/signing-keys.ts';
 import { openChromium } from '../../../testbed/browser/chromium.ts';
 import { ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
 import { AlertGenerator } from '../../../testbed/load/alert-source.ts';
@@ -86,9 +84,7 @@ const MAX_TIMELINE_MS = 2000;
 
 /** Starts what the console needs, and returns its origin. */
 async function startConsoleServices(stack: Stack): Promise<string> {
-  const { tokensFolder } = stack.auth;
-  await loadOrCreateSigningKeys(tokensFolder, false);
-  await stack.start('broadcaster', { settings: { TELLTALE_BROADCASTER_JWKS_PATH: join(tokensFolder, 'jwks.json') } });
+  await stack.start('broadcaster');
   return (await stack.start('api')).url;
 }
 

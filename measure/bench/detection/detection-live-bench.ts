@@ -66,7 +66,7 @@ export async function runDetectionLive(context: BenchContext): Promise<Report> {
   await using client = new AlertListener(`ws://127.0.0.1:${stack.ports.broadcaster}/ws/alerts`, (frame) => {
     received.push({ frame, atUs: Date.now() * 1000 });
   });
-  await client.open();
+  await client.open(stack.createAlertToken);
 
   const durationS = Math.ceil(leadS + AFTER_ORIGIN_S);
   progress(`replaying ${durationS} s of ${quake.recording}, M ${quake.magnitude}, in real time`);

@@ -29,6 +29,7 @@ const CLASSES = {
 interface Server {
   readonly port: number;
   readonly pid: number;
+  readonly token?: string;
   /** Subscribe message; undefined for a server that needs none. */
   readonly message: string | undefined;
 }
@@ -40,10 +41,10 @@ interface Measurement {
 }
 
 async function measure(server: Server, source: AlertGenerator, stop: AbortSignal): Promise<Measurement> {
-  const { port, pid, message } = server;
+  const { pid, ...subscription } = server;
   await delay(SETTLE_MS, undefined, { signal: stop });
   const before = readResidentBytes(pid);
-  await using subscribers = await openSubscribers({ port, sockets: SOCKETS, message });
+  await using subscribers = await openSubscribers({ ...subscription, sockets: SOCKETS });
   await delay(SETTLE_MS, undefined, { signal: stop });
   const bytesPerSocket = (readResidentBytes(pid) - before) / SOCKETS;
   // The first, short phase is a warm-up.
@@ -62,7 +63,7 @@ export async function runFanOut(context: BenchContext): Promise<Report> {
   progress(`${SOCKETS} sockets on the broadcaster`);
   const broadcaster = await startOpenBroadcaster(stack, SOCKETS);
   const message = JSON.stringify({ type: 'subscribe', filters: LOAD_TEST_FILTERS });
-  const server = { port: broadcaster.port, pid: broadcaster.pid, message };
+  const server = { port: broadcaster.port, pid: broadcaster.pid, token: await stack.createAlertToken(), message };
   const actual = await measure(server, new AlertGenerator(stack.redis, 'fan-out'), stop);
   await broadcaster.stop();
 

@@ -37,6 +37,8 @@ class FrameReader {
 export interface SubscriberPoolOptions {
   readonly port: number;
   readonly sockets: number;
+  /** Omit it if every alert is public. */
+  readonly token?: string;
   /** Message that each subscriber sends after connecting, if any. */
   readonly message: string | undefined;
 }
@@ -52,8 +54,8 @@ export interface DeliveryCounts {
 const CONNECT_BATCH = 50;
 /** Sockets per source address, limited by ephemeral ports. */
 const PER_ADDRESS = 20_000;
-/** Offset of the first letter of `type`, which identifies the message without parsing JSON. */
-const KIND_AT = '{"type":"'.length;
+/** Offset of the second letter of `type`, which identifies `alert` and `live` without parsing JSON. */
+const KIND_AT = '{"type":"'.length + 1;
 const HEAD_END = '\r\n\r\n';
 
 const nowMs = (): number => performance.timeOrigin + performance.now();
@@ -96,7 +98,7 @@ export class SubscriberPool {
   }
 
   async #connect(index: number): Promise<void> {
-    const { port, message } = this.#options;
+    const { port, token, message } = this.#options;
     const localAddress = `127.0.0.${2 + Math.floor(index / PER_ADDRESS)}`;
     const socket = connect({ port, host: '127.0.0.1', localAddress, noDelay: true });
     socket.on('error', () => undefined);
@@ -115,6 +117,7 @@ export class SubscriberPool {
         if (!head.startsWith('HTTP/1.1 101')) return reject(new Error(`the server answered ${head.split('\r\n')[0]}`));
         socket.on('data', (bytes: Buffer) => reader.read(bytes, onText));
         reader.read(Buffer.from(head.slice(end + HEAD_END.length), 'latin1'), onText);
+        if (token !== undefined) socket.write(maskedText(JSON.stringify({ type: 'authenticate', token })));
         if (message !== undefined) socket.write(maskedText(message));
         resolve();
       };
@@ -123,8 +126,8 @@ export class SubscriberPool {
   }
 
   #receive(index: number, kind: number | undefined): void {
-    if (kind === 0x6c /* "l" for live */) this.#lives += 1;
-    if (kind !== 0x61 /* "a" for alert */) return;
+    if (kind === 0x69 /* "i" of live */) this.#lives += 1;
+    if (kind !== 0x6c /* "l" of alert */) return;
     const position = this.#counts[index] ?? 0;
     this.#counts[index] = position + 1;
     const alert = (this.#alerts[position] ??= { sockets: 0, lastAtMs: 0 });

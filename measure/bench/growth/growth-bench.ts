@@ -45,7 +45,12 @@ async function measureSubscriberScaling(context: BenchContext): Promise<ScalingC
   for (const plan of PLANS) {
     const { sockets } = plan;
     progress(`${sockets} subscribers`);
-    await using subscribers = await openSubscribers({ port: broadcaster.port, sockets, message });
+    await using subscribers = await openSubscribers({
+      port: broadcaster.port,
+      sockets,
+      token: await stack.createAlertToken(),
+      message,
+    });
     await delay(SETTLE_MS, undefined, { signal: stop });
     // Warm-up.
     await measureFanOut(subscribers, broadcaster.pid, source, { ...plan, groups: Math.ceil(plan.groups / 10) }, stop);

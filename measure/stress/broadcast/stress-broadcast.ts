@@ -36,10 +36,11 @@ export async function runBroadcastStress(options: BroadcastOptions, context: Ben
 
 async function onPrivatePlatform(options: BroadcastOptions, context: BenchContext): Promise<Report> {
   await using stack = await openRedisStack(context);
-  const settings = { TELLTALE_BROADCASTER_MAX_PER_ADDRESS: String(options.clients) };
+  const limit = String(options.clients);
+  const settings = { TELLTALE_BROADCASTER_MAX_PER_ADDRESS: limit, TELLTALE_BROADCASTER_MAX_PER_ACCOUNT: limit };
   const both = await Promise.all(['first', 'second'].map((name) => stack.start('broadcaster', { name, settings })));
   const urls = both.map(({ port }) => `ws://127.0.0.1:${port}/ws/alerts`);
-  return await broadcast(urls, stack.redis, { ...options, token: undefined }, context);
+  return await broadcast(urls, stack.redis, { ...options, token: await stack.createAlertToken() }, context);
 }
 
 async function broadcast(

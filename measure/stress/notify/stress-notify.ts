@@ -43,8 +43,11 @@ export async function runNotifyStress(options: NotifyLoadOptions, context: Bench
   await using stack = await openBenchStack(context, { services: ['worker', 'broadcaster'] });
   await stack.start('notifier', { settings: { TELLTALE_NOTIFIER_ALLOWED_NETWORKS: '127.0.0.1' } });
   const { redis: client } = stack;
-  using subscriber = new BroadcastClient(`ws://127.0.0.1:${stack.ports.broadcaster}/ws/alerts`, undefined);
-  await subscriber.untilLive(false);
+  using subscriber = new BroadcastClient(
+    `ws://127.0.0.1:${stack.ports.broadcaster}/ws/alerts`,
+    await stack.createAlertToken(),
+  );
+  await subscriber.untilLive(true);
   progress(`${BASELINE_ALERTS} alerts without routes`);
   const [without, routed] = [new AlertGenerator(client, 'stress-alone'), new AlertGenerator(client, RULE)];
   await without.raisePaced(BASELINE_ALERTS, BASELINE_INTERVAL_MS, context.stop);

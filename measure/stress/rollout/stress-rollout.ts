@@ -63,7 +63,7 @@ export async function runRolloutStress(context: BenchContext): Promise<Report> {
     if (alert.kind === 'raised') raisedMs.push(Date.now());
     if (alert.kind === 'cleared' || alert.kind === 'cancelled') endedMs.push(Date.now());
   });
-  await listener.open();
+  await listener.open(stack.createAlertToken);
 
   const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'prime256v1' });
   const managed = ['--managed', `--firmware-key=${publicKeyTextOf(privateKey)}`, '--ledger', ledger];

@@ -7,20 +7,16 @@ import { readDemoSimulatorStatus } from '../../../control/system/demo/demo.ts';
 import { getHealthMonitor } from '../../../control/system/health/monitor.ts';
 import { toHealthResponse, toPlatformProblems, toProbeStatus } from '../../../control/system/health/present.ts';
 import { successResult } from '../../../core/result.ts';
+import { readAnonymousAccessReports } from '../../../platform/redis/anonymous-access.ts';
 import type { OperationRouter } from '../http/operation.ts';
-import type { BroadcasterAuthModeDetector } from './alert-access.ts';
 
-export function addPlatformRoutes(
-  operations: OperationRouter,
-  stores: SnapshotStores,
-  access: Pick<BroadcasterAuthModeDetector, 'needsToken'>,
-): void {
+export function addPlatformRoutes(operations: OperationRouter, stores: SnapshotStores): void {
   const monitor = getHealthMonitor(stores);
   operations.bind(platformApi, {
     getStatus: async ({ actor }) => {
-      const [devices, needsToken, demo, installed] = await Promise.all([
+      const [devices, exposures, demo, installed] = await Promise.all([
         countDevicesByState(stores, actor),
-        access.needsToken(),
+        readAnonymousAccessReports(stores.redis).catch(() => []),
         readDemoSimulatorStatus(stores),
         actor.role === 'admin' && actor.zones === null ? loadDemoInstallation(stores.database) : undefined,
       ]);
@@ -33,7 +29,7 @@ export function addPlatformRoutes(
       return successResult({
         now: now.toISOString(),
         devices,
-        alerts_need_token: needsToken,
+        alerts_need_token: !exposures.some((each) => each.service === 'broadcaster' && each.mode === true),
         demo: simulated ?? null,
         demo_state: installed?.state,
       });

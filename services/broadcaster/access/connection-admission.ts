@@ -7,6 +7,7 @@ import type { ConnectQueue } from './connect-queue.ts';
 import type { ConnectionLimiter, ConnectionLimitReason } from './connection-limits.ts';
 import type { AuthenticatedAccount, JwtVerificationResult, JwtVerifier } from './jwt-verifier.ts';
 import type { ResidentRelayVerifier } from './resident-relay.ts';
+import type { RestrictedClientReporter } from './restricted-clients.ts';
 import type { OriginPolicy } from './origin-policy.ts';
 
 export interface ConnectionAdmissionOptions {
@@ -20,6 +21,7 @@ export interface ConnectionAdmissionOptions {
   /** Verifies requests signed by other Telltale services; undefined without service keys. */
   readonly services: Pick<ServiceRequestVerifier, 'verify'> | undefined;
   readonly residents: Pick<ResidentRelayVerifier, 'verify'>;
+  readonly restricted: RestrictedClientReporter;
   readonly origins: OriginPolicy;
   /** Rejected clients get a random `Retry-After` of up to this many seconds. */
   readonly spreadS: number;
@@ -108,6 +110,15 @@ export class ConnectionAdmission {
     return this.#options.limits;
   }
 
+  get restricted(): RestrictedClientReporter {
+    return this.#options.restricted;
+  }
+
+  /** The client's address, or the one that a trusted proxy forwards. */
+  addressOf(response: HttpResponse, request: HttpRequest): string {
+    return this.#options.clientAddress.sourceOf(remoteAddressOf(response), forwardedForOf(request)) ?? '';
+  }
+
   /** Value for `Access-Control-Allow-Origin`; undefined if the request's origin is not allowed. */
   allowedOrigin(request: HttpRequest): string | undefined {
     const origin = request.getHeader('origin');
@@ -126,7 +137,7 @@ export class ConnectionAdmission {
     const { clientAddress } = this.#options;
     const isForeign = this.#isForeign(request);
     const forwardedFor = forwardedForOf(request);
-    const address = clientAddress.sourceOf(remoteAddressOf(response), forwardedFor) ?? '';
+    const address = this.addressOf(response, request);
     const signed = this.verifyService(request);
     if (signed === undefined) {
       this.#admitFrom(address, isForeign, callbacks);

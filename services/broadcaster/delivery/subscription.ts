@@ -1,6 +1,7 @@
 import type { StreamGapReason, StreamPosition } from '../../../contracts/alerts/alert-stream.ts';
 import { compareCursors, parseCursor, type StreamCursor } from '../../../contracts/alerts/cursor.ts';
 import { DEFAULT_ALERT_FILTERS, type AlertFilters, type FilterMatchChange } from '../../../core/alerts/alert-filter.ts';
+import { isRestricted } from '../access/restricted-clients.ts';
 import type { BroadcasterMetrics } from '../metrics.ts';
 import type { AlertStreamEntry } from '../stream/alert-entry.ts';
 import type { AlertReplayBuffer } from '../stream/alert-replay-buffer.ts';
@@ -86,6 +87,11 @@ export class AlertStreamSubscription {
   /** Whether everything up to the end of the stream has been sent. */
   get isLive(): boolean {
     return this.#isLive && this.#ranges.length === 0;
+  }
+
+  /** Whether the client has subscribed to alerts that it would get only with a token. */
+  get isRestricted(): boolean {
+    return this.#set !== undefined && isRestricted(this.#audience, this.#filters);
   }
 
   /** The start position for a subscriber that does not resume. */

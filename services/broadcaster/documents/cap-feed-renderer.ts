@@ -10,6 +10,7 @@ import { renderAtomFeed } from '../../../core/alerts/atom.ts';
 import { summariseTransition, buildAlertCapXml } from '../../../control/alerting/alerts/alert-cap.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { readRules } from '../../../platform/redis/read-projection.ts';
+import { PUBLIC_VIEW_NOTICE } from '../access/restricted-clients.ts';
 import { audienceKey, type Audience } from '../views/audience.ts';
 import { RestrictedQuorumViews } from '../views/quorum-views.ts';
 import { isQuorumAlert, type RegistrySubset, type RegistryLookup } from '../views/registry-lookup.ts';
@@ -50,12 +51,17 @@ export class CapFeedRenderer {
     const key = audienceKey(audience);
     const feed =
       feeds.get(key) ??
-      Buffer.from(this.#writeFeed(records.flatMap((record) => viewOf(record, audience, registry) ?? [])));
+      Buffer.from(
+        this.#writeFeed(
+          records.flatMap((record) => viewOf(record, audience, registry) ?? []),
+          audience,
+        ),
+      );
     feeds.set(key, feed);
     return feed;
   }
 
-  #writeFeed(records: readonly LatestAlertRecord[]): string {
+  #writeFeed(records: readonly LatestAlertRecord[], audience: Audience): string {
     const { publicUrl, senderName } = this.#options;
     const newestFirst = records
       .filter((record) => !hasAlertEnded(record))
@@ -64,6 +70,7 @@ export class CapFeedRenderer {
     return renderAtomFeed({
       url: `${publicUrl}/v1/alerts/feed.atom`,
       title: 'Active alerts',
+      subtitle: audience === 'public' ? PUBLIC_VIEW_NOTICE : undefined,
       author: senderName,
       updatedUs: newestFirst[0]?.transition.decided_us ?? 0,
       entries: newestFirst.map(({ transition, earlier }) => ({

@@ -1,6 +1,7 @@
 import type { HttpRequest, HttpResponse, TemplatedApp } from '../../../platform/http/uws.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { ConnectionAdmission } from '../access/connection-admission.ts';
+import { PUBLIC_VIEW_NOTICE } from '../access/restricted-clients.ts';
 import { HttpExchange } from '../http/exchange.ts';
 import type { Audience } from '../views/audience.ts';
 import type { CapFeedRenderer } from './cap-feed-renderer.ts';
@@ -39,8 +40,9 @@ async function respond(exchange: HttpExchange, type: string, read: ReadDocument,
   if (access === undefined) return;
   try {
     const body = await read(access.audience, exchange.parameter);
-    if (body === undefined) exchange.reject('404 Not Found', 'no alert has this id, or it ended more than an hour ago');
-    else exchange.end('200 OK', type, body);
+    if (body !== undefined) return exchange.end('200 OK', type, body);
+    const notice = access.audience === 'public' ? `; ${PUBLIC_VIEW_NOTICE}` : '';
+    exchange.reject('404 Not Found', `no alert has this id, or it ended more than an hour ago${notice}`);
   } catch (error) {
     log.warn({ err: error }, 'the alerts cannot be read');
     exchange.reject('503 Service Unavailable', 'the alerts cannot be read; try again');

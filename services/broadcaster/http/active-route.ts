@@ -1,6 +1,7 @@
 import { RESIDENT_ACTIVE_PATH } from '../../../contracts/residents/relay.ts';
 import type { TemplatedApp } from '../../../platform/http/uws.ts';
 import type { ConnectionAdmission } from '../access/connection-admission.ts';
+import { isRestricted, PUBLIC_VIEW_NOTICE } from '../access/restricted-clients.ts';
 import type { AlertStream } from '../stream/alert-stream.ts';
 import { HttpExchange, type ClientAuthorisation } from './exchange.ts';
 import { parseFilterQuery } from './filter-query.ts';
@@ -23,7 +24,12 @@ export function addActiveAlertsRoute(app: TemplatedApp, stream: AlertStream, pol
     const { epoch, end } = stream.window;
     const position = `"epoch":"${epoch}","cursor":"${end.ms}-${end.seq}"`;
     const alerts = stream.active.bodies(query.filters, access.audience, policy.hasPublicView);
-    exchange.end('200 OK', JSON_TYPE, `{${position},"alerts":[${alerts.join(',')}]}`);
+    let notice = '';
+    if (isRestricted(access.audience, query.filters)) {
+      policy.restricted.report(exchange.address);
+      notice = `,"notice":${JSON.stringify(PUBLIC_VIEW_NOTICE)}`;
+    }
+    exchange.end('200 OK', JSON_TYPE, `{${position},"alerts":[${alerts.join(',')}]${notice}}`);
   };
   app.get('/v1/alerts/active', (response, request) => {
     const exchange = new HttpExchange(response, request, policy);

@@ -1,6 +1,7 @@
 import type { HttpRequest, HttpResponse } from '../../../platform/http/uws.ts';
 import type { ConnectionAdmission } from '../access/connection-admission.ts';
 import type { AuthenticatedAccount } from '../access/jwt-verifier.ts';
+import { TOKEN_HINT } from '../access/restricted-clients.ts';
 import type { Audience } from '../views/audience.ts';
 
 const TEXT = 'text/plain; charset=utf-8';
@@ -17,6 +18,7 @@ export interface ClientAuthorisation {
  */
 export class HttpExchange {
   readonly response: HttpResponse;
+  readonly address: string;
   readonly query: string | undefined;
   readonly lastEventId: string;
   readonly parameter: string;
@@ -30,6 +32,7 @@ export class HttpExchange {
 
   constructor(response: HttpResponse, request: HttpRequest, policy: ConnectionAdmission) {
     this.response = response;
+    this.address = policy.addressOf(response, request);
     this.query = request.getQuery();
     this.lastEventId = request.getHeader('last-event-id');
     this.parameter = request.getParameter(0) ?? '';
@@ -70,7 +73,7 @@ export class HttpExchange {
     this.#policy.observeToken(verdict);
     if (verdict?.ok === true) return { account: verdict.account, audience: verdict.account.zones };
     if (isPublic) return anonymous;
-    const detail = verdict?.detail ?? 'a token is needed: Authorization: Bearer <token>';
+    const detail = verdict?.detail ?? `a token is needed: Authorization: Bearer <token>; ${TOKEN_HINT}`;
     const challenge = verdict === undefined ? 'Bearer' : 'Bearer error="invalid_token"';
     this.end('401 Unauthorized', TEXT, `${detail}\n`, { 'www-authenticate': challenge });
     return undefined;

@@ -4,6 +4,7 @@ import type { AlertFilters, FilterMatchChange } from '../../../core/alerts/alert
 import type { HttpResponse } from '../../../platform/http/uws.ts';
 import type { ConnectionAdmission } from '../access/connection-admission.ts';
 import type { AuthenticatedAccount } from '../access/jwt-verifier.ts';
+import { PUBLIC_VIEW_NOTICE } from '../access/restricted-clients.ts';
 import type { FilterSet, FilterSetIndex } from '../delivery/filter-sets.ts';
 import {
   AlertStreamSubscription,
@@ -18,9 +19,10 @@ export interface SseConnectionOptions {
   readonly response: HttpResponse;
   readonly stream: Pick<AlertStream, 'window' | 'refresh' | 'alive'>;
   readonly sets: FilterSetIndex;
+  readonly address: string;
   readonly account: AuthenticatedAccount | undefined;
   readonly audience: Audience;
-  readonly policy: Pick<ConnectionAdmission, 'isAuthorized'>;
+  readonly policy: Pick<ConnectionAdmission, 'isAuthorized' | 'restricted'>;
   readonly metrics: SubscriptionMetrics;
   readonly join: (set: FilterSet, stream: SseConnection) => void;
   readonly leave: (set: FilterSet, stream: SseConnection) => void;
@@ -78,7 +80,8 @@ export class SseConnection implements SubscriberTransport {
   }
 
   onSubscribed(at: StreamCursor): void {
-    this.#sendMessage({ type: 'subscribed', ...this.#position(at) });
+    const notice = this.#subscription.isRestricted ? PUBLIC_VIEW_NOTICE : undefined;
+    this.#sendMessage({ type: 'subscribed', ...this.#position(at), notice });
   }
 
   onLive(at: StreamCursor): void {
@@ -101,7 +104,8 @@ export class SseConnection implements SubscriberTransport {
   }
 
   checkTimeouts(nowMs: number): void {
-    const { account, policy } = this.#options;
+    const { address, account, policy } = this.#options;
+    if (this.#subscription.isRestricted) policy.restricted.report(address);
     if (this.#stuckAtMs !== undefined && nowMs - this.#stuckAtMs > STUCK_AFTER_MS) {
       this.#options.response.close();
     } else if (!policy.isAuthorized(account)) {

@@ -97,6 +97,7 @@ export class SseEndpoint implements FanOutTarget {
       response,
       stream: this.#options.stream,
       sets: this.#options.sets,
+      address,
       account,
       audience,
       policy,

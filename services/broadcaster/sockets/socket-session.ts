@@ -13,6 +13,7 @@ import type { WebSocket } from '../../../platform/http/uws.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { ConnectionAdmission } from '../access/connection-admission.ts';
 import { MessageRateLimiter } from '../access/message-rate-limiter.ts';
+import { PUBLIC_VIEW_NOTICE, TOKEN_HINT } from '../access/restricted-clients.ts';
 import type { AuthenticatedAccount } from '../access/jwt-verifier.ts';
 import type { FilterSet, FilterSetIndex } from '../delivery/filter-sets.ts';
 import { AlertStreamSubscription, type SubscriberTransport } from '../delivery/subscription.ts';
@@ -68,6 +69,7 @@ export class WebSocketSession implements SubscriberTransport {
   readonly #queued: StreamClientMessage[] = [];
   readonly #needsToken: boolean;
   readonly #isResident: boolean;
+  readonly #address: string;
   #account: AuthenticatedAccount | undefined;
   #isVerifying = false;
   #mayAutoSubscribe = false;
@@ -82,7 +84,8 @@ export class WebSocketSession implements SubscriberTransport {
     this.#rateLimiter = new MessageRateLimiter(this.#openedAtMs);
     this.#subscription = new AlertStreamSubscription(context.stream, context.sets, this, context.metrics);
     const { anonymousAudience, allowsAnonymous, isPublic } = context.policy;
-    const { residents, wantsAuth } = socket.getUserData();
+    const { address, residents, wantsAuth } = socket.getUserData();
+    this.#address = address;
     this.#subscription.limitTo(residents ?? anonymousAudience);
     this.#isResident = residents !== undefined;
     this.#needsToken = !this.#isResident && (!allowsAnonymous || (!isPublic && wantsAuth));
@@ -157,11 +160,14 @@ export class WebSocketSession implements SubscriberTransport {
           webSocketCloseCodes.policyViolation,
         );
       } else if (nowMs - this.#openedAtMs > AUTH_TIMEOUT_MS) {
-        const detail = `no token received within ${AUTH_TIMEOUT_MS / 1000} s`;
+        const detail = `no token received within ${AUTH_TIMEOUT_MS / 1000} s; ${TOKEN_HINT}`;
         this.fail('unauthorized', detail, webSocketCloseCodes.policyViolation);
       }
       return true;
     }
+    // A client whose token is late subscribes without it at first, which is nothing to report.
+    if (this.#subscription.isRestricted && nowMs - this.#openedAtMs > AUTH_TIMEOUT_MS)
+      policy.restricted.report(this.#address);
     const needsSubscription = this.#mayAutoSubscribe && this.#subscription.isWaiting;
     if (needsSubscription && !this.#isVerifying && nowMs - this.#quietSinceMs > AUTO_SUBSCRIBE_AFTER_MS) {
       this.#handle({ type: 'subscribe', filters: [...DEFAULT_ALERT_FILTERS] });
@@ -212,7 +218,8 @@ export class WebSocketSession implements SubscriberTransport {
   }
 
   onSubscribed(at: StreamCursor): void {
-    this.#sendMessage({ type: 'subscribed', ...this.#position(at) });
+    const notice = this.#subscription.isRestricted ? PUBLIC_VIEW_NOTICE : undefined;
+    this.#sendMessage({ type: 'subscribed', ...this.#position(at), notice });
   }
 
   onLive(at: StreamCursor): void {
@@ -247,7 +254,8 @@ export class WebSocketSession implements SubscriberTransport {
       return;
     }
     if (!this.#isAuthorized()) {
-      this.fail('unauthorized', 'a token is required: send authenticate first', webSocketCloseCodes.policyViolation);
+      const detail = `a token is required: send authenticate first; ${TOKEN_HINT}`;
+      this.fail('unauthorized', detail, webSocketCloseCodes.policyViolation);
       return;
     }
     const { type } = message;

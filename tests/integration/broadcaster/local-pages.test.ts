@@ -8,6 +8,8 @@ import { startBroadcasterHere, type RunningBroadcaster } from '../../support/run
 
 type Headers = Readonly<Record<string, string>>;
 
+const ALL_PUBLIC = { TELLTALE_BROADCASTER_PUBLIC: 'true' };
+
 /** A broadcaster with the settings that `npm start` gives it. */
 const startAsNpmStart = (redisUrl: string, env: NodeJS.ProcessEnv) =>
   startBroadcasterHere(redisUrl, serviceSettings('broadcaster', env, { redisUrl, databaseUrl: '' }));
@@ -28,9 +30,12 @@ async function read({ httpUrl }: RunningBroadcaster, path: string, headers: Head
   return '200';
 }
 
-test('under npm start, only local pages, the console and programs read private alerts', async () => {
+test('under npm start with every alert public, only local pages, the console and programs read them', async () => {
   await using redis = await startRedis();
-  await using broadcaster = await startAsNpmStart(redis.url, { TELLTALE_API_PUBLIC_URL: 'https://console.example/' });
+  await using broadcaster = await startAsNpmStart(redis.url, {
+    ...ALL_PUBLIC,
+    TELLTALE_API_PUBLIC_URL: 'https://console.example/',
+  });
   const rebound = `other.example:${broadcaster.port}`;
   for (const origin of ['http://localhost:5173', 'http://127.0.0.1:3000', 'http://[::1]', 'https://console.example']) {
     assert.equal(await canSubscribe(broadcaster, { origin }), true, origin);
@@ -58,9 +63,9 @@ test('under npm start, only local pages, the console and programs read private a
 test('under npm start, another site is admitted if it is listed, or if it gets only public data', async () => {
   await using redis = await startRedis();
   for (const env of [
-    { TELLTALE_BROADCASTER_ORIGINS: 'https://other.example' },
-    { TELLTALE_BROADCASTER_ORIGINS: '*' },
-    { TELLTALE_BROADCASTER_PUBLIC: 'earthquakes' },
+    { ...ALL_PUBLIC, TELLTALE_BROADCASTER_ORIGINS: 'https://other.example' },
+    { ...ALL_PUBLIC, TELLTALE_BROADCASTER_ORIGINS: '*' },
+    {},
   ]) {
     await using broadcaster = await startAsNpmStart(redis.url, env);
     for (const origin of ['https://other.example', 'http://localhost:5173']) {

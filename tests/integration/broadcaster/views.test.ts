@@ -144,7 +144,8 @@ test('the client sends an optional token, and still gets public alerts if the to
   const signed = await sign();
   const token = (): string => signed;
   const cases: readonly [AlertClientOptions, readonly string[], readonly string[]][] = [
-    [{ url: broadcaster.url }, ['earthquake', 'earthquake'], []],
+    [{ url: broadcaster.url }, ['earthquake', 'earthquake'], ['public-view']],
+    [{ url: broadcaster.url, filters: [{ kinds: ['quorum'] }] }, ['earthquake', 'earthquake'], []],
     [{ url: broadcaster.url, token }, ALL_RULES, []],
     [{ url: `${broadcaster.url}?auth=required`, token }, ALL_RULES, []],
     [

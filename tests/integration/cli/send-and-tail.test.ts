@@ -46,10 +46,17 @@ async function telltale(...args: readonly string[]): Promise<string> {
 const send = (args: readonly string[], key = apiKey, url = platform.ingestUrl) =>
   runTelltale(['send', 'dev-1', ...args, '--key', join(folder, 'dev-1.pem'), '--url', url], { API_KEY: key });
 
-const tail = (...args: readonly string[]) =>
-  startProgram('cli/main.js', ['alerts', 'tail', '--url', platform.alertsUrl, ...args], {
-    TELLTALE_DEV_DIR: '/nowhere',
-  });
+async function tail(...args: readonly string[]) {
+  const file = join(folder, 'token');
+  await writeFile(file, await platform.createAlertToken());
+  return await startProgram(
+    'cli/main.js',
+    ['alerts', 'tail', '--url', platform.alertsUrl, '--token-file', file, ...args],
+    {
+      TELLTALE_DEV_DIR: '/nowhere',
+    },
+  );
+}
 
 test('a reading that is sent by hand is taken, and what ingest has against one is said', async () => {
   for (const [args, reply] of [
@@ -174,6 +181,10 @@ test('a platform that the environment names is not mistaken for the one that run
     TELLTALE_ALERTS_URL: platform.alertsUrl,
   });
   await eventually(() => assert.match(listener.running.lastLines(Infinity).join('\n'), /listening to /));
+  assert.match(
+    listener.running.lastLines(Infinity).join('\n'),
+    /only the public view .*"telltale token".*--token-file/,
+  );
 });
 
 test('what is raised about a device ends when it is retired, and its readings stay', async () => {

@@ -11,6 +11,7 @@ import { capStatusSchema } from '../../../core/alerts/alert.ts';
 import type { StackConnections } from '../../../runtime/settings/environment.ts';
 import { auditData } from '../data-audit.ts';
 import { eventually } from '../eventually.ts';
+import type { TestPlatform } from '../platform.ts';
 
 /** A subscriber that uses the unchanged JavaScript client of a build. */
 export class Subscriber implements Disposable {
@@ -18,12 +19,12 @@ export class Subscriber implements Disposable {
   readonly gaps: unknown[] = [];
   readonly client: ClientModule.AlertClient;
 
-  static async connect(tree: string, url: string): Promise<Subscriber> {
+  static async connect(tree: string, { alertsUrl: url, createAlertToken: token }: TestPlatform): Promise<Subscriber> {
     const { AlertClient } = (await import(
       pathToFileURL(resolve(tree, 'clients/js/src/index.js')).href
     )) as typeof ClientModule;
     const subscriber = new Subscriber(
-      new AlertClient({ url, WebSocket, filters: [{ status: capStatusSchema.options }] }),
+      new AlertClient({ url, token, WebSocket, filters: [{ status: capStatusSchema.options }] }),
     );
     await eventually(() => assert.equal(subscriber.client.state, 'live')).catch((error: unknown) => {
       subscriber.client.close();

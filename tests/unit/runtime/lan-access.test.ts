@@ -4,22 +4,19 @@ import { serviceSettings } from '../../../runtime/settings/environment.ts';
 import { withLanDefaults } from '../../../runtime/settings/lan-access.ts';
 import { parseStackSettings } from '../../../runtime/settings/settings.ts';
 
-test('LAN access keeps a private stream private, and explicit settings win', () => {
-  const own = { TELLTALE_BROADCASTER_JWKS_PATH: 'jwks.json', TELLTALE_API_HOST: '127.0.0.1' };
+test('explicit settings win over those of LAN access', () => {
+  const own = { TELLTALE_API_HOST: '127.0.0.1' };
   const env = withLanDefaults({ ...own, TELLTALE_DEV_LAN_HOST: 'Town-Hall.local', TELLTALE_API_PORT: '9000' });
-  assert.equal(env['TELLTALE_BROADCASTER_PUBLIC'], undefined);
   assert.equal(env['TELLTALE_API_HOST'], '127.0.0.1');
   assert.equal(env['TELLTALE_API_PUBLIC_URL'], 'http://town-hall.local:9000');
 });
 
-test('behind a proxy, clients without a token get only earthquakes, unless a setting says otherwise', () => {
+test('clients without a token get only earthquakes, unless a setting says otherwise', () => {
   const modeWith = (env: NodeJS.ProcessEnv) =>
     serviceSettings('broadcaster', env, { redisUrl: '', databaseUrl: '' })['TELLTALE_BROADCASTER_PUBLIC'];
-  const proxy = { TELLTALE_BROADCASTER_TRUSTED_PROXIES: '127.0.0.1' };
-  assert.equal(modeWith({}), 'true');
-  assert.equal(modeWith(proxy), 'earthquakes');
-  assert.equal(modeWith({ ...proxy, TELLTALE_BROADCASTER_PUBLIC: 'true' }), 'true');
-  assert.equal(modeWith({ ...proxy, TELLTALE_BROADCASTER_JWKS_PATH: 'jwks.json' }), undefined);
+  assert.equal(modeWith({}), 'earthquakes');
+  assert.equal(modeWith({ TELLTALE_BROADCASTER_PUBLIC: 'true' }), 'true');
+  assert.equal(modeWith({ TELLTALE_BROADCASTER_JWKS_PATH: 'jwks.json' }), undefined);
 });
 
 test('a LAN host that others cannot connect to is refused with an example', () => {

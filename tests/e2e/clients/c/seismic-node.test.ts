@@ -128,7 +128,7 @@ function readQuake(): Map<string, Sample[]> {
 
 async function replayEarthquake(world: World, context: TestContext): Promise<void> {
   await world.platform.applyRules('deploy/rules/earthquake.json');
-  using subscriber = await connectSubscriber(world.platform.alertsUrl);
+  using subscriber = await connectSubscriber(world.platform.alertsUrl, world.platform.createAlertToken);
   const positions = stationsSchema.parse(JSON.parse(readFileSync(join(RECORDINGS, 'devices.json'), 'utf8')));
   const stations = [];
   for (const [device, samples] of [...readQuake()].slice(0, 6)) {
