@@ -1958,6 +1958,15 @@ CREATE TABLE public.rollouts (
 );
 
 --
+-- Name: route_accounts; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.route_accounts (
+    account_id text NOT NULL,
+    follows_routes boolean NOT NULL
+);
+
+--
 -- Name: routes; Type: TABLE; Schema: public; Owner: -
 --
 
@@ -2838,6 +2847,13 @@ ALTER TABLE ONLY public.rollouts
     ADD CONSTRAINT rollouts_pkey PRIMARY KEY (id);
 
 --
+-- Name: route_accounts route_accounts_pkey; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.route_accounts
+    ADD CONSTRAINT route_accounts_pkey PRIMARY KEY (account_id);
+
+--
 -- Name: routes routes_pkey; Type: CONSTRAINT; Schema: public; Owner: -
 --
 
@@ -3655,6 +3671,13 @@ ALTER TABLE ONLY public.rollout_devices
 
 ALTER TABLE ONLY public.rollout_devices
     ADD CONSTRAINT rollout_devices_rollout_id_fkey FOREIGN KEY (rollout_id) REFERENCES public.rollouts(id) ON DELETE CASCADE;
+
+--
+-- Name: route_accounts route_accounts_account_id_fkey; Type: FK CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.route_accounts
+    ADD CONSTRAINT route_accounts_account_id_fkey FOREIGN KEY (account_id) REFERENCES public.accounts(id) ON DELETE CASCADE;
 
 --
 -- Name: routes routes_owner_fkey; Type: FK CONSTRAINT; Schema: public; Owner: -

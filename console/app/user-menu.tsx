@@ -12,6 +12,7 @@ import { chooseAccountLanguage } from './account-language.ts';
 import { isAlertSoundOn, setAlertSound } from './alert-sound.ts';
 import { findManualUrl } from './manual.ts';
 import { currentUrl } from './router.ts';
+import { SignOutButton } from './sign-out-button.tsx';
 import { TemperatureUnitField } from './temperature-unit-field.tsx';
 import { toggleTheme } from './theme.ts';
 import { showToast, showErrorToast } from './toast.tsx';
@@ -28,7 +29,8 @@ export function UserMenu() {
       if (target instanceof Node && !menu.current?.contains(target)) menu.current?.removeAttribute('open');
     };
     const closeOnEscape = ({ key }: KeyboardEvent): void => {
-      if (key !== 'Escape' || !menu.current?.open) return;
+      // Escape closes only an open dialog, which would otherwise be hidden with the menu while it blocks the page.
+      if (key !== 'Escape' || !menu.current?.open || menu.current.querySelector('dialog')) return;
       menu.current.open = false;
       menu.current.querySelector('summary')?.focus();
     };
@@ -94,9 +96,7 @@ function Preferences({ isOpen }: { readonly isOpen: boolean }) {
         </select>
       </Field>
       {isOpen && hasGlobalRole('admin') && <TemperatureUnitField />}
-      <button class="btn" onClick={() => void signOut()}>
-        {t.signOut}
-      </button>
+      <SignOutButton label={t.signOut} signOut={signOut} />
       <p class="small soft">{t.version(version)}</p>
       <PlaceAttribution />
     </>

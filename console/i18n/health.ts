@@ -27,6 +27,7 @@ const en = {
     rules: 'View rules',
     channels: 'View notifications',
     devices: 'View devices',
+    people: 'View people',
   },
 };
 
@@ -56,6 +57,7 @@ const es: typeof en = {
     rules: 'Ver reglas',
     channels: 'Ver notificaciones',
     devices: 'Ver dispositivos',
+    people: 'Ver personas',
   },
 };
 

@@ -49,6 +49,7 @@ const en = {
   recipientsHint: 'Type an email address to add a colleague.',
   newAccounts: (addresses: string) =>
     `Saving creates a viewer account for: ${addresses}. Check the spelling: whoever gets mail there can set a password and read the console.`,
+  grantsAccess: (people: string, sites: string) => `Saving lets ${people} see ${sites}.`,
   rules: 'Only these rules',
   allRules: 'All rules',
   tags: 'Only devices with these tags',
@@ -142,6 +143,7 @@ const es: typeof en = {
   recipientsHint: 'Escriba una dirección de correo para añadir a un colega.',
   newAccounts: (addresses) =>
     `Al guardar se crea una cuenta de solo lectura para: ${addresses}. Revise cada dirección: quien reciba ese correo puede crear una contraseña y consultar la consola.`,
+  grantsAccess: (people, sites) => `Al guardar se da acceso a ${people} para ver ${sites}.`,
   rules: 'Solo estas reglas',
   allRules: 'Todas las reglas',
   tags: 'Solo dispositivos con estas etiquetas',

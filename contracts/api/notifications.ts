@@ -126,7 +126,13 @@ export const updateRouteSchema = z.strictObject({
 });
 
 /** Response of `POST /v1/routes/preview`: how many alerts the route would have matched in the last 30 days. */
-export const routePreviewSchema = z.object({ alerts: z.int(), days: z.int(), ...routeWarnings });
+export const routePreviewSchema = z.object({
+  alerts: z.int(),
+  days: z.int(),
+  /** The zones that the route gives an account which follows its routes; null for all. */
+  recipient_zones: z.array(z.string()).nullable().optional(),
+  ...routeWarnings,
+});
 
 /** A week with a change of summer time is an hour longer. */
 const MAX_COVERAGE_DAYS = 8;

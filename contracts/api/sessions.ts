@@ -65,6 +65,8 @@ export const accountSchema = z.object({
   role: roleSchema,
   /** Null grants all zones; an empty list grants none. */
   zones: z.array(namedRefSchema).nullable(),
+  /** True if the zones are those that the routes which name the account need. */
+  follows_routes: z.boolean().optional(),
   disabled: z.boolean(),
   has_second_factor: z.boolean(),
   has_sso: z.boolean(),

@@ -26,6 +26,8 @@ const fields = {
   role: z.enum(['viewer', 'operator', 'admin'], 'must be one of viewer, operator and admin'),
   /** Null grants all zones; an empty list grants none. */
   zones: z.array(z.string()).max(1000).nullable(),
+  /** For a viewer, in place of `zones`: the account gets the zones that the routes which name it need. */
+  follows_routes: z.boolean().optional(),
 };
 
 export const newAccountSchema = z.strictObject({
@@ -34,6 +36,7 @@ export const newAccountSchema = z.strictObject({
   email: fields.email.default(null),
   role: fields.role.default('viewer'),
   zones: fields.zones.default([]),
+  follows_routes: fields.follows_routes,
 });
 export type NewAccount = z.output<typeof newAccountSchema>;
 
@@ -43,6 +46,7 @@ export const accountUpdateSchema = z.strictObject({
   email: fields.email.optional(),
   role: fields.role.optional(),
   zones: fields.zones.optional(),
+  follows_routes: fields.follows_routes,
   disabled: z.boolean().optional(),
   language: z.enum(['en', 'es']).nullable().optional(),
   /** Disables two-factor authentication, for a user who has lost the authenticator and all recovery codes. */

@@ -266,6 +266,8 @@ export interface DeliveryFindingParams {
   'escalation-unreachable': { readonly steps: readonly number[] };
   'escalation-gap': { readonly zones: readonly string[] };
   'escalation-unused': NoFacts;
+  'accounts-exceed-routes': { readonly handles: readonly string[] };
+  'accounts-lack-sites': { readonly handles: readonly string[] };
   'address-rejected': { readonly handles: readonly string[]; readonly failure: string };
   'channel-failing': { readonly name: string; readonly failure: string; readonly isDisabled: boolean };
 }

@@ -19,11 +19,12 @@ export interface AccountOptions extends OutputOptions {
   readonly language?: string;
   readonly zone?: readonly string[];
   readonly everywhere?: boolean;
+  readonly followRoutes?: true;
   /** False if `--no-second-factor` was given. */
   readonly secondFactor?: boolean;
 }
 
-const OPTION_NAMES = { handle: '', zones: '--zone' };
+const OPTION_NAMES = { handle: '', zones: '--zone', follows_routes: '--follow-routes' };
 
 function readAccountFields({
   name,
@@ -32,6 +33,7 @@ function readAccountFields({
   language,
   zone,
   everywhere = false,
+  followRoutes,
   secondFactor = true,
   sso = true,
 }: AccountOptions): object {
@@ -42,6 +44,7 @@ function readAccountFields({
     role,
     language,
     zones: everywhere ? null : zone,
+    follows_routes: followRoutes,
     ...(!sso && { sso: false }),
     ...(!secondFactor && { second_factor: false }),
   };

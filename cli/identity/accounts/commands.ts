@@ -35,6 +35,7 @@ export function addAccountCommands(program: Command): void {
       examples: ['accounts set maria --role admin --everywhere', 'accounts set maria --no-second-factor'],
     }),
   )
+    .option('--follow-routes', 'give a viewer only the sites and zones that the routes which name it need')
     .option('--language <code>', 'en or es, for the console and notifications')
     .option('--no-email', 'remove the email address')
     .option('--no-sso', 'unlink the single sign-on identity and end its sessions')

@@ -6,7 +6,7 @@ import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { resolveConsoleUrl } from '../accounts/sign-in-link.ts';
 import { localOperator } from '../../operator.ts';
 import { formatTable } from '../../output/table.ts';
-import { printConfirmation, printResult, type OutputOptions } from '../../output/print.ts';
+import { printConfirmation, printNotice, printResult, type OutputOptions } from '../../output/print.ts';
 import { withCommandStores } from '../../stores/with-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
 
@@ -30,6 +30,7 @@ export async function addInvitation(options: InvitationOptions): Promise<void> {
     const added = unwrapOutcome(await control.addInvitation({ database }, localOperator(), input), { zones: '--zone' });
     const link = `${new URL('/', consoleUrl).href}#join=${added.code}`;
     printResult(options, { invitation: added.invitation, link }, [link]);
+    if (zones?.length === 0) printNotice('warning: this invitation gives no access; add --zone or --everywhere');
   });
 }
 

@@ -106,6 +106,11 @@ const LOSSES_OF_0_7: readonly RollbackLoss[] = [
     deletion: `UPDATE routes SET definition = definition - 'remind_min_severity' WHERE definition ? 'remind_min_severity'`,
   },
   {
+    migration: '0104_route_accounts',
+    sql: `SELECT 'that the zones of the account ' || handle || ' follow its routes' AS object
+          FROM accounts JOIN route_accounts ON account_id = id WHERE follows_routes ORDER BY handle`,
+  },
+  {
     migration: '0095_value_units',
     sql: `SELECT 'the units that were chosen for showing values' AS object WHERE EXISTS (SELECT FROM metrics WHERE display_unit IS NOT NULL)`,
   },

@@ -1,17 +1,19 @@
 import { routesApi } from '../../../contracts/api/endpoints/routes.ts';
-import { notificationRouteSchema, type NotificationRoute } from '../../../contracts/operations/routes.ts';
+import { notificationRouteSchema } from '../../../contracts/operations/routes.ts';
 import type { ComponentChildren } from 'preact';
 import { useRef } from 'preact/hooks';
 import { callApi } from '../../api/api.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { Form } from '../../components/form.tsx';
 import { useAction } from '../../components/use-action.ts';
+import type { Zones } from '../../components/use-zones.ts';
+import { routeFormTexts } from '../../i18n/route-form.ts';
 import { language, texts } from '../../i18n/texts.ts';
 import { capitalise } from '../../live/health.ts';
 import { isEmailAddress } from './address-list.ts';
 import type { RouteFieldProps } from './route-editor-choices.ts';
 import { RouteFields } from './route-fields.tsx';
-import { audiencesOf, mapPeople } from './route-recipients.ts';
+import { findPeopleGainingAccess, mapPeople } from './route-recipients.ts';
 
 interface EditorProps extends RouteFieldProps {
   /** How many alerts the stored route matched. */
@@ -41,7 +43,7 @@ export function RouteEditor({ matchedBefore, save, discard, children, ...fields 
           </p>
         )}
         <div class="save">
-          <MatchCount route={fields.route} before={matchedBefore} />
+          <RoutePreview route={fields.route} choices={fields.choices} before={matchedBefore} />
           {children}
           <button type="button" class="btn" disabled={isBusy} onClick={discard}>
             {t.discard}
@@ -55,7 +57,11 @@ export function RouteEditor({ matchedBefore, save, discard, children, ...fields 
   );
 }
 
-function MatchCount({ route, before }: { readonly route: NotificationRoute; readonly before: number | undefined }) {
+interface PreviewProps extends Pick<RouteFieldProps, 'route' | 'choices'> {
+  readonly before: number | undefined;
+}
+
+function RoutePreview({ route, choices, before }: PreviewProps) {
   const t = texts.value.routes;
   const withAccountsOnly = mapPeople(route, (people) => people.filter((person) => !isEmailAddress(person)));
   const body = notificationRouteSchema.safeParse({ ...withAccountsOnly, name: '' }).data;
@@ -63,16 +69,22 @@ function MatchCount({ route, before }: { readonly route: NotificationRoute; read
     body && JSON.stringify(body),
     async (signal) => body && (await callApi(routesApi.preview, { query: { language: language.value }, body, signal })),
   );
-  const { alerts, warnings = [] } = (body && preview.data.value) ?? {};
-  // The warnings are about recipients, and cannot take those into account who have no account yet.
-  const hasAddresses = audiencesOf(route).some(({ people }) => people.some(isEmailAddress));
+  const { alerts, warnings = [], recipient_zones: zones = [] } = (body && preview.data.value) ?? {};
+  const gaining = findPeopleGainingAccess(route, choices.people, zones);
+  const grantsSites = gaining.length > 0 && zones?.length !== 0 && choices.zones.all.length > 0;
   if (alerts === undefined) return <span role="status" />;
   const change = before === undefined ? '' : `, ${t.matchCountChange(alerts - before)}`;
   return (
     <span role="status">
       {t.wouldMatch(alerts)}
       {change}.
-      {!hasAddresses &&
+      {grantsSites && (
+        <strong class="route-warning">
+          {routeFormTexts.value.grantsAccess(gaining.join(', '), formatZones(zones, choices.zones))}
+        </strong>
+      )}
+      {/* The warnings are about the recipients' present accounts, which saving is about to create or widen. */}
+      {gaining.length === 0 &&
         warnings.map((warning) => (
           <strong key={warning} class="route-warning">
             {capitalise(warning)}.
@@ -81,3 +93,7 @@ function MatchCount({ route, before }: { readonly route: NotificationRoute; read
     </span>
   );
 }
+
+/** Names sites and zones for a sentence. @param ids null for all */
+const formatZones = (ids: readonly string[] | null, { all, words }: Zones): string =>
+  ids?.map((zone) => all.find(({ id }) => id === zone)?.name ?? zone).join(', ') ?? words.all.toLowerCase();

@@ -5,17 +5,31 @@
 import { accountsApi } from '../../../contracts/api/endpoints/accounts.ts';
 import type { Account } from '../../../contracts/api/sessions.ts';
 import type { NotificationRoute, RouteRecipients } from '../../../contracts/operations/routes.ts';
+import { peopleNamedBy } from '../../../core/notifications/recipient-zones.ts';
 import { slugifyName } from '../../../core/text/slugify-name.ts';
 import { callApi } from '../../api/api.ts';
-import { currentUser } from '../../api/session.ts';
 import { isEmailAddress } from './address-list.ts';
 
 export const findAccountByEmail = (accounts: readonly Account[], address: string): Account | undefined =>
   accounts.find(({ email }) => email?.toLowerCase() === address.toLowerCase());
 
-/** The first recipients, and those of each escalation step. */
-export const audiencesOf = (route: NotificationRoute): readonly RouteRecipients[] =>
-  [route, ...route.escalation].map(({ to }) => to);
+/**
+ * The addresses that get an account when the route is saved, and the accounts that get further zones.
+ * @param zones those that the route needs; null for all
+ */
+export function findPeopleGainingAccess(
+  route: NotificationRoute,
+  accounts: readonly Account[],
+  zones: readonly string[] | null,
+): readonly string[] {
+  return [...new Set(peopleNamedBy(route))].filter((person) => {
+    const account = accounts.find(({ handle }) => handle === person);
+    if (account === undefined) return isEmailAddress(person);
+    const held = account.zones?.map(({ id }) => id);
+    if (account.follows_routes !== true || held === undefined) return false;
+    return zones?.some((zone) => !held.includes(zone)) ?? true;
+  });
+}
 
 export function mapPeople(
   route: NotificationRoute,
@@ -33,7 +47,7 @@ export function unusedName(name: string, taken: readonly string[]): string {
   return candidate;
 }
 
-/** Creates a viewer account without a password, in the admin's zones, for each address that has none. */
+/** Creates a viewer account for each address that has none. It has no access until a saved route names it. */
 export async function withAccountsForAddresses(
   route: NotificationRoute,
   known: readonly Account[],
@@ -45,11 +59,10 @@ export async function withAccountsForAddresses(
       slugifyName(localPart).slice(0, 28),
       accounts.map((each) => each.handle),
     );
-    const zones = currentUser.value?.zones?.map(({ id }) => id) ?? null;
-    const body = { handle, name: localPart, email, role: 'viewer', zones } as const;
+    const body = { handle, name: localPart, email, role: 'viewer', follows_routes: true } as const;
     accounts.push(await callApi(accountsApi.add, { body }));
   };
-  const addresses = audiencesOf(route).flatMap(({ people }) => people.filter(isEmailAddress));
+  const addresses = peopleNamedBy(route).filter(isEmailAddress);
   for (const address of addresses) if (findAccountByEmail(accounts, address) === undefined) await addViewer(address);
   return mapPeople(route, (people) => people.map((person) => findAccountByEmail(accounts, person)?.handle ?? person));
 }

@@ -85,6 +85,7 @@ function linkOf({ code, subject }: HealthFinding): { readonly to: string; readon
   if (ROUTING_CODES.has(code) || subject?.type === 'route' || subject?.type === 'channel') {
     return hasRole('operator') ? { to: '/settings/channels', text: t.channels } : undefined;
   }
+  if (code.startsWith('accounts-')) return { to: '/settings/people', text: t.people };
   if (code.startsWith('gateway-')) {
     const to = subject?.type === 'gateway' ? `/gateways/${subject.id}` : '/gateways';
     return hasGlobalRole('operator') ? { to, text: gatewayTexts.value.title } : undefined;

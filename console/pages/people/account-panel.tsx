@@ -175,7 +175,7 @@ function AccountRow({ account, loaded }: { readonly account: Account; readonly l
         {isChoosing && (
           <AccountZonesDialog
             account={account}
-            change={(chosen) => void send({ zones: chosen })}
+            change={(access) => void send(access)}
             onClose={() => setChoosing(false)}
           />
         )}
@@ -263,8 +263,7 @@ function ResetLink({ handle }: { readonly handle: string }) {
 
 interface ZonesDialogProps {
   readonly account: Account;
-  /** Receives the selected zone ids; null for all zones. */
-  readonly change: (zones: readonly string[] | null) => void;
+  readonly change: (access: Pick<BodyOf<typeof accountsApi.update>, 'zones' | 'follows_routes'>) => void;
   readonly onClose: () => void;
 }
 
@@ -272,9 +271,14 @@ function AccountZonesDialog({ account, change, onClose }: ZonesDialogProps) {
   const t = texts.value.people;
   const zones = useZones();
   const [chosen, setChosen] = useState<readonly string[] | null>(account.zones?.map(({ id }) => id) ?? null);
+  const [followsRoutes, setFollowsRoutes] = useState(account.follows_routes === true && account.role === 'viewer');
+  const save = (): void => change(followsRoutes ? { follows_routes: true } : { zones: chosen });
   return (
-    <Dialog title={t.zonesOf(account.name)} submitLabel={t.save} onSubmit={() => change(chosen)} onClose={onClose}>
-      <ZoneAccessField zones={zones} value={chosen} onChange={setChosen} />
+    <Dialog title={t.zonesOf(account.name)} submitLabel={t.save} onSubmit={save} onClose={onClose}>
+      {account.role === 'viewer' && (
+        <Checkbox label={t.followRoutes} checked={followsRoutes} onToggle={setFollowsRoutes} />
+      )}
+      {!followsRoutes && <ZoneAccessField zones={zones} value={chosen} onChange={setChosen} />}
     </Dialog>
   );
 }

@@ -5,6 +5,7 @@ import { callApi } from '../../api/api.ts';
 import { useApi } from '../../api/use-api.ts';
 import { useSharedOrigin } from '../../api/use-shared-origin.ts';
 import { showErrorToast } from '../../app/toast.tsx';
+import { Dialog } from '../../components/dialog.tsx';
 import { Form } from '../../components/form.tsx';
 import { Panel, ListRow } from '../../components/layout.tsx';
 import { formatLongDate } from '../../format/times.ts';
@@ -25,12 +26,17 @@ export function InvitePanel() {
   const [role, setRole] = useState<Role>('viewer');
   const [chosen, setChosen] = useState<readonly string[] | null>([]);
   const [created, setCreated] = useState<{ readonly code: string; readonly until: string } | undefined>(undefined);
-  const invite = async (): Promise<void> => {
-    // If no zones exist, the invitation grants access to all zones.
-    const body = { role, zones: (await zones.resource.getOrLoad()).items.length === 0 ? null : chosen };
-    const added = await callApi(invitationsApi.add, { body });
+  const [isAsking, setAsking] = useState(false);
+  const create = async (access: readonly string[] | null): Promise<void> => {
+    const added = await callApi(invitationsApi.add, { body: { role, zones: access } });
     setCreated({ code: added.code, until: added.invitation.expires_at });
     sent.reload();
+  };
+  const invite = async (): Promise<void> => {
+    // If no zones exist, the invitation grants access to all zones.
+    if ((await zones.resource.getOrLoad()).items.length === 0) await create(null);
+    else if (chosen?.length === 0) setAsking(true);
+    else await create(chosen);
   };
   const choose = <T,>(set: (value: T) => void) => {
     return (value: T): void => {
@@ -62,6 +68,21 @@ export function InvitePanel() {
           </div>
         )}
       </Form>
+      {isAsking && (
+        <Dialog
+          title={t.inviteAccessTitle}
+          hint={t.inviteAccessHint}
+          submitLabel={t.createInvitation}
+          isSubmitDisabled={chosen?.length === 0}
+          secondaryAction={
+            chosen?.length === 0 ? { text: t.inviteWithoutAccess, onSubmit: () => create([]) } : undefined
+          }
+          onSubmit={() => create(chosen)}
+          onClose={() => setAsking(false)}
+        >
+          <ZoneAccessField zones={zones} value={chosen} onChange={setChosen} />
+        </Dialog>
+      )}
       {(sent.data.value?.items.length ?? 0) > 0 && (
         <ul class="sent">
           {sent.data.value?.items.map((invitation) => (

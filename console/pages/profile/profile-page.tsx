@@ -8,7 +8,8 @@ import { loadCurrentUser, currentUser, signOut } from '../../api/session.ts';
 import { useApi } from '../../api/use-api.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { useSignInMethods } from '../../api/use-sign-in-methods.ts';
-import { showToast, showErrorToast, withErrorToast } from '../../app/toast.tsx';
+import { SignOutButton } from '../../app/sign-out-button.tsx';
+import { showToast, showErrorToast } from '../../app/toast.tsx';
 import { Dialog } from '../../components/dialog.tsx';
 import { TextField } from '../../components/form.tsx';
 import { Icon } from '../../components/icon.tsx';
@@ -69,19 +70,15 @@ function SessionPanel() {
     await callApi(sessionsApi.end, { params: { id } }).catch(showErrorToast);
     sessions.reload();
   };
-  const endAll = withErrorToast(async () => {
+  const endAll = async (): Promise<void> => {
     await callApi(sessionsApi.signOutEverywhere);
     await signOut();
-  });
+  };
   return (
     <Panel
       id="sessions"
       title={t.people.sessions}
-      aside={
-        <button class="btn" onClick={() => void endAll()}>
-          {t.people.signOutEverywhere}
-        </button>
-      }
+      aside={<SignOutButton label={t.people.signOutEverywhere} signOut={endAll} />}
     >
       <ul>
         {sessions.data.value?.items.map(({ id, client, address, used_at: usedAt, is_current: isCurrent }) => (

@@ -13,7 +13,7 @@ interface AuthFormProps {
   readonly messages?: Readonly<Record<string, string>>;
   /** An initial error message, shown until a submission fails with another. */
   readonly problem?: string | undefined;
-  readonly children: ComponentChildren;
+  readonly children?: ComponentChildren;
 }
 
 export function AuthForm({ title, action, submit, messages = {}, problem, children }: AuthFormProps) {

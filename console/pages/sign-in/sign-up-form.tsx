@@ -1,6 +1,7 @@
 import { useEffect, useState } from 'preact/hooks';
 import { sessionsApi } from '../../../contracts/api/endpoints/sessions.ts';
 import type { InvitationPreview } from '../../../contracts/api/sessions.ts';
+import { ApiError } from '../../api/api-error.ts';
 import { request } from '../../api/request.ts';
 import { signUp } from '../../api/session.ts';
 import { showToast } from '../../app/toast.tsx';
@@ -23,6 +24,7 @@ interface SignUpFormProps {
 export function SignUpForm({ code, provider, canSend }: SignUpFormProps) {
   const { signIn: t, people, profile } = texts.value;
   const [ssoProblem, setSsoProblem] = useState<string>();
+  const invitation = useInvitation(code);
   const messages = { unauthorized: t.ssoErrors['invitation-invalid'], 'account-exists': t.usernameTaken };
   const registrationOf = (data: FormData) => ({
     code,
@@ -45,9 +47,12 @@ export function SignUpForm({ code, provider, canSend }: SignUpFormProps) {
       setSsoProblem(describeAuthError(error, messages));
     }
   };
+  if (invitation === 'loading') return null;
+  if (invitation === 'invalid')
+    return <AuthForm title={t.joinTitle} action={undefined} submit={submit} problem={messages.unauthorized} />;
   return (
     <AuthForm title={t.joinTitle} action={t.join} submit={submit} messages={messages}>
-      {code !== undefined && <InvitationGrant code={code} />}
+      {invitation !== 'unknown' && <InvitationGrant preview={invitation} />}
       <TextField label={people.name} name="name" autocomplete="name" maxLength={100} required />
       <TextField
         label={t.username}
@@ -73,17 +78,26 @@ export function SignUpForm({ code, provider, canSend }: SignUpFormProps) {
   );
 }
 
-function InvitationGrant({ code }: { readonly code: string }) {
-  const { signIn: t, people } = texts.value;
-  const [preview, setPreview] = useState<InvitationPreview>();
+/** What the invitation grants. `unknown` if there is none or the check failed, in which case submitting the form decides. */
+function useInvitation(code: string | undefined): InvitationPreview | 'loading' | 'invalid' | 'unknown' {
+  const [checked, setChecked] = useState<{ code: string; result: InvitationPreview | 'invalid' | 'unknown' }>();
   useEffect(() => {
+    if (code === undefined) return;
     request(sessionsApi.previewInvitation, { body: { code } }).then(
-      ({ data }) => setPreview(data),
-      // Submitting the form reports an invalid invitation.
-      () => setPreview(undefined),
+      ({ data }) => setChecked({ code, result: data }),
+      (error: unknown) => {
+        // A link that was cut off or mangled fails validation.
+        const isInvalid = error instanceof ApiError && (error.status === 401 || error.status === 422);
+        setChecked({ code, result: isInvalid ? 'invalid' : 'unknown' });
+      },
     );
   }, [code]);
-  if (preview === undefined) return null;
+  if (code === undefined) return 'unknown';
+  return checked?.code === code ? checked.result : 'loading';
+}
+
+function InvitationGrant({ preview }: { readonly preview: InvitationPreview }) {
+  const { signIn: t, people } = texts.value;
   const zones = preview.zones?.map(({ name }) => name).join(', ') ?? people.allZones;
   return <p>{t.invitationGrant(people.role[preview.role], zones || people.noZones)}</p>;
 }

@@ -1,5 +1,5 @@
 import type { PoolClient } from 'pg';
-import { errorOutcome, type Outcome, type OperationError } from '../../outcome.ts';
+import { errorOutcome, fieldErrorOutcome, type Outcome, type OperationError } from '../../outcome.ts';
 import type { AccountRecord } from './stored-account.ts';
 import type { Actor } from '../../actor.ts';
 import { coversZones } from '../../zone-scope.ts';
@@ -36,6 +36,13 @@ export async function checkZonesExist(
   if (rows.length === 0) return { ok: true, value: undefined };
   const detail = `there is no zone ${rows.map(({ id }) => id).join(', ')}`;
   return errorOutcome('schema-invalid', detail, [{ pointer: '/zones', detail }]);
+}
+
+/** Saving a route must never widen the access of somebody who can make changes. */
+export function checkMayFollowRoutes(role: AccountRecord['role'], hasOwnZones: boolean): Outcome<undefined> {
+  if (role !== 'viewer') return fieldErrorOutcome('follows_routes', 'is only for viewers: choose the zones instead');
+  if (hasOwnZones) return fieldErrorOutcome('follows_routes', 'cannot be combined with zones');
+  return { ok: true, value: undefined };
 }
 
 /** A zone-limited actor may grant access only to a subset of their own zones. */

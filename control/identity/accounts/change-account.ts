@@ -5,10 +5,17 @@ import { diffFields } from '../../security/audit/audit-entry.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { revokeOverprivilegedInvitations } from '../invitations/invitations.ts';
 import { followOwner } from '../../notifications/channels/own-phones.ts';
+import { followRoutes, isUnreviewed, saveFollowsRoutes } from '../../notifications/routes/route-accounts.ts';
 import { errorOutcome, type Outcome } from '../../outcome.ts';
 import { removeSecondFactor } from '../second-factor/change-second-factor.ts';
 import { unlinkSsoIdentities } from '../sso/stored-identity.ts';
-import { checkZonesExist, checkGlobalAdminRemains, permissionsOf, checkZonesGrantable } from './account-permissions.ts';
+import {
+  checkMayFollowRoutes,
+  checkZonesExist,
+  checkGlobalAdminRemains,
+  permissionsOf,
+  checkZonesGrantable,
+} from './account-permissions.ts';
 import {
   findAccountBy,
   findAccountInScope,
@@ -51,6 +58,12 @@ export async function changeAccount(
     if (outOfScope !== undefined) return { ok: false, error: outOfScope };
     const zones = await checkZonesExist(client, change.zones);
     if (!zones.ok) return zones;
+    const { role = before.role, follows_routes: wantsToFollow } = change;
+    const allowed = wantsToFollow === true ? checkMayFollowRoutes(role, change.zones !== undefined) : undefined;
+    if (allowed?.ok === false) return allowed;
+    // An admin who chooses zones, even the present ones, or who promotes the account, takes over from its routes.
+    const isTakenOver = change.zones !== undefined || (before.follows_routes && role !== 'viewer');
+    const follows = wantsToFollow ?? (isTakenOver ? false : undefined);
     const { name, email, language, has_second_factor: hasFactor } = before;
     const current = {
       name,
@@ -59,15 +72,19 @@ export async function changeAccount(
       pending_email: before.pending_email,
       second_factor: hasFactor,
       sso: before.has_sso,
+      // Null, so that confirming an account's zones counts as a change.
+      follows_routes: (await isUnreviewed(client, before.id)) ? null : before.follows_routes,
       ...permissionsOf(before),
     };
     const after = {
       ...current,
       ...withoutUndefined(change),
       ...(change.email !== undefined && { pending_email: null }),
+      ...(follows !== undefined && { follows_routes: follows }),
     };
     const compared = diffFields(current, after);
-    if (compared === undefined) return successResult({ result: before, audit: [] });
+    // Asking again to follow the routes catches up with devices that have moved.
+    if (compared === undefined && follows !== true) return successResult({ result: before, audit: [] });
     if (change.email !== undefined) {
       const written = await saveVerifiedEmailAddress(client, keyRing, before, change.email);
       if (!written.ok) return written;
@@ -76,6 +93,8 @@ export async function changeAccount(
       'UPDATE accounts SET name = $2, role = $3, zones = $4, disabled = $5, language = $6, version = version + 1 WHERE id = $1',
       [before.id, after.name, after.role, after.zones, after.disabled, after.language],
     );
+    if (follows !== undefined) await saveFollowsRoutes(client, before.id, follows);
+    const followed = follows === true ? await followRoutes(client, actor, [handle]) : [];
     if (before.has_sso && !after.sso) await unlinkSsoIdentities(client, before.id);
     if (hasFactor && !after.second_factor) await removeSecondFactor(client, before.id);
     const admin = hasRole(before, 'admin') ? await checkGlobalAdminRemains(client) : successResult(undefined);
@@ -92,10 +111,10 @@ export async function changeAccount(
     const withdrawn =
       areRightsChanged && hasRole(before, 'admin') ? await revokeOverprivilegedInvitations(client, before.id) : [];
     const phones = areRightsChanged ? await followOwner(client, { handle, ...permissionsOf(result) }) : [];
-    return successResult({
-      result,
-      audit: [{ action: 'account.change', subject: accountAuditSubject(handle), ...compared }, ...withdrawn, ...phones],
-    });
+    const changed = compared
+      ? [{ action: 'account.change', subject: accountAuditSubject(handle), ...compared } as const]
+      : [];
+    return successResult({ result, audit: [...changed, ...followed, ...withdrawn, ...phones] });
   });
 }
 

@@ -6,9 +6,10 @@ import { successResult } from '../../../core/result.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { Actor } from '../../actor.ts';
 import { type AuditedChange, changeWithAudit } from '../../change-with-audit.ts';
+import { saveFollowsRoutes } from '../../notifications/routes/route-accounts.ts';
 import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { checkZonesExist, checkZonesGrantable } from './account-permissions.ts';
+import { checkMayFollowRoutes, checkZonesExist, checkZonesGrantable } from './account-permissions.ts';
 import { hashOneTimeCode } from './create-sign-in-link.ts';
 import {
   lockAccount,
@@ -101,13 +102,15 @@ async function redeemInvitation(client: PoolClient, code: string): Promise<Grant
 export async function addAccount(
   { database, keyRing }: AccountStores,
   actor: Actor,
-  { handle, name = handle, email, role, zones }: NewAccount,
+  { handle, name = handle, email, role, zones, follows_routes: followsRoutes = false }: NewAccount,
 ): Promise<Outcome<AccountRecord>> {
   return await changeWithAudit(database, actor, 'admin', async (client) => {
     const outOfScope = checkZonesGrantable(actor, zones);
     if (outOfScope !== undefined) return { ok: false, error: outOfScope };
     const known = await checkZonesExist(client, zones);
     if (!known.ok) return known;
+    const allowed = followsRoutes ? checkMayFollowRoutes(role, zones?.length !== 0) : undefined;
+    if (allowed?.ok === false) return allowed;
     const id = randomUUID();
     const { sealed, hash } = sealEmail(keyRing, id, email);
     const { rowCount } = await client.query(
@@ -120,9 +123,10 @@ export async function addAccount(
         'account-exists',
         `an account with the username ${handle} or this email address already exists`,
       );
+    if (followsRoutes) await saveFollowsRoutes(client, id, true);
     const result = await findAccountBy(client, keyRing, 'id', id);
     if (result === undefined) throw new Error('the inserted account is missing');
-    const after = { name, email, role, zones };
+    const after = { name, email, role, zones, ...(followsRoutes && { follows_routes: true }) };
     return successResult({
       result,
       audit: [{ action: 'account.add', subject: accountAuditSubject(handle), before: null, after }],

@@ -21,6 +21,7 @@ export interface AccountRecord {
   readonly role: Role;
   /** Null grants all zones. */
   readonly zones: readonly { readonly id: string; readonly name: string }[] | null;
+  readonly follows_routes: boolean;
   readonly disabled: boolean;
   readonly version: number;
   readonly has_password: boolean;
@@ -43,6 +44,7 @@ const ACCOUNT = `
   a.id, a.handle, a.name, a.email_sealed, a.role, a.disabled, a.version, a.password_hash IS NOT NULL AS has_password,
   a.totp_sealed IS NOT NULL AS has_second_factor, a.language, a.created_at, a.last_seen_at,
   a.pending_email_sealed, EXISTS (SELECT FROM account_identities i WHERE i.account_id = a.id) AS has_sso,
+  EXISTS (SELECT FROM route_accounts r WHERE r.account_id = a.id AND r.follows_routes) AS follows_routes,
   CASE WHEN a.zones IS NULL THEN NULL ELSE coalesce((
     SELECT jsonb_agg(jsonb_build_object('id', own.id, 'name', coalesce(z.name, own.id)) ORDER BY own.id)
     FROM unnest(a.zones) own (id) LEFT JOIN zones z ON z.id = own.id), '[]') END AS zones`;

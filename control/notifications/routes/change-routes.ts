@@ -1,5 +1,6 @@
 import type { PoolClient } from 'pg';
 import type { NewNotificationRoute, NotificationRoute } from '../../../contracts/operations/routes.ts';
+import { peopleNamedBy } from '../../../core/notifications/recipient-zones.ts';
 import { successResult } from '../../../core/result.ts';
 import { slugifyName } from '../../../core/text/slugify-name.ts';
 import type { Actor } from '../../actor.ts';
@@ -18,6 +19,7 @@ import {
 import { channelVisibleSql } from '../channels/channel-scope.ts';
 import { IS_CALL_SQL } from '../channels/configuration.ts';
 import { coversZones, sharesZoneSql } from '../../zone-scope.ts';
+import { followRoutes } from './route-accounts.ts';
 import { channelsUsedBy, zonesOfRoute } from './route-scope.ts';
 
 export async function addRoute(
@@ -44,9 +46,10 @@ export async function insertRoute(
     [id, actor.zones, ...serialiseRoute(route)],
   );
   if (rowCount === 0) return errorOutcome('route-exists', `the route ${id} already exists: choose another id`);
+  const followed = await followRoutes(client, actor, peopleNamedBy(route));
   return successResult({
     result: { id, route, reach: actor.zones, disabled: false, version: 1 },
-    audit: [{ action: 'route.add', subject: routeAuditSubject(id), before: null, after: { ...route } }],
+    audit: [{ action: 'route.add', subject: routeAuditSubject(id), before: null, after: { ...route } }, ...followed],
   });
 }
 
@@ -90,9 +93,10 @@ export async function changeRoute(
         [id, reach, ...serialiseRoute(route)],
       );
     }
+    const followed = await followRoutes(client, actor, [before.route, route].flatMap(peopleNamedBy));
     return successResult({
       result: { id, route, reach, disabled, version: before.version + 1 },
-      audit: [{ action: 'route.change', subject: routeAuditSubject(id), ...compared }],
+      audit: [{ action: 'route.change', subject: routeAuditSubject(id), ...compared }, ...followed],
     });
   });
 }
@@ -111,9 +115,10 @@ export async function removeRoute({ database }: DatabaseStore, actor: Actor, id:
       [id],
     );
     const before = { ...route.route };
+    const followed = await followRoutes(client, actor, peopleNamedBy(before));
     return successResult({
       result: null,
-      audit: [{ action: 'route.remove', subject: routeAuditSubject(id), before, after: null }],
+      audit: [{ action: 'route.remove', subject: routeAuditSubject(id), before, after: null }, ...followed],
     });
   });
 }
@@ -138,7 +143,6 @@ async function validateReferences(
   if (route.tags !== undefined && route.kinds?.every((kind) => kind === 'quorum') === true) {
     return fieldErrorOutcome('tags', 'match no earthquake or other quorum alert: remove the tags, or use zones');
   }
-  const people = [...route.to.people, ...route.escalation.flatMap(({ to }) => to.people)];
   const { rows } = await client.query<{ kind: string; id: string }>(
     `SELECT 'channel' AS kind, id FROM unnest($1::text[]) AS given (id)
        WHERE NOT EXISTS (SELECT FROM channels c WHERE c.id = given.id AND ${channelVisibleSql('$4')})
@@ -146,7 +150,7 @@ async function validateReferences(
        WHERE NOT EXISTS (SELECT FROM accounts a WHERE a.handle = given.id AND (a.zones = '{}' OR ${sharesZoneSql('$4', 'a.zones')}))
      UNION SELECT 'zone', id FROM unnest($3::text[]) AS given (id)
        WHERE NOT EXISTS (SELECT FROM zones z WHERE z.id = given.id AND ($4::text[] IS NULL OR z.id = ANY($4)))`,
-    [channelsUsedBy(route), people, route.zones ?? [], actor.zones],
+    [channelsUsedBy(route), peopleNamedBy(route), route.zones ?? [], actor.zones],
   );
   if (rows.length === 0) return await validateChannels(client, actor, route);
   const errors = rows.map(({ kind, id }): FieldError => ({

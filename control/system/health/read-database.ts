@@ -1,6 +1,7 @@
 import type { Pool } from 'pg';
 import type { PipelineStage } from '../../../contracts/api/probe.ts';
 import type { LeftOutEntries } from '../../../core/health/left-out-entries.ts';
+import type { RouteAccount } from '../../../core/health/route-accounts.ts';
 import { IS_EMBEDDED_SQL } from '../../../platform/postgres/catalog.ts';
 import { SCHEDULE_FAILURE_SQL } from '../../notifications/reports/stored-schedule.ts';
 import { SELECT_LEFT_OUT_SQL } from '../../seismic/track-record/left-out-row.ts';
@@ -31,6 +32,7 @@ export interface DatabaseHealthInputs {
   readonly probeLinks: readonly StoredProbeStage[];
   readonly stuckDeliveries: number;
   readonly unsentReports: readonly UnsentReport[];
+  readonly routeAccounts: readonly RouteAccount[];
   readonly leftOutEntries: LeftOutEntries | undefined;
   readonly gateways: readonly ActiveGateway[];
   readonly isEmbedded: boolean;
@@ -44,6 +46,7 @@ export async function loadDatabaseHealthInputs(database: Pool, withClocks: boole
     stuck: number;
     embedded: boolean;
     reports: UnsentReport[];
+    route_accounts: RouteAccount[];
     left_out: LeftOutEntries | null;
   }>(
     `SELECT ${IS_EMBEDDED_SQL} AS embedded,
@@ -54,6 +57,9 @@ export async function loadDatabaseHealthInputs(database: Pool, withClocks: boole
             extract(epoch FROM now() - looked_at) * 1000 AS age_ms FROM proofs) p) AS links,
        (SELECT coalesce(json_agg(r), '[]') FROM (SELECT zones, ${SCHEDULE_FAILURE_SQL} AS failure FROM report_schedules s) r
         WHERE failure IS NOT NULL) AS reports,
+       (SELECT coalesce(json_agg(a), '[]') FROM (
+          SELECT handle, zones, follows_routes AS "followsRoutes" FROM accounts JOIN route_accounts ON account_id = id
+          WHERE NOT disabled ORDER BY handle) a) AS route_accounts,
        (${SELECT_LEFT_OUT_SQL}) AS left_out,
        (SELECT count(*)::int FROM deliveries WHERE state = 'waiting' AND queued_at IS NULL
           AND due_at < now() - interval '${STUCK_AFTER_S} seconds') AS stuck`,
@@ -66,6 +72,7 @@ export async function loadDatabaseHealthInputs(database: Pool, withClocks: boole
     probeLinks: links,
     stuckDeliveries: stuck,
     unsentReports: reports,
+    routeAccounts: rows[0]?.route_accounts ?? [],
     leftOutEntries: rows[0]?.left_out ?? undefined,
     isEmbedded: embedded,
     gateways: await loadActiveGateways(database),

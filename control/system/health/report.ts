@@ -27,6 +27,7 @@ import { checkNightlyBackups } from '../../../core/health/nightly-backups.ts';
 import { checkLeftOutEntries } from '../../../core/health/left-out-entries.ts';
 import { findZonesWithOfflineDevices } from '../../../core/health/offline-zones.ts';
 import { checkRestarts } from '../../../core/health/restarts.ts';
+import { checkRouteAccounts } from '../../../core/health/route-accounts.ts';
 import { hasRole, type Actor } from '../../actor.ts';
 import { channelVisibleSql } from '../../notifications/channels/channel-scope.ts';
 import { zonesOfRoute } from '../../notifications/routes/route-scope.ts';
@@ -102,7 +103,7 @@ export async function buildHealthReport(
     ...(hasRole(viewer, 'operator')
       ? [...(await checkChannels(stores, snapshot, zones)), ...checkRoutes(snapshot, zones)]
       : []),
-    ...(isGlobalAdmin ? checkAddresses(snapshot) : []),
+    ...(isGlobalAdmin ? [...checkAddresses(snapshot), ...checkAccounts(snapshot)] : []),
     ...(await checkDevices(stores, snapshot, zones, gateways.cutOff)),
   ]);
   const causes = withSymptoms.filter((finding) => !isSymptom(finding, snapshot));
@@ -123,6 +124,13 @@ function checkAddresses({ routing }: HealthSnapshot): readonly Finding[] {
   if (first === undefined) return [];
   const handles = [...new Set(routing?.bounces.map(({ handle }) => handle))];
   return [{ code: 'address-rejected', level: 'warning', facts: { handles, failure: first.failure } }];
+}
+
+function checkAccounts({ routeAccounts = [], routing, pipeline, model }: HealthSnapshot): readonly Finding[] {
+  if (routeAccounts.length === 0 || routing === undefined || pipeline === undefined) return [];
+  const { rules, devices, disabledDevices = [], zones } = model.registry;
+  const fleet = { hasZones: zones.size > 0, rules, devices: [...devices, ...disabledDevices] };
+  return checkRouteAccounts(routeAccounts, routing.routes, fleet);
 }
 
 function checkRoutes(snapshot: HealthSnapshot, zones: ZoneScope): readonly Finding[] {

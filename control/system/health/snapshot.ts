@@ -67,6 +67,7 @@ export interface HealthSnapshot extends RuleHealthContext {
   /** Undefined while the database is down. */
   readonly isEmbedded?: boolean | undefined;
   readonly unsentReports?: readonly UnsentReport[] | undefined;
+  readonly routeAccounts?: DatabaseHealthInputs['routeAccounts'] | undefined;
   readonly leftOutEntries?: LeftOutEntries | undefined;
   /** Empty on a single machine. */
   readonly machineLoss?: readonly Finding[] | undefined;
@@ -140,6 +141,7 @@ export class HealthSnapshotReader {
       installation: live?.installation ?? {},
       isEmbedded: stored?.isEmbedded,
       unsentReports: stored?.unsentReports,
+      routeAccounts: stored?.routeAccounts,
       leftOutEntries: stored?.leftOutEntries,
       machineLoss: live && (await machineLoss),
       hasChannels: (rows?.channels.length ?? 0) > 0,

@@ -921,6 +921,16 @@ export const englishFindingTexts: FindingTranslations = {
     'a route that sends a daily summary ignores its escalation steps',
     'remove the steps, or move them to a route that notifies at once',
   ],
+  'accounts-exceed-routes': ({ handles }) => [
+    'accounts can see more sites than their notification routes need',
+    `the accounts ${handles.join(', ')} may have been made only to get messages, but whoever reads their email can sign in`,
+    'under Settings, People, limit the access of each to the sites of its routes, save it unchanged to confirm it, or disable the account; or run "telltale accounts set <username> --follow-routes"',
+  ],
+  'accounts-lack-sites': ({ handles }) => [
+    'people miss some alerts of their notification routes',
+    `the routes of ${handles.join(', ')} now cover devices in sites that these accounts cannot see`,
+    'under Settings, People, open the access of each and save it, or run "telltale accounts set <username> --follow-routes"',
+  ],
   'address-rejected': ({ handles, failure }) => [
     `emails to ${list(handles)} are rejected`,
     failure,

@@ -925,6 +925,16 @@ export const spanishFindingTexts: FindingTranslations = {
     'una ruta que envía un resumen diario ignora sus pasos de escalado',
     'quite los pasos, o páselos a una ruta que notifique de inmediato',
   ],
+  'accounts-exceed-routes': ({ handles }) => [
+    'hay cuentas que ven más sitios de los que necesitan sus rutas de notificación',
+    `puede que las cuentas ${handles.join(', ')} se crearan solo para recibir mensajes, pero quien lea su correo puede iniciar sesión`,
+    'en Ajustes, Personas, limite el acceso de cada una a los sitios de sus rutas, guárdelo sin cambios para confirmarlo o desactive la cuenta; o ejecute "telltale accounts set <usuario> --follow-routes"',
+  ],
+  'accounts-lack-sites': ({ handles }) => [
+    'hay personas que no reciben todas las alertas de sus rutas de notificación',
+    `las rutas de ${handles.join(', ')} abarcan ahora dispositivos de sitios que estas cuentas no pueden ver`,
+    'en Ajustes, Personas, abra el acceso de cada una y guárdelo, o ejecute "telltale accounts set <usuario> --follow-routes"',
+  ],
   'address-rejected': ({ handles, failure }) => [
     `se rechazan los correos a ${list(handles)}`,
     failure,

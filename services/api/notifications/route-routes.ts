@@ -8,6 +8,7 @@ import {
   listRoutes,
   ROUTE_PREVIEW_DAYS,
 } from '../../../control/notifications/routes/list-routes.ts';
+import { previewRecipientZones } from '../../../control/notifications/routes/route-accounts.ts';
 import { findRouteCoverage } from '../../../control/notifications/routes/route-coverage.ts';
 import type { StoredRoute } from '../../../control/notifications/routes/stored-route.ts';
 import type { Stores } from '../../../control/stores.ts';
@@ -40,6 +41,7 @@ export function addNotificationRoutingRoutes(operations: OperationRouter, stores
       return successResult({
         alerts: await countRouteMatches(stores, actor, body),
         days: ROUTE_PREVIEW_DAYS,
+        recipient_zones: await previewRecipientZones(stores.database, draft),
         ...warningsField(warnings),
       });
     },

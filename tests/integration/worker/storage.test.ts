@@ -16,7 +16,7 @@ const BOUNDED =
   calibrations device_keys device_maintenance devices enrolment_tokens gateway_devices gateways
   invitations ip_blocks log_epochs machine_tokens metrics newest_positions packed_ranges places proofs prover
   push_subscriptions recovery_codes registry_state report_emails report_schedules resident_push_key resident_push_subscribers
-  routes rules schema_migrations sessions sign_in_links spatial_ref_sys stopped_mails
+  route_accounts routes rules schema_migrations sessions sign_in_links spatial_ref_sys stopped_mails
   former_positions former_statuses premises public_page sample_rates station_codes street_map allowed_addresses data_centres subscribers zones
   catalogue_events doubted_alerts track_record_settings erased_devices installation reading_voids voided_hours
   metric_descriptions sent_labels counter_restarts`.split(/\s+/);
