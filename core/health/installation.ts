@@ -3,7 +3,7 @@ import { hasClockJumped } from '../time/clock-jump.ts';
 import { forecastDiskSpace, type GrowthRate } from './disk-space.ts';
 import type { Finding } from './finding.ts';
 import type { NightlyBackupState } from './nightly-backups.ts';
-import type { PartRestart } from './restarts.ts';
+import { levelOfRestart, type PartRestart } from './restarts.ts';
 
 /** After a Redis outage or a clock step, a running API takes up to 20 s to report again. */
 const API_GRACE_S = 30;
@@ -94,6 +94,13 @@ export function checkInstallation(
   if (packingFailure !== undefined)
     findings.push({ code: 'packing-failed', level: 'warning', facts: { failure: packingFailure } });
   return findings;
+}
+
+export function checkRestarts({ restarts = [] }: InstallationState, nowMs: number): Finding[] {
+  return restarts.flatMap((facts): Finding[] => {
+    const level = levelOfRestart(facts, nowMs);
+    return level === undefined ? [] : [{ code: 'part-restarted', level, facts }];
+  });
 }
 
 export function checkRetention({ trustedMs }: InstallationState, nowMs: number): Finding[] {

@@ -1,6 +1,5 @@
 /** The processes that `telltale start` has restarted: what health shows of them, and when admins are told. */
 import { DAY_MS, HOUR_MS } from '../time/units.ts';
-import type { FindingOf } from './finding.ts';
 
 /** The processes of `telltale start`. With `--small`, `services` stands in for the first six. */
 export const PART_NAMES = [
@@ -41,10 +40,10 @@ export interface PartRestart extends PartExit {
   readonly toldMs?: number | undefined;
 }
 
-export function checkRestarts(restarts: readonly PartRestart[], nowMs: number): FindingOf<'part-restarted'>[] {
-  return restarts
-    .filter(({ atMs }) => Math.abs(nowMs - atMs) < RESTART_SHOWN_MS)
-    .map((facts) => ({ code: 'part-restarted', level: nowMs - facts.atMs < RECENT_MS ? 'warning' : 'info', facts }));
+/** Undefined once health no longer shows the restart. */
+export function levelOfRestart({ atMs }: PartRestart, nowMs: number): 'warning' | 'info' | undefined {
+  if (Math.abs(nowMs - atMs) >= RESTART_SHOWN_MS) return undefined;
+  return nowMs - atMs < RECENT_MS ? 'warning' : 'info';
 }
 
 export const isUntold = ({ atMs, toldMs = -Infinity }: PartRestart): boolean => Math.abs(atMs - toldMs) >= RECENT_MS;

@@ -151,6 +151,13 @@ export const TEST_GROUPS: readonly TestGroup[] = [
   },
   { name: 'gateway journeys', suite: 'full', load: 'platform', paths: /^e2e\/gateway\./, watches: GATEWAY },
   { name: 'health journeys', suite: 'full', load: 'platform', paths: /^e2e\/health\./, watches: /\/(health|probe)\// },
+  {
+    name: 'broken connections',
+    suite: 'full',
+    load: 'platform',
+    paths: /^e2e\/broken-connections\./,
+    watches: /^(runtime\/database|services\/(broadcaster|gateway\/inputs))\/|\/(http|alert-sockets)\//,
+  },
   { name: 'console journeys', suite: 'full', load: 'platform', paths: /^e2e\/manage\./, watches: /^console\// },
   {
     name: 'other journeys',

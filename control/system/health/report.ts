@@ -20,13 +20,13 @@ import {
   checkHeartbeat,
   checkPhoneChannels,
   checkInstallation,
+  checkRestarts,
   checkRetention,
   checkSubscribers,
 } from '../../../core/health/installation.ts';
 import { checkNightlyBackups } from '../../../core/health/nightly-backups.ts';
 import { checkLeftOutEntries } from '../../../core/health/left-out-entries.ts';
 import { findZonesWithOfflineDevices } from '../../../core/health/offline-zones.ts';
-import { checkRestarts } from '../../../core/health/restarts.ts';
 import { checkRouteAccounts } from '../../../core/health/route-accounts.ts';
 import { hasRole, type Actor } from '../../actor.ts';
 import { channelVisibleSql } from '../../notifications/channels/channel-scope.ts';
@@ -81,7 +81,7 @@ export async function buildHealthReport(
     ...(isGlobalAdmin ? checkNightlyBackups(nightly, snapshot.nowMs) : []),
     ...(isGlobalAdmin ? checkHeartbeat(snapshot.installation, hasRealDevices && snapshot.hasChannels) : []),
     ...(isGlobalAdmin ? checkRetention(snapshot.installation, snapshot.nowMs) : []),
-    ...(isGlobalAdmin ? checkRestarts(snapshot.installation.restarts ?? [], snapshot.nowMs) : []),
+    ...(isGlobalAdmin ? checkRestarts(snapshot.installation, snapshot.nowMs) : []),
     ...(isGlobalAdmin ? checkPhoneChannels(snapshot.installation) : []),
     ...(isGlobalAdmin ? checkSubscribers(snapshot.installation, canDetectEarthquakes(rules) !== 'no') : []),
     ...(unsent ? [{ code: 'report-unsent', level: 'warning', facts: { failure: unsent.failure } } as const] : []),
