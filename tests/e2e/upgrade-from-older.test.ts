@@ -29,7 +29,7 @@ test('0.1.0: its data opens, and its simulator and client keep working', first, 
   // That release has no server but uWebSockets.js.
   t.mock.property(process, 'execPath', await prepareNativeNode(folder.path));
   await using platform = await startPlatform({}, release).finally(() => t.mock.reset());
-  using subscriber = await Subscriber.connect(release, platform);
+  using subscriber = await Subscriber.connect(release, platform, '?auth=required');
   await using fleet = await startLoad(platform);
   await subscriber.receives(20);
 
@@ -43,7 +43,7 @@ test('0.1.0: its data opens, and its simulator and client keep working', first, 
 test('0.2.0: its earthquakes, accounts and pending deliveries survive an upgrade', await needs('0.2.0'), async () => {
   const release = await buildRelease('0.2.0');
   await using platform = await startPlatform(SETTINGS, release);
-  using subscriber = await Subscriber.connect(release, platform);
+  using subscriber = await Subscriber.connect(release, platform, '?auth=required');
   await using town = new Town('town', await startControlPlane(platform), ingestPortOf(platform));
   await town.create(10);
   await town.raiseEarthquake();

@@ -19,7 +19,9 @@ export class Subscriber implements Disposable {
   readonly gaps: unknown[] = [];
   readonly client: ClientModule.AlertClient;
 
-  static async connect(tree: string, { alertsUrl: url, createAlertToken: token }: TestPlatform): Promise<Subscriber> {
+  /** @param query `?auth=required` for a client before 0.3.0, which sends its token only if the server demands one */
+  static async connect(tree: string, platform: TestPlatform, query = ''): Promise<Subscriber> {
+    const [url, token] = [platform.alertsUrl + query, platform.createAlertToken];
     const { AlertClient } = (await import(
       pathToFileURL(resolve(tree, 'clients/js/src/index.js')).href
     )) as typeof ClientModule;
