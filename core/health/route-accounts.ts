@@ -16,7 +16,7 @@ const exceeds = (zones: Zones, others: Zones): boolean =>
 
 /**
  * Compares the accounts' zones with those that their routes need. An account that follows its routes differs after
- * devices have moved or changed their tags, because only an admin's action changes what somebody may see.
+ * devices have left a site, or if one has no site, because only an admin takes access away or gives all of it.
  */
 export function checkRouteAccounts(
   accounts: readonly RouteAccount[],

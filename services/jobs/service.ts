@@ -21,6 +21,7 @@ import { startArchiving } from './archive-loop.ts';
 import type { JobsConfig } from './config.ts';
 import { createJobsMetrics, registerJobsGauges } from './metrics.ts';
 import { JobWorker } from './job-worker.ts';
+import { createRouteAccountsLoop } from './route-accounts-loop.ts';
 import { createTrackRecordLoop } from './track-record-loop.ts';
 
 const REDIS_START_TIMEOUT_MS = 20_000;
@@ -95,6 +96,9 @@ export async function startJobs(context: ServiceContext<JobsConfig>): Promise<vo
   });
   resources.deferBestEffort('reports', () => reporting.close());
 
+  const following = createRouteAccountsLoop({ database, redis }, log);
+  resources.deferBestEffort('route accounts', () => following.close());
+
   const grading = createTrackRecordLoop({ database, redis }, clients, registry, log);
   resources.deferBestEffort('track record', () => grading.close());
 
@@ -110,6 +114,7 @@ export async function startJobs(context: ServiceContext<JobsConfig>): Promise<vo
   measuring.start();
   reconciling.start();
   reporting.start();
+  following.start();
   grading.start();
   // Start the worker last, so that a process that fails to start takes no jobs.
   const worker = openJobWorker<JobData>(

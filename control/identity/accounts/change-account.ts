@@ -5,7 +5,12 @@ import { diffFields } from '../../security/audit/audit-entry.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { revokeOverprivilegedInvitations } from '../invitations/invitations.ts';
 import { followOwner } from '../../notifications/channels/own-phones.ts';
-import { followRoutes, isUnreviewed, saveFollowsRoutes } from '../../notifications/routes/route-accounts.ts';
+import {
+  followRoutes,
+  isUnreviewed,
+  loadZonesOfRoutesNaming,
+  saveFollowsRoutes,
+} from '../../notifications/routes/route-accounts.ts';
 import { errorOutcome, type Outcome } from '../../outcome.ts';
 import { removeSecondFactor } from '../second-factor/change-second-factor.ts';
 import { unlinkSsoIdentities } from '../sso/stored-identity.ts';
@@ -54,7 +59,8 @@ export async function changeAccount(
       return errorOutcome('version-mismatch', detail);
     }
     const { zones: wanted = [] } = change;
-    const outOfScope = checkZonesGrantable(actor, wanted);
+    const granted = change.follows_routes === true ? await loadZonesOfRoutesNaming(client, handle) : wanted;
+    const outOfScope = checkZonesGrantable(actor, granted);
     if (outOfScope !== undefined) return { ok: false, error: outOfScope };
     const zones = await checkZonesExist(client, change.zones);
     if (!zones.ok) return zones;
@@ -83,7 +89,7 @@ export async function changeAccount(
       ...(follows !== undefined && { follows_routes: follows }),
     };
     const compared = diffFields(current, after);
-    // Asking again to follow the routes catches up with devices that have moved.
+    // Asking again to follow the routes drops the sites that their devices have left.
     if (compared === undefined && follows !== true) return successResult({ result: before, audit: [] });
     if (change.email !== undefined) {
       const written = await saveVerifiedEmailAddress(client, keyRing, before, change.email);

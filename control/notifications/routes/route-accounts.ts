@@ -1,16 +1,20 @@
 /** An account that was made for an address in a route has the zones that its routes need, until an admin chooses others. */
-import type { PoolClient } from 'pg';
+import type { Pool, PoolClient } from 'pg';
 import {
+  peopleNamedBy,
   uniteZones,
   zonesNeededByAccount,
   zonesNeededByRoute,
   type RoutedFleet,
 } from '../../../core/notifications/recipient-zones.ts';
-import type { Actor } from '../../actor.ts';
+import { successResult } from '../../../core/result.ts';
+import { SYSTEM_ACTOR, type Actor } from '../../actor.ts';
+import { changeWithAudit } from '../../change-with-audit.ts';
 import { deviceSiteIdSql, deviceZonesSql } from '../../fleet/zones/device-in-zone.ts';
 import { accountAuditSubject } from '../../identity/accounts/stored-account.ts';
 import { diffFields, type AuditEvent } from '../../security/audit/audit-entry.ts';
 import { intersectZones, type ZoneScope } from '../../zone-scope.ts';
+import { zonesOfRoute } from './route-scope.ts';
 import { loadRoutes, type StoredRoute } from './stored-route.ts';
 
 type Database = Pick<PoolClient, 'query'>;
@@ -48,8 +52,44 @@ export async function followRoutes(
   actor: Actor,
   handles: readonly string[],
 ): Promise<readonly AuditEvent[]> {
+  // A zone admin can sign in to the account, so must not bring it any zone beyond their own.
+  return await updateZones(client, handles, ({ handle, zones }, routes, fleet) =>
+    intersectZones(zonesNeededByAccount(handle, routes, fleet), uniteZones([zones, actor.zones])),
+  );
+}
+
+/**
+ * Adds the sites that routes have come to cover because a device was added, moved or tagged, or its alerts would not
+ * reach these accounts. It takes no site away, where an alert may still be active, and leaves it to an admin to give all
+ * of them for the sake of a device without a site.
+ */
+export async function followDevices(database: Pool): Promise<void> {
+  const { rows } = await database.query<{ handle: string }>(
+    'SELECT handle FROM accounts JOIN route_accounts ON account_id = id WHERE follows_routes AND zones IS NOT NULL',
+  );
+  if (rows.length === 0) return;
+  const handles = rows.map(({ handle }) => handle);
+  await changeWithAudit(database, SYSTEM_ACTOR, 'admin', async (client) => {
+    const audit = await updateZones(client, handles, ({ handle, zones }, routes, fleet) => {
+      const devices = fleet.devices.filter((device) => device.zones.length > 0);
+      return uniteZones([zones, zonesNeededByAccount(handle, routes, { ...fleet, devices }) ?? []]);
+    });
+    return successResult({ result: undefined, audit });
+  });
+}
+
+interface FollowingAccount {
+  readonly handle: string;
+  readonly zones: ZoneScope;
+}
+
+async function updateZones(
+  client: Database,
+  handles: readonly string[],
+  choose: (account: FollowingAccount, routes: readonly StoredRoute[], fleet: RoutedFleet) => ZoneScope,
+): Promise<readonly AuditEvent[]> {
   // The lock comes first, so that of two routes saved at once, the second sees the first.
-  const { rows: accounts } = await client.query<{ handle: string; zones: ZoneScope }>(
+  const { rows: accounts } = await client.query<FollowingAccount>(
     `SELECT handle, zones FROM accounts a JOIN route_accounts r ON r.account_id = a.id
      WHERE r.follows_routes AND handle = ANY($1) ORDER BY a.id FOR UPDATE`,
     [handles],
@@ -58,15 +98,21 @@ export async function followRoutes(
   const routes = await loadRoutes(client);
   const fleet = await loadRoutedFleet(client, routes);
   const audit: AuditEvent[] = [];
-  for (const { handle, zones: before } of accounts) {
-    // A zone admin can sign in to the account, so must not bring it any zone beyond their own.
-    const zones = intersectZones(zonesNeededByAccount(handle, routes, fleet), uniteZones([before, actor.zones]));
-    const compared = diffFields({ zones: before }, { zones });
+  for (const account of accounts) {
+    const { handle } = account;
+    const zones = choose(account, routes, fleet);
+    const compared = diffFields({ zones: account.zones }, { zones });
     if (compared === undefined) continue;
     await client.query('UPDATE accounts SET zones = $2, version = version + 1 WHERE handle = $1', [handle, zones]);
     audit.push({ action: 'account.change', subject: accountAuditSubject(handle), ...compared });
   }
   return audit;
+}
+
+/** The zones that the routes which name the account could ever give it. */
+export async function loadZonesOfRoutesNaming(client: Database, handle: string): Promise<ZoneScope> {
+  const naming = (await loadRoutes(client)).filter(({ route }) => peopleNamedBy(route).includes(handle));
+  return uniteZones(naming.map(zonesOfRoute));
 }
 
 /** Whether an earlier release may have given the account more zones than its route needed, and no admin has checked. */

@@ -928,8 +928,8 @@ export const englishFindingTexts: FindingTranslations = {
   ],
   'accounts-lack-sites': ({ handles }) => [
     'people miss some alerts of their notification routes',
-    `the routes of ${handles.join(', ')} now cover devices in sites that these accounts cannot see`,
-    'under Settings, People, open the access of each and save it, or run "telltale accounts set <username> --follow-routes"',
+    `the routes of ${handles.join(', ')} cover devices that these accounts cannot see`,
+    'put those devices into a site; or, to give an account all that its routes cover, save its access under Settings, People, or run "telltale accounts set <username> --follow-routes"',
   ],
   'address-rejected': ({ handles, failure }) => [
     `emails to ${list(handles)} are rejected`,

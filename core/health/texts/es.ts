@@ -932,8 +932,8 @@ export const spanishFindingTexts: FindingTranslations = {
   ],
   'accounts-lack-sites': ({ handles }) => [
     'hay personas que no reciben todas las alertas de sus rutas de notificación',
-    `las rutas de ${handles.join(', ')} abarcan ahora dispositivos de sitios que estas cuentas no pueden ver`,
-    'en Ajustes, Personas, abra el acceso de cada una y guárdelo, o ejecute "telltale accounts set <usuario> --follow-routes"',
+    `las rutas de ${handles.join(', ')} abarcan ahora dispositivos que estas cuentas no pueden ver`,
+    'asigne un sitio a esos dispositivos; o, para dar a una cuenta todo lo que abarcan sus rutas, guarde su acceso en Ajustes, Personas, o ejecute "telltale accounts set <usuario> --follow-routes"',
   ],
   'address-rejected': ({ handles, failure }) => [
     `se rechazan los correos a ${list(handles)}`,

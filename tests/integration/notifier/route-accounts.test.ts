@@ -10,6 +10,8 @@ import { addRoute, removeRoute } from '../../../control/notifications/routes/cha
 import { buildHealthReport } from '../../../control/system/health/report.ts';
 import { HealthSnapshotReader } from '../../../control/system/health/snapshot.ts';
 import { readMigration, splitMigration } from '../../../platform/postgres/migration-files.ts';
+import { createLogger } from '../../../platform/log/logger.ts';
+import { createRouteAccountsLoop } from '../../../services/jobs/route-accounts-loop.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { Registry } from '../../../testbed/registry/registry.ts';
 import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
@@ -112,21 +114,28 @@ test('routes widen neither an operator, nor an account beyond the zones of the a
   assert.equal((await change(platform, 'ana', { follows_routes: true })).ok, false);
 
   const northern: Actor = { ...SIGNED_IN, zones: ['north'] };
+  assert.equal((await change(platform, 'ben', { follows_routes: true }, northern)).ok, false);
+  await platform.changeRoute('all', { to: { people: ['ana'] } });
   valueOf(await change(platform, 'ben', { follows_routes: true }, northern));
   valueOf(await addRoute(platform.stores, northern, newRouteSchema.parse(routeTo('ben', 'own'))));
   assert.deepEqual(await zonesOf(platform, 'ben'), ['north']);
 });
 
-test('health names an account whose route has come to cover another site, until it follows again', async () => {
+test('an account gets a site that its route has come to cover, but only an admin gives it all sites', async () => {
   await using platform = await openSites();
   await platform.addPerson('ana', RECIPIENT);
   await platform.addRoute(routeTo('ana', 'ovens', { tags: ['oven'] }));
-  await platform.stores.database.query(`UPDATE devices SET tags = '{oven}' WHERE id = 'n1'`);
+  await platform.stores.database.query(`UPDATE devices SET tags = '{oven}' WHERE id IN ('n1', 'van')`);
   await platform.projectRegistry();
+  const loop = createRouteAccountsLoop(platform.stores, createLogger('test', 'silent'));
+  loop.start();
+  await eventually(async () => assert.deepEqual(await zonesOf(platform, 'ana'), ['east', 'north'])).finally(() =>
+    loop.close(),
+  );
   assert.deepEqual(await listedIn(platform, 'accounts-lack-sites'), ['ana']);
   const { code, stderr } = await runTelltale(['accounts', 'set', 'ana', '--follow-routes'], platform.settings);
   assert.equal(code, 0, stderr);
-  assert.deepEqual(await zonesOf(platform, 'ana'), ['east', 'north']);
+  assert.equal(await zonesOf(platform, 'ana'), null);
   assert.deepEqual(await listedIn(platform, 'accounts-lack-sites'), []);
 });
 

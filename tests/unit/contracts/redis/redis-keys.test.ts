@@ -87,6 +87,7 @@ test('what is stored is found under the same names by every release', () => {
     demo: 'tt:{demo}',
     demoStationsPaused: 'tt:{demo}:on-request',
     shardCount: 'tt:{registry}:shards',
+    mqttGroup: 'tt:{registry}:mqtt-group',
     registryVersion: 'tt:{registry}:version',
     registryChange: 'tt:{registry}:last-change',
     registryWriter: 'tt:{registry}:writer',
