@@ -97,7 +97,8 @@ export function checkInstallation(
 }
 
 export function checkRestarts({ restarts = [] }: InstallationState, nowMs: number): Finding[] {
-  return restarts.flatMap((facts): Finding[] => {
+  const newestFirst = restarts.toSorted((a, b) => b.atMs - a.atMs);
+  return newestFirst.flatMap((facts): Finding[] => {
     const level = levelOfRestart(facts, nowMs);
     return level === undefined ? [] : [{ code: 'part-restarted', level, facts }];
   });

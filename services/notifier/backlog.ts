@@ -40,8 +40,10 @@ export class BacklogMetrics implements NotifierGauges {
       cursor === null ? '-' : `(${String(JSON.parse(cursor))}`,
     );
     this.#historyLagS = await this.#ageOfFirst(redisKeys.notifyHistory, '-');
+    // Metrics need no token, so the id of an operator's own phone loses the username in its middle.
     const { rows } = await this.#stores.database.query<ChannelBacklog>(
-      `SELECT c.id, count(d.id)::int AS waiting, coalesce(extract(epoch FROM now() - min(d.wanted_at)), 0)::float8 AS oldest_s,
+      `SELECT CASE WHEN c.owner IS NULL THEN c.id ELSE regexp_replace(c.id, '-.*-', '-') END AS id,
+         count(d.id)::int AS waiting, coalesce(extract(epoch FROM now() - min(d.wanted_at)), 0)::float8 AS oldest_s,
          (c.failing_since IS NOT NULL AND NOT c.disabled)::int AS failing
        FROM channels c LEFT JOIN deliveries d ON d.channel_id = c.id AND d.state = 'waiting' AND d.wanted_at <= now()
        GROUP BY c.id ORDER BY c.id`,

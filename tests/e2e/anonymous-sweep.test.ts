@@ -65,6 +65,13 @@ before(async () => {
     return items[0]?.id ?? assert.fail('no alert');
   });
   await user.call('PUT', `/alerts/${alertId}/acknowledgement`, {});
+  await user.call('POST', '/me/phones', {
+    app: 'ntfy',
+    name: 'Phone',
+    url: `http://127.0.0.1:${await findFreePort()}/topic`,
+  });
+  const readMetrics = async () => await (await fetch(`${urlOf('TELLTALE_NOTIFIER_ADMIN_PORT')}/metrics`)).text();
+  await eventually(async () => assert.match(await readMetrics(), /channel="phone-/));
 
   // The sweep would prove nothing unless a client with a token finds all three.
   const subscriber = new ApiClient(urlOf('TELLTALE_BROADCASTER_PORT'), await telltale(['token']));
@@ -168,6 +175,14 @@ async function sweep(ports: readonly string[]): Promise<readonly string[]> {
   await Promise.all(ports.map(sweepPort));
   return [...leaks];
 }
+
+test('Telltale does not take its own requests for a program without a token', async () => {
+  const { findings } = await admin.call<HealthResponse>('GET', '/health');
+  assert.equal(
+    findings.find(({ code }) => code === 'subscriber-without-token'),
+    undefined,
+  );
+});
 
 test('no route of any service shows a device id, a reading or a username to a client without a token', async () => {
   assert.deepEqual(await sweep([...Object.keys(SERVICE_PORTS), GATEWAY_PORT]), []);

@@ -216,7 +216,8 @@ export class HealthProbe {
   async #checkBroadcaster(): Promise<string | null> {
     const { broadcasterUrl } = this.#options;
     if (broadcasterUrl === undefined) return null;
-    const url = new URL('/v1/alerts/active', broadcasterUrl);
+    // Without the filter, health would report this request as a program that lacks a token.
+    const url = new URL('/v1/alerts/active?kinds=quorum', broadcasterUrl);
     const status = await this.#requestBroadcaster(url);
     // A 4xx status, such as a request for a token, still shows that the broadcaster is up.
     return status === undefined
