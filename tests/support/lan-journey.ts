@@ -134,6 +134,7 @@ test('an admin sets up a phone without editing a file or restarting by hand', as
   // The admin's tab is still on loopback, but an invitation must work for others.
   await click(page, 'People');
   await press(page, 'Create invitation link');
+  await press(page, 'Invite without access');
   await shows(page, `${CONSOLE}/#join=`);
 
   await click(page, 'Setup');
