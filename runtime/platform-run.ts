@@ -22,6 +22,7 @@ import { RunLoop } from '../platform/lifecycle/run-loop.ts';
 import { createLogger } from '../platform/log/logger.ts';
 import { NightlyBackups } from './backup/nightly-backups.ts';
 import { keepReserve } from './process/full-disk.ts';
+import { sendBackNotice } from './supervisor/stop-notices.ts';
 import type { LocalStack } from './stack.ts';
 import { toConnectableUrl } from './settings/urls.ts';
 
@@ -114,6 +115,9 @@ export class LocalStackRun {
     };
     const loop = new RunLoop({ name: 'upkeep', log: createLogger('start', 'silent'), pauseMs: MINUTE_MS, pass });
     loop.start();
+    const closed = new AbortController();
+    sendBackNotice(this.#stack, closed.signal).catch(() => undefined);
+    this.#stack.onClose({ [Symbol.asyncDispose]: () => Promise.resolve(closed.abort()) });
     this.#stack.onClose({ [Symbol.asyncDispose]: () => loop.close() });
   }
 

@@ -4,6 +4,8 @@ import { findLanOverride, withLanDefaults } from './settings/lan-access.ts';
 
 export interface RunControl {
   readonly lanOverride: string | undefined;
+  /** Whether a failure of this start leads back to the previous settings, instead of ending Telltale. */
+  readonly isTrial: boolean;
   /** Call once the platform is ready. Resolves when the console asks for a restart. */
   readonly untilRestart: () => Promise<'restart'>;
 }
@@ -21,18 +23,18 @@ export async function runWithRestarts(run: (control: RunControl) => Promise<numb
   const given = { ...process.env };
   let request = Promise.withResolvers<'restart'>();
   process.on(RESTART_SIGNAL, () => request.resolve('restart'));
-  const runWith = (merged: NodeJS.ProcessEnv, onReady: () => void) => {
+  const runWith = (merged: NodeJS.ProcessEnv, onReady?: () => void) => {
     request = Promise.withResolvers();
     replaceEnvironment(withLanDefaults(merged));
     const untilRestart = () => {
-      onReady();
+      onReady?.();
       return request.promise;
     };
-    return run({ lanOverride: findLanOverride(given, merged), untilRestart });
+    return run({ lanOverride: findLanOverride(given, merged), isTrial: onReady !== undefined, untilRestart });
   };
 
   let working = mergeSettingsFile(given);
-  let outcome = await runWith(working, () => undefined);
+  let outcome = await runWith(working);
   while (outcome === 'restart') {
     const previous = working;
     try {
@@ -42,7 +44,7 @@ export async function runWithRestarts(run: (control: RunControl) => Promise<numb
       if (working !== previous) throw error;
       console.error(`${error instanceof Error ? error.message : String(error)}\nReturning to the previous settings.`);
       await saveSetting(dataFolderOf(given), 'TELLTALE_DEV_LAN_HOST', previous['TELLTALE_DEV_LAN_HOST']);
-      outcome = await runWith(previous, () => undefined);
+      outcome = await runWith(previous);
     }
   }
   return outcome;

@@ -63,6 +63,7 @@ export class LocalStack {
   #migration: StartMigration | undefined;
   #closing = false;
   #haveServicesStarted = false;
+  #hasTriedDatabase = false;
   #isKilling = false;
 
   constructor(
@@ -81,13 +82,26 @@ export class LocalStack {
     return join(this.settings.TELLTALE_DEV_DIR, 'logs', `${name}.log`);
   }
 
-  /** Locks the data folder and starts the embedded stores, without any service. */
-  async startStores(): Promise<{ redisUrl: string; databaseUrl: string }> {
+  /** Locks the data folder, unless this stack already has. Rejects if another process holds it. */
+  async holdFolder(): Promise<void> {
+    if (this.#guard !== undefined) return;
     const folder = this.settings.TELLTALE_DEV_DIR;
     await mkdir(join(folder, 'logs'), { recursive: true, mode: 0o700 });
     this.onClose(await lockFolder(folder));
     this.#guard = startOrphanProcessGuard();
     this.onClose(this.#guard);
+  }
+
+  /** For the notice of a start that has failed before it came to the embedded database, which has the channels. */
+  async openDatabaseIfUntried(): Promise<void> {
+    if (this.settings.DATABASE_URL !== undefined || this.#hasTriedDatabase) return;
+    await requireFreePorts(this.settings, /_POSTGRES_/);
+    await this.#startDatabase();
+  }
+
+  /** Locks the data folder and starts the embedded stores, without any service. */
+  async startStores(): Promise<{ redisUrl: string; databaseUrl: string }> {
+    await this.holdFolder();
     const redisUrl = this.settings.REDIS_URL ?? (await this.#startRedis());
     const databaseUrl = this.settings.DATABASE_URL ?? (await this.#startDatabase());
     return { redisUrl, databaseUrl };
@@ -238,6 +252,7 @@ export class LocalStack {
   }
 
   async #startDatabase(): Promise<string> {
+    this.#hasTriedDatabase = true;
     this.#print('Opening the embedded database...');
     const { TELLTALE_DEV_DIR: folder, TELLTALE_DEV_POSTGRES_PORT: port } = this.settings;
     const logPath = this.logPath('pglite');
@@ -305,20 +320,21 @@ export class LocalStack {
 
   async #startServicePart(plan: ServiceProcessPlan): Promise<SupervisedPart> {
     const { name, services, program, env, memory, hasLowPriority } = plan;
-    const start = async (): Promise<RunningProcess> => {
-      const running = await this.startUnsupervised({
+    const start = (): Promise<RunningProcess> =>
+      this.startUnsupervised({
         name,
         command: process.execPath,
         args: [...memory.nodeOptions, compiledProgramPath(program)],
         env: { ...memory.env, ...env },
         onLine: createWarningLogForwarder(name, (warning) => this.#repeatsOutage(warning)),
       });
-      if (this.#haveServicesStarted && hasLowPriority) await lowerPriority(running.pid);
-      return running;
+    const untilReady = async (running: RunningProcess): Promise<void> => {
+      await this.#waitForServices(plan, running);
+      if (hasLowPriority) await lowerPriority(running.pid);
     };
     // The services of a process stop one after another.
     const stopDeadlineMs = services.length * STOP_DEADLINE_MS;
-    return await this.startSupervised({ name, logPath: this.logPath(name), start }, { stopDeadlineMs });
+    return await this.startSupervised({ name, logPath: this.logPath(name), start, untilReady }, { stopDeadlineMs });
   }
 
   async #waitForServices({ name, services }: ServiceProcessPlan, running: RunningProcess): Promise<void> {

@@ -9,7 +9,7 @@ import { parseStackSettings } from '../runtime/settings/settings.ts';
 import { describeReleasedReserve, explainFullDisk, isDiskFull, releaseReserve } from '../runtime/process/full-disk.ts';
 import { readFreeBytes } from '../platform/files/free-space.ts';
 import { LocalStack } from '../runtime/stack.ts';
-import { sendStopNotice } from '../runtime/supervisor/send-stop-notice.ts';
+import { sendStopNotice } from '../runtime/supervisor/stop-notices.ts';
 import { parseStartOptions, type StartOptions } from '../runtime/settings/start-options.ts';
 import { StatusLine } from '../runtime/terminal/status-line.ts';
 import { runMain } from '../runtime/process/failure.ts';
@@ -81,6 +81,18 @@ function explainHttpFallback(): string | undefined {
   return hasUpstreamFailed === true ? `using ${description}` : undefined;
 }
 
+async function tellOfFailure(stack: LocalStack, error: unknown, freeBytes: number | undefined): Promise<void> {
+  const { fatalExit } = stack.supervisor;
+  const [reason = ''] = (error instanceof Error ? error.message : String(error)).split('\n');
+  const result = await sendStopNotice(
+    stack,
+    fatalExit === undefined
+      ? { kind: 'start-failed', reason }
+      : { kind: 'part-failed', ...fatalExit, isDiskFull: isDiskFull(freeBytes) },
+  );
+  if (result !== undefined) console.error(result);
+}
+
 async function runStack(options: StartOptions, stop: AbortSignal, control: RunControl): Promise<Outcome['exitCode']> {
   const settings = parseStackSettings(process.env);
   assertDataNotMoved(settings);
@@ -102,10 +114,9 @@ async function runStack(options: StartOptions, stop: AbortSignal, control: RunCo
   } catch (error) {
     const freeBytes = await readFreeBytes(folder);
     if (stop.aborted || !(await releaseReserve(folder, freeBytes))) {
-      const { fatalExit, hasRun } = stack.supervisor;
       // Somebody who has just started Telltale in a terminal sees the failure there.
-      if (fatalExit !== undefined && !stop.aborted && (hasRun || !process.stderr.isTTY))
-        console.error(await sendStopNotice(settings, { ...fatalExit, isDiskFull: isDiskFull(freeBytes) }, hasRun));
+      const isUnseen = stack.supervisor.hasRun || !(process.stderr.isTTY || control.isTrial);
+      if (isUnseen && !stop.aborted) await tellOfFailure(stack, error, freeBytes);
       throw explainFullDisk(error, folder, freeBytes);
     }
     await stack.kill();

@@ -120,14 +120,14 @@ export function advanceHealthNoticeState(
   return { state };
 }
 
-/** The findings that remain when no problem is left. Those reported as problems earlier come first. */
+/** The findings that remain when no problem is left, which a past restart is not. Those reported as problems earlier come first. */
 export function warningAndSetupFindings(
   findings: readonly Finding[],
   { reported }: HealthNoticeState,
 ): readonly Finding[] {
   const known = new Set(reported);
   return findings
-    .filter(({ level }) => level === 'warning' || level === 'setup')
+    .filter(({ code, level }) => (level === 'warning' || level === 'setup') && code !== 'part-restarted')
     .sort((a, b) => Number(known.has(findingKey(b))) - Number(known.has(findingKey(a))));
 }
 

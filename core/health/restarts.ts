@@ -36,6 +36,8 @@ export interface PartRestart extends PartExit {
   readonly atMs: number;
   /** Its exits within `RESTART_SHOWN_MS` before that, this one included. */
   readonly count: number;
+  /** Set if every restart of the part has failed so far. */
+  readonly isFailing?: boolean | undefined;
   /** The `atMs` of the last restart that admins were told of. */
   readonly toldMs?: number | undefined;
 }

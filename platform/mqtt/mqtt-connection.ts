@@ -55,6 +55,7 @@ export class MqttConnection {
   #failures = 0;
   #connectedAtMs = Infinity;
   #isLossLogged = false;
+  #hasStarted = false;
   #stopping = false;
   /** Number of disconnects so far. */
   #disconnects = 0;
@@ -95,6 +96,7 @@ export class MqttConnection {
   }
 
   start(): void {
+    this.#hasStarted = true;
     this.#client.connect();
   }
 
@@ -107,7 +109,8 @@ export class MqttConnection {
   async close(): Promise<void> {
     this.#stopping = true;
     await this.#processing;
-    await this.#client.endAsync(!this.connected);
+    // MQTT.js throws if a client that has never connected is ended.
+    if (this.#hasStarted) await this.#client.endAsync(!this.connected);
   }
 
   async #receive(packet: IPublishPacket, done: (error?: Error) => void): Promise<void> {

@@ -26,7 +26,9 @@ await runMain(async () => {
   const stop = new Promise((resolve) => process.once('SIGTERM', resolve).once('SIGINT', resolve));
   freeLibrariesOnceCompiled();
   const db = await openPgliteFolder(folder, { isSmall: flag === '--small', onPanic: exitAtOnce });
-  const server = await serveDatabase(db, Number(port), (error) => exitAtOnce(toLoggableError(error).message));
+  const onFault = (error: unknown): never => exitAtOnce(toLoggableError(error).message);
+  // The open database would keep this process alive without a port, and the supervisor would wait for it for ever.
+  const server = await serveDatabase(db, Number(port), onFault).catch(onFault);
   const log = createLogger('pglite', 'info');
   const url = `postgres://postgres@127.0.0.1:${port}/postgres`;
   const pool = openPostgresPool(

@@ -3,6 +3,7 @@ import { ALL_INTERFACES } from '../../contracts/api/network-access.ts';
 import { GATEWAY_EXIT_CODES } from '../../services/gateway/config.ts';
 import { withStartPool } from '../database/with-start-pool.ts';
 import type { ExitStatus } from '../process/exit-status.ts';
+import type { RunningProcess } from '../process/running-process.ts';
 import { waitUntilReady } from '../process/wait-until-ready.ts';
 import { compiledProgramPath } from '../settings/compiled.ts';
 import { withoutTelltaleSettings } from '../settings/environment.ts';
@@ -55,9 +56,11 @@ export async function startLocalGateway(stack: LocalStack, urls: PlatformUrls): 
     );
 
   let isReady = false;
+  const untilReady = (running: RunningProcess) => waitUntilReady(running, () => Promise.resolve(isReady), Infinity);
   const forwardWarning = createWarningLogForwarder('gateway', () => stack.supervisor.hasOutage);
-  const start = () =>
-    stack.startUnsupervised({
+  const start = () => {
+    isReady = false;
+    return stack.startUnsupervised({
       name: 'gateway',
       command: process.execPath,
       args: [
@@ -76,11 +79,19 @@ export async function startLocalGateway(stack: LocalStack, urls: PlatformUrls): 
         forwardWarning(line);
       },
     });
+  };
   const gateway = await stack.startSupervised(
-    { name: 'gateway', logPath: stack.logPath('gateway'), start, isOptional: true, isFinal: reportIfRevoked },
+    {
+      name: 'gateway',
+      logPath: stack.logPath('gateway'),
+      start,
+      untilReady,
+      isOptional: true,
+      isFinal: reportIfRevoked,
+    },
     { mustStopCleanly: false },
   );
-  await waitUntilReady(gateway.running, () => Promise.resolve(isReady), Infinity);
+  await untilReady(gateway.running);
   const url = `http://${lanHost ?? host}:${port}`;
   return { id: chosen.id, input: { url, secret, secretPath: join(folder, SECRET_FILE) } };
 }

@@ -13,7 +13,7 @@ export class RestartReporter {
     this.#redisUrl = redisUrl;
   }
 
-  add(exit: PartExit, atMs: number): void {
+  add(exit: PartExit & Pick<PartRestart, 'isFailing'>, atMs: number): void {
     const timesMs = [...(this.#exitTimesMs.get(exit.part) ?? []).filter((ms) => atMs - ms < RESTART_SHOWN_MS), atMs];
     this.#exitTimesMs.set(exit.part, timesMs);
     this.#unwritten.set(exit.part, { ...exit, atMs, count: timesMs.length });

@@ -17,6 +17,8 @@ export interface PartSpec {
   readonly logPath: string;
   /** Starts a process of this part. Rejects if it cannot be spawned or, where it waits for that, does not become ready. */
   readonly start: () => Promise<RunningProcess>;
+  /** For a `start` that does not wait. A restart counts once this resolves; it rejects if the process exits first. */
+  readonly untilReady?: (running: RunningProcess) => Promise<void>;
   /** Alerts of other devices go on without this part, so it is restarted for ever instead of ending the platform. */
   readonly isOptional?: boolean;
   /** Whether the process has ended for a reason that a restart cannot remove, and that the caller deals with. */
@@ -31,6 +33,8 @@ export interface PartFailure {
   readonly error: Error;
   /** This failure and those before it, since the part last ran stably. */
   readonly inARow: number;
+  /** Whether this failure is the first for which the back-off has no pause left. */
+  readonly endsBackoff: boolean;
 }
 
 export interface PartObserver {
@@ -81,7 +85,13 @@ export class SupervisedPart {
     const { signal } = this.#released;
     const spec = this.#spec;
     const pauseMs = BACKOFF_MS[this.#failuresInARow++] ?? (spec.isOptional === true ? BACKOFF_MS.at(-1) : undefined);
-    const failure = { spec, exit, error, inARow: this.#failuresInARow };
+    const failure = {
+      spec,
+      exit,
+      error,
+      inARow: this.#failuresInARow,
+      endsBackoff: this.#failuresInARow === BACKOFF_MS.length + 1,
+    };
     if (signal.aborted || !(await this.#observer.onFailure(failure, pauseMs !== undefined))) return false;
     if (!(await delay(pauseMs, true, { signal }).catch(() => false))) return false;
     try {
@@ -90,8 +100,12 @@ export class SupervisedPart {
       return await this.#restart(undefined, cause instanceof Error ? cause : new Error(String(cause)));
     }
     this.#startedMs = performance.now();
-    if (this.#released.signal.aborted) this.#running.kill('SIGTERM');
-    else this.#observer.onRestart();
+    if (this.#released.signal.aborted) {
+      this.#running.kill('SIGTERM');
+      return false;
+    }
+    // An exit before it is ready is the next failure, which `watch` deals with.
+    void (spec.untilReady?.(this.#running) ?? Promise.resolve()).then(this.#observer.onRestart, () => undefined);
     return true;
   }
 }

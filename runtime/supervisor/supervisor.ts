@@ -42,8 +42,12 @@ export class Supervisor {
 
   /** Whether a part on which others depend is down, or has only just come back. */
   get hasOutage(): boolean {
+    return this.hadOutageWithin(RECONNECT_MS);
+  }
+
+  hadOutageWithin(ms: number): boolean {
     const isDown = this.#down.keys().some(({ isOptional }) => isOptional !== true);
-    return this.#fatalExit !== undefined || isDown || this.hasJustRestarted;
+    return this.#fatalExit !== undefined || isDown || performance.now() - this.#restartedMs < ms;
   }
 
   async start(spec: PartSpec): Promise<SupervisedPart> {
@@ -80,7 +84,10 @@ export class Supervisor {
     await this.#reporter?.flush();
   }
 
-  async #handleFailure({ spec, exit, error, inARow }: PartFailure, hasRestartsLeft: boolean): Promise<boolean> {
+  async #handleFailure(
+    { spec, exit, error, inARow, endsBackoff }: PartFailure,
+    hasRestartsLeft: boolean,
+  ): Promise<boolean> {
     const atMs = Date.now();
     const { name: part, logPath } = spec;
     const name = capitaliseClause(englishPartTexts.names[part]);
@@ -96,6 +103,10 @@ export class Supervisor {
     const freeBytes = await readFreeBytes(this.#folder);
     if (!this.#down.has(spec))
       this.#down.set(spec, { exit: { part, exit, logPath, isDiskFull: isDiskFull(freeBytes) }, atMs });
+    // An optional part is tried for ever, and may never come back, so people are told now.
+    if (endsBackoff)
+      this.#reporter?.add({ part, exit, logPath, isDiskFull: isDiskFull(freeBytes), isFailing: true }, atMs);
+    void this.reportRestarts();
     const isReleased = await releaseReserve(this.#folder, freeBytes).catch(() => false);
     if (isReleased) this.#print(describeReleasedReserve(this.#folder));
     return true;

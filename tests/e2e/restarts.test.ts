@@ -1,7 +1,8 @@
 /** What `telltale start` does when one of its processes dies. The tests share one installation, and build on each other. */
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
@@ -158,25 +159,32 @@ test('a part that keeps failing ends the platform, and the phone is told without
   assert.equal(messages(/^Telltale has stopped, because Redis fails\n.*logs\/redis\.log/).length, 1);
 });
 
-test('once somebody has signed in, a start writes no sign-in link to a log, and --small restarts its shared process', async () => {
+test('the next start says that Telltale works again, logs no sign-in link, and with --small restarts the shared process', async () => {
   start = await npmStart(['--no-sim', '--small'], settings);
   assert.doesNotMatch(start.output(), /#welcome=/);
   admin = await new ApiClient(start.link).signInByLink(await createSignInLink(folder));
   signalAll(findProcesses(/shared-main/), 'SIGKILL');
   await eventually(() => assert.equal(messages(/shared process of the services was restarted/).length, 1), WITHIN_MS);
   await admin.call('GET', '/health');
+  await eventually(() => assert.equal(messages(/^Telltale is working again/).length, 1), WITHIN_MS);
+  await eventually(() => assert.ok(!existsSync(join(folder, 'stop-notice.json')), 'the all-clear would be repeated'));
   await start.stop();
 });
 
 test('a start that fails unattended tells the phone too, but not at every attempt', async () => {
-  await writeFile(join(folder, 'pglite/global/pg_control'), 'damaged');
   const tryStart = async (): Promise<string> => {
     await using program = await startProgram('scripts/start.js', ['--no-sim'], settings);
     assert.equal((await program.running.exited).code, 1);
     return program.running.lastLines(Infinity).join('\n');
   };
-  await rm(join(folder, 'stop-notices.json'));
+  {
+    await using _rival = createServer().listen(Number(settings['TELLTALE_API_PORT']), '127.0.0.1');
+    assert.match(await tryStart(), /Admins have been told/);
+    assert.match(await tryStart(), /Admins have already been told/);
+    assert.equal(messages(/^Telltale cannot start\n.*TELLTALE_API_PORT/).length, 1);
+  }
+  await rm(join(folder, 'stop-notice.json'));
+  await writeFile(join(folder, 'pglite/global/pg_control'), 'damaged');
   assert.match(await tryStart(), /Admins have been told[^]*The embedded database cannot be opened/);
-  assert.match(await tryStart(), /Admins have already been told/);
   assert.equal(messages(/^Telltale has stopped, because the embedded database fails/).length, 1);
 });

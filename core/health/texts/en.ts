@@ -44,7 +44,9 @@ function where(zones: readonly string[] | null): string {
   return zones.length === 0 ? ' outside all zones' : ` in ${list(zones)}`;
 }
 
-function timeFailureFix(failure: string): string | undefined {
+function specificFixOf(failure: string): string | undefined {
+  if (failure.endsWith('temporary-reduced-capacity'))
+    return 'check that Redis has free memory, that its replicas answer, and that a worker keeps up; ingest itself is running';
   if (isClockFailure(failure))
     return 'correct the clock of every server, for example with "timedatectl set-ntp true"; if they are right, correct the clocks of the devices';
   if (failure.endsWith('nonce-too-old'))
@@ -189,7 +191,7 @@ export const englishFindingTexts: FindingTranslations = {
   'link-broken': ({ link, failure }) => [
     LINKS[link][0],
     `the test reading stops at ${link}: ${failure}`,
-    timeFailureFix(failure) ?? LINKS[link][1],
+    specificFixOf(failure) ?? LINKS[link][1],
   ],
   'not-probed': () => [
     'the alert path is not checked',
@@ -357,8 +359,8 @@ export const englishFindingTexts: FindingTranslations = {
     'start it (node dist/services/api/main.js), and read its log',
   ],
   'part-restarted': (restart) => [
-    `${englishPartTexts.names[restart.part]} was restarted`,
-    `it stopped ${englishPartTexts.describeExit(restart)} at ${formatUtcMinute(restart.atMs)}${restart.count > 1 ? `, and has been restarted ${restart.count} times in 24 hours` : ''}`,
+    `${englishPartTexts.names[restart.part]} ${restart.isFailing === true ? 'keeps failing' : 'was restarted'}`,
+    `it stopped ${englishPartTexts.describeExit(restart)} at ${formatUtcMinute(restart.atMs)}${restart.count > 1 && restart.isFailing !== true ? `, and has been restarted ${restart.count} times in 24 hours` : ''}`,
     englishPartTexts.describeFix(restart),
   ],
   'replies-failing': ({ name, failure }) => [

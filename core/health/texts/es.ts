@@ -46,7 +46,9 @@ function where(zones: readonly string[] | null): string {
   return zones.length === 0 ? ' fuera de toda zona' : ` en ${list(zones)}`;
 }
 
-function timeFailureFix(failure: string): string | undefined {
+function specificFixOf(failure: string): string | undefined {
+  if (failure.endsWith('temporary-reduced-capacity'))
+    return 'compruebe que Redis tiene memoria libre, que sus réplicas responden y que un worker va al día; ingest sí está en marcha';
   if (isClockFailure(failure))
     return 'corrija el reloj de cada servidor, por ejemplo con "timedatectl set-ntp true"; si están en hora, corrija los relojes de los dispositivos';
   if (failure.endsWith('nonce-too-old'))
@@ -189,7 +191,7 @@ export const spanishFindingTexts: FindingTranslations = {
   'link-broken': ({ link, failure }) => [
     LINKS[link][0],
     `la lectura de prueba se detiene en ${link}: ${failure}`,
-    timeFailureFix(failure) ?? LINKS[link][1],
+    specificFixOf(failure) ?? LINKS[link][1],
   ],
   'not-probed': () => [
     'el trayecto de las alertas no se ha comprobado',
@@ -361,8 +363,8 @@ export const spanishFindingTexts: FindingTranslations = {
     'iníciela (node dist/services/api/main.js) y revise su registro',
   ],
   'part-restarted': (restart) => [
-    `se reinició ${spanishPartTexts.names[restart.part]}`,
-    `se detuvo ${spanishPartTexts.describeExit(restart)} el ${formatUtcMinute(restart.atMs)}${restart.count > 1 ? `, y se ha reiniciado ${restart.count} veces en 24 horas` : ''}`,
+    `${restart.isFailing === true ? 'sigue fallando' : 'se reinició'} ${spanishPartTexts.names[restart.part]}`,
+    `se detuvo ${spanishPartTexts.describeExit(restart)} el ${formatUtcMinute(restart.atMs)}${restart.count > 1 && restart.isFailing !== true ? `, y se ha reiniciado ${restart.count} veces en 24 horas` : ''}`,
     spanishPartTexts.describeFix(restart),
   ],
   'replies-failing': ({ name, failure }) => [

@@ -30,6 +30,7 @@ export const englishPartTexts: PartTexts = {
     // A killed process logs nothing, and the usual killer is the kernel.
     if (exit === 'SIGKILL')
       return `if nobody killed it, check whether the machine ran out of memory; its log is ${logPath}`;
+    if (exit === 'exit code 0') return `find out what asked it to stop, such as a kill command; its log is ${logPath}`;
     return `look for the cause in ${logPath}`;
   },
 };
@@ -59,6 +60,8 @@ export const spanishPartTexts: PartTexts = {
     if (isDiskFull) return 'libere espacio en disco; un periodo de retención limita el crecimiento de la base de datos';
     if (exit === 'SIGKILL')
       return `si nadie terminó el proceso, compruebe si el equipo se quedó sin memoria; su registro es ${logPath}`;
+    if (exit === 'exit code 0')
+      return `averigüe qué le pidió detenerse, como una orden kill; su registro es ${logPath}`;
     return `busque la causa en ${logPath}`;
   },
 };

@@ -1,7 +1,7 @@
+import type { SupervisorNotice } from '../../../contracts/redis/restart-record.ts';
 import { describeFinding, deviceNamesIn, type RuleNames } from '../../../core/health/describe-finding.ts';
 import type { Finding } from '../../../core/health/finding.ts';
 import type { FoundOutage } from '../../../core/health/outage.ts';
-import type { PartExit } from '../../../core/health/restarts.ts';
 import { englishPartTexts, spanishPartTexts } from '../../../core/health/texts/parts.ts';
 import { describeOutage } from '../../../core/notifications/group-facts.ts';
 import { capitaliseClause } from '../../../core/text/capitalise-clause.ts';
@@ -32,8 +32,9 @@ const TEXTS = {
     lastHeard: (at: string) =>
       `It last checked in at ${at}, and stopped some time after that. Alerts may not reach you. Check its power, internet and health.`,
     ended: (part: string) => `Telltale has stopped, because ${part} fails`,
-    lastExit: (exit: string) =>
-      `No reading is accepted and no alert is raised until Telltale runs again. The process last stopped ${exit}.`,
+    cannotStart: 'Telltale cannot start',
+    noAlerts: 'No reading is accepted and no alert is raised until Telltale runs again.',
+    lastExit: (exit: string) => `The process last stopped ${exit}.`,
     back: 'Telltale is working again',
     gap: (from: string, to: string) => `Alerts may not have reached you between ${from} and ${to}. Check the console.`,
   },
@@ -55,8 +56,9 @@ const TEXTS = {
     lastHeard: (at: string) =>
       `Su última señal fue a las ${at}, y se detuvo algo después. Puede que no reciba alertas. Revise su alimentación, red y estado.`,
     ended: (part: string) => `Telltale se ha detenido porque falla ${part}`,
-    lastExit: (exit: string) =>
-      `No se aceptan lecturas ni se emiten alertas hasta que Telltale vuelva a funcionar. La última vez, el proceso se detuvo ${exit}.`,
+    cannotStart: 'Telltale no puede iniciarse',
+    noAlerts: 'No se aceptan lecturas ni se emiten alertas hasta que Telltale vuelva a funcionar.',
+    lastExit: (exit: string) => `La última vez, el proceso se detuvo ${exit}.`,
     back: 'Telltale vuelve a funcionar',
     gap: (from: string, to: string) => `Puede que no haya recibido alertas entre ${from} y ${to}. Revise la consola.`,
   },
@@ -110,12 +112,14 @@ export function buildStoppedNotice(heardMs: number, clock: Clock): SystemNotice 
   return { title: texts.stopped, text: texts.lastHeard(formatMinute(heardMs, clock)) };
 }
 
-/** Has no link, because the console stops too. */
-export function buildPartFailedNotice(exit: PartExit, language: Language): SystemNotice {
-  const { parts, ended, lastExit, fix } = TEXTS[language];
+/** A stop has no link, because the console stops too. */
+export function buildSupervisorNotice(notice: SupervisorNotice, clock: Clock): SystemNotice {
+  if (notice.kind === 'back') return buildBackNotice(notice.stoppedMs, notice.backMs, clock);
+  const { parts, ended, cannotStart, noAlerts, lastExit, fix } = TEXTS[clock.language];
+  if (notice.kind === 'start-failed') return { title: cannotStart, text: `${noAlerts} ${notice.reason}` };
   return {
-    title: ended(parts.names[exit.part]),
-    text: `${lastExit(parts.describeExit(exit))} ${fix}: ${parts.describeFix(exit)}.`,
+    title: ended(parts.names[notice.part]),
+    text: `${noAlerts} ${lastExit(parts.describeExit(notice))} ${fix}: ${parts.describeFix(notice)}.`,
   };
 }
 

@@ -1,9 +1,9 @@
 /**
- * Tells admins that `telltale start` stops because a part fails: `node stop-notice-main.js <the exit, as JSON>`, with the
- * notifier's settings. It needs only one of the two stores. The last line of a failure is its reason.
+ * Sends admins one notice for `telltale start`: `node supervisor-notice-main.js <the notice, as JSON>`, with the notifier's
+ * settings. It needs only one of the two stores. The last line of a failure is its reason.
  */
-import { partExitSchema } from '../../contracts/redis/restart-record.ts';
-import { loadLanguage } from '../../control/time-zone.ts';
+import { supervisorNoticeSchema } from '../../contracts/redis/restart-record.ts';
+import { loadLanguage, loadTimeZone } from '../../control/time-zone.ts';
 import { parseKeyRingSetting } from '../../platform/crypto/parse-key-ring-setting.ts';
 import { CommandFailure } from '../../platform/lifecycle/command-failure.ts';
 import { ResourceStack } from '../../platform/lifecycle/resource-stack.ts';
@@ -17,12 +17,12 @@ import { createChannelSenders } from './channels/open-senders.ts';
 import { configuration } from './config.ts';
 import { RoutingDirectory } from './directory/directory.ts';
 import { NotifierRegistryCache } from './directory/registry-cache.ts';
-import { buildPartFailedNotice } from './health/notice-text.ts';
+import { buildSupervisorNotice } from './health/notice-text.ts';
 import { findNoticeRecipients, sendToAdmins } from './health/send-to-admins.ts';
 import type { Language } from './messages/texts.ts';
 
 await runMain(async () => {
-  const exit = partExitSchema.parse(JSON.parse(process.argv[2] ?? ''));
+  const notice = supervisorNoticeSchema.parse(JSON.parse(process.argv[2] ?? ''));
   const config = configuration.load(process.env);
   if (!config.TELLTALE_NOTIFIER_HEALTH_NOTICES) throw new CommandFailure('TELLTALE_NOTIFIER_HEALTH_NOTICES is off.');
   const log = createLogger('notifier', 'silent');
@@ -35,7 +35,11 @@ await runMain(async () => {
   // PostgreSQL comes first, because the copy in Redis is outdated if the notifier has been failing.
   try {
     await directory.loadFromDatabase(database);
-    registry.settings = { ...registry.settings, language: await loadLanguage(database) };
+    registry.settings = {
+      ...registry.settings,
+      language: await loadLanguage(database),
+      time_zone: await loadTimeZone(database),
+    };
   } catch {
     await Promise.all([directory.refresh(), registry.refresh()]).catch((cause: unknown) => {
       throw new CommandFailure('the channels cannot be read, because neither store answers.', { cause });
@@ -52,7 +56,8 @@ await runMain(async () => {
     topicLedger: createTopicLedger(redis),
     onPushTargetGone: () => undefined,
   });
-  const build = (language: Language) => buildPartFailedNotice(exit, language);
+  const build = (language: Language) =>
+    buildSupervisorNotice(notice, { language, timeZone: registry.settings.time_zone, nowMs: Date.now() });
   const isSent = await sendToAdmins({ directory, registry, sender, keyRing, publicUrl }, { health: 'notice', build });
   if (!isSent) throw new CommandFailure('every channel for health notices has failed.');
   return 0;
