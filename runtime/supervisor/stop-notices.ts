@@ -58,7 +58,7 @@ export async function sendStopNotice(stack: LocalStack, notice: SupervisorNotice
   } catch (error) {
     return `No admin could be told that Telltale stops: ${error instanceof Error ? error.message : String(error)}`;
   }
-  const json = JSON.stringify({ stoppedMs: record?.stoppedMs ?? nowMs, toldMs: nowMs });
+  const json = JSON.stringify({ stoppedMs: record?.stoppedMs ?? stack.supervisor.downSinceMs ?? nowMs, toldMs: nowMs });
   // The disk may be full.
   await writeFile(recordPathOf(settings), json).catch(() => undefined);
   return 'Admins have been told that Telltale stops.';

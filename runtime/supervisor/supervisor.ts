@@ -35,6 +35,11 @@ export class Supervisor {
     return this.#fatalExit;
   }
 
+  /** When the earliest of the parts that others depend on, and that are still down, went down. In Unix milliseconds. */
+  get downSinceMs(): number | undefined {
+    return this.#down.entries().find(([{ isOptional }]) => isOptional !== true)?.[1].atMs;
+  }
+
   /** Whether a part has come back so recently that the others may not have reconnected yet. */
   get hasJustRestarted(): boolean {
     return performance.now() - this.#restartedMs < RECONNECT_MS;
@@ -46,7 +51,7 @@ export class Supervisor {
   }
 
   hadOutageWithin(ms: number): boolean {
-    const isDown = this.#down.keys().some(({ isOptional }) => isOptional !== true);
+    const isDown = this.downSinceMs !== undefined;
     return this.#fatalExit !== undefined || isDown || performance.now() - this.#restartedMs < ms;
   }
 
