@@ -1,5 +1,5 @@
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
-import { followDevices } from '../../control/notifications/routes/route-accounts.ts';
+import { followDevices } from '../../control/notifications/routes/follow-devices.ts';
 import type { Stores } from '../../control/stores.ts';
 import { RunLoop } from '../../platform/lifecycle/run-loop.ts';
 import { UNTIL_COMMIT } from '../../platform/lifecycle/solo.ts';

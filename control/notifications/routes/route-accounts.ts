@@ -1,5 +1,5 @@
 /** An account that was made for an address in a route has the zones that its routes need, until an admin chooses others. */
-import type { Pool, PoolClient } from 'pg';
+import type { PoolClient } from 'pg';
 import {
   peopleNamedBy,
   uniteZones,
@@ -7,9 +7,7 @@ import {
   zonesNeededByRoute,
   type RoutedFleet,
 } from '../../../core/notifications/recipient-zones.ts';
-import { successResult } from '../../../core/result.ts';
-import { SYSTEM_ACTOR, type Actor } from '../../actor.ts';
-import { changeWithAudit } from '../../change-with-audit.ts';
+import type { Actor } from '../../actor.ts';
 import { deviceSiteIdSql, deviceZonesSql } from '../../fleet/zones/device-in-zone.ts';
 import { accountAuditSubject } from '../../identity/accounts/stored-account.ts';
 import { diffFields, type AuditEvent } from '../../security/audit/audit-entry.ts';
@@ -53,29 +51,9 @@ export async function followRoutes(
   handles: readonly string[],
 ): Promise<readonly AuditEvent[]> {
   // A zone admin can sign in to the account, so must not bring it any zone beyond their own.
-  return await updateZones(client, handles, ({ handle, zones }, routes, fleet) =>
+  return await updateFollowingZones(client, handles, ({ handle, zones }, routes, fleet) =>
     intersectZones(zonesNeededByAccount(handle, routes, fleet), uniteZones([zones, actor.zones])),
   );
-}
-
-/**
- * Adds the sites that routes have come to cover because a device was added, moved or tagged, or its alerts would not
- * reach these accounts. It takes no site away, where an alert may still be active, and leaves it to an admin to give all
- * of them for the sake of a device without a site.
- */
-export async function followDevices(database: Pool): Promise<void> {
-  const { rows } = await database.query<{ handle: string }>(
-    'SELECT handle FROM accounts JOIN route_accounts ON account_id = id WHERE follows_routes AND zones IS NOT NULL',
-  );
-  if (rows.length === 0) return;
-  const handles = rows.map(({ handle }) => handle);
-  await changeWithAudit(database, SYSTEM_ACTOR, 'admin', async (client) => {
-    const audit = await updateZones(client, handles, ({ handle, zones }, routes, fleet) => {
-      const devices = fleet.devices.filter((device) => device.zones.length > 0);
-      return uniteZones([zones, zonesNeededByAccount(handle, routes, { ...fleet, devices }) ?? []]);
-    });
-    return successResult({ result: undefined, audit });
-  });
 }
 
 interface FollowingAccount {
@@ -83,7 +61,8 @@ interface FollowingAccount {
   readonly zones: ZoneScope;
 }
 
-async function updateZones(
+/** Gives each of these accounts, if it follows its routes, the zones that `choose` returns. */
+export async function updateFollowingZones(
   client: Database,
   handles: readonly string[],
   choose: (account: FollowingAccount, routes: readonly StoredRoute[], fleet: RoutedFleet) => ZoneScope,

@@ -701,9 +701,10 @@ const ONLY_READ = [
 ];
 /** Goes on with what was written down when it began; a theft is: see tests/integration/api/sessions.test.ts. */
 const GOES_ON = ['findPermissionsByActorName', 'findSessionPermissions', 'findTokenPermissions', 'refreshSession'];
-/** The platform creates its keys, packs and archives closed days, fits the demo to its use, and grades its alerts by itself: nobody makes these changes. */
+/** The platform creates its keys, packs and archives closed days, fits the demo to its use and accounts to their routes, and grades its alerts by itself: nobody makes these changes. */
 const AUTOMATIC = [
   'setDemoStationsRetired',
+  'followDevices',
   'saveOrigins',
   'saveSentLabels',
   'writeSentLabels',
