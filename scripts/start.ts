@@ -12,7 +12,8 @@ import { LocalStack } from '../runtime/stack.ts';
 import { sendStopNotice } from '../runtime/supervisor/stop-notices.ts';
 import { parseStartOptions, type StartOptions } from '../runtime/settings/start-options.ts';
 import { StatusLine } from '../runtime/terminal/status-line.ts';
-import { runMain } from '../runtime/process/failure.ts';
+import { CommandFailure, runMain } from '../runtime/process/failure.ts';
+import { describeFailure } from '../platform/lifecycle/run-main.ts';
 import { readSettingValues } from '../platform/config/read-values.ts';
 import { explainIgnoredDotenv } from '../platform/config/dotenv-warning.ts';
 import { loadUwsBinding } from '../platform/http/load-binding.ts';
@@ -81,16 +82,19 @@ function explainHttpFallback(): string | undefined {
   return hasUpstreamFailed === true ? `using ${description}` : undefined;
 }
 
-async function tellOfFailure(stack: LocalStack, error: unknown, freeBytes: number | undefined): Promise<void> {
+async function tellOfFailure(
+  stack: LocalStack,
+  error: unknown,
+  freeBytes: number | undefined,
+): Promise<string | undefined> {
   const { fatalExit } = stack.supervisor;
   const [reason = ''] = (error instanceof Error ? error.message : String(error)).split('\n');
-  const result = await sendStopNotice(
+  return await sendStopNotice(
     stack,
     fatalExit === undefined
       ? { kind: 'start-failed', reason }
       : { kind: 'part-failed', ...fatalExit, isDiskFull: isDiskFull(freeBytes) },
   );
-  if (result !== undefined) console.error(result);
 }
 
 async function runStack(options: StartOptions, stop: AbortSignal, control: RunControl): Promise<Outcome['exitCode']> {
@@ -116,8 +120,10 @@ async function runStack(options: StartOptions, stop: AbortSignal, control: RunCo
     if (stop.aborted || !(await releaseReserve(folder, freeBytes))) {
       // Somebody who has just started Telltale in a terminal sees the failure there.
       const isUnseen = stack.supervisor.hasRun || !(process.stderr.isTTY || control.isTrial);
-      if (isUnseen && !stop.aborted) await tellOfFailure(stack, error, freeBytes);
-      throw explainFullDisk(error, folder, freeBytes);
+      const result = isUnseen && !stop.aborted ? await tellOfFailure(stack, error, freeBytes) : undefined;
+      const failure = explainFullDisk(error, folder, freeBytes);
+      if (result === undefined) throw failure;
+      throw new CommandFailure(`${describeFailure(failure)}\n${result}`, { cause: failure });
     }
     await stack.kill();
   } finally {

@@ -14,7 +14,7 @@ export async function runMain(main: () => Promise<number>): Promise<void> {
 }
 
 /** Only an unexpected error gets its stack. */
-function describeFailure(error: unknown): string {
+export function describeFailure(error: unknown): string {
   if (error instanceof CommandFailure) return error.message;
   const timeout = explainTimeout(error);
   return timeout === undefined ? inspect(error) : `Stopped because ${timeout}: ${TIMEOUT_ADVICE}.`;

@@ -155,7 +155,7 @@ test('a part that keeps failing ends the platform, and the phone is told without
   }, WITHIN_MS);
   // A service manager restarts Telltale only if it exits.
   assert.equal((await start.running.exited).code, 1);
-  assert.match(start.output(), /Admins have been told[^]*Redis has failed 8 times in a row, so Telltale stops/);
+  assert.match(start.output(), /Redis has failed 8 times in a row, so Telltale stops[^]*Admins have been told/);
   assert.equal(messages(/^Telltale has stopped, because Redis fails\n.*logs\/redis\.log/).length, 1);
 });
 
@@ -185,6 +185,6 @@ test('a start that fails unattended tells the phone too, but not at every attemp
   }
   await rm(join(folder, 'stop-notice.json'));
   await writeFile(join(folder, 'pglite/global/pg_control'), 'damaged');
-  assert.match(await tryStart(), /Admins have been told[^]*The embedded database cannot be opened/);
+  assert.match(await tryStart(), /The embedded database cannot be opened[^]*Admins have been told/);
   assert.equal(messages(/^Telltale has stopped, because the embedded database fails/).length, 1);
 });
