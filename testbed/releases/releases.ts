@@ -7,6 +7,7 @@ export const RELEASE_COMMITS = {
   '0.5.0': '8fc7c286',
   '0.6.0': '8f79e626',
   '0.7.0': '91589acb',
+  '0.8.0': '1de6c0b0',
 } as const;
 export type Release = keyof typeof RELEASE_COMMITS;
 
