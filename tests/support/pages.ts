@@ -1,6 +1,5 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, normalize } from 'node:path';
-import { fixturePath, releasesSince } from './compat/fixtures.ts';
 
 const FENCED = /^```.*?^```$/gms;
 
@@ -59,9 +58,7 @@ export function findFault({ page, target }: Link): string | undefined {
 
 /** The pages and headings of the releases, such as `docs/timing.md#timing`. Programs and bookmarks still point at them. */
 export function findReleasedTargets(): readonly string[] {
-  const lines = releasesSince('0.6.0').flatMap((release) =>
-    readFileSync(fixturePath(release, 'manual-anchors.txt'), 'utf8').trim().split('\n'),
-  );
+  const lines = readFileSync('tests/fixtures/manual-anchors.txt', 'utf8').trim().split('\n');
   return lines.flatMap((line) => {
     const [page = '', ...anchors] = line.split(' ');
     return anchors.map((anchor) => `${page}#${anchor}`);

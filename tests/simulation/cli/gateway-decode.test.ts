@@ -7,6 +7,8 @@ import { primaryUnitOf } from '../../../core/telemetry/units.ts';
 import { assertEachFieldOnce } from '../../../measure/fuzz/field-coverage.ts';
 import { CaptureReplay } from '../../../services/gateway/sources/capture-replay.ts';
 import { runTelltale } from '../../support/command-line.ts';
+import { BASELINE } from '../../support/compat/baseline.ts';
+import { fixturePath } from '../../support/compat/fixtures.ts';
 import { parseLines, readingSchema, resultSchema } from '../../support/gateway-decode-output.ts';
 import { skipWithout } from '../../support/outside-data.ts';
 
@@ -25,9 +27,9 @@ test('the samples of all sources decode to the expected readings', { skip: skipW
   for (const name of readdirSync(SAMPLES)) await assertDecoded(join(SAMPLES, name));
 });
 
-test("each field of the earlier releases' captures has one outcome", () => {
-  assertAccounted('tests/fixtures/0.3.0/files/messages.jsonl');
-  assertAccounted('tests/fixtures/0.6.0/files/plain-messages.jsonl');
+test("each field of the baseline's captures has one outcome", () => {
+  assertAccounted(fixturePath(BASELINE, 'files/messages.jsonl'));
+  assertAccounted(fixturePath(BASELINE, 'files/plain-messages.jsonl'));
 });
 
 function assertAccounted(path: string): void {

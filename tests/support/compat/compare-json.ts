@@ -1,8 +1,9 @@
+import { DAY_MS } from '../../../core/time/units.ts';
+
 /** In a recorded value, these stand for any value of their kind. */
 const PLACEHOLDERS: Readonly<Record<string, (value: unknown) => boolean>> = {
   '<text>': (value) => typeof value === 'string' && value !== '',
   '<time>': (value) => typeof value === 'string' && /^\d{4}-\d\d-\d\dT[\d:.]+Z$/.test(value),
-  '<number>': (value) => typeof value === 'number',
 };
 
 /** Lists what `current` has lost or changed of a recorded JSON value. New fields are allowed. */
@@ -17,21 +18,19 @@ export function compareJson(recorded: unknown, current: unknown, path: string): 
   return [`${path}: ${JSON.stringify(recorded)} became ${JSON.stringify(current)}`];
 }
 
-/** What a new recording needs: the fields of `current` that no earlier one has, with placeholders for prose and times. */
-export function unrecordedJson(earlier: readonly unknown[], current: unknown): unknown {
-  const known = earlier.filter((each) => each !== undefined);
-  if (!isContainer(current)) return known.length > 0 ? undefined : toPlaceholder(current);
-  const fields = Object.entries(current).map(([name, value]) => {
-    const before = known.map((each) => (isContainer(each) ? each[name] : undefined));
-    return [name, unrecordedJson(before, value)] as const;
-  });
-  if (known.length > 0 && fields.every(([, value]) => value === undefined)) return undefined;
-  return Array.isArray(current) ? current.map((item) => unrecordedJson([], item)) : Object.fromEntries(fields);
-}
-
-function toPlaceholder(value: unknown): unknown {
-  if (PLACEHOLDERS['<time>']?.(value) === true) return '<time>';
-  return typeof value === 'string' && /\s/.test(value) ? '<text>' : value;
+/**
+ * A value as it is recorded: with placeholders for the times of this run, and for prose, whose wording may change. An
+ * alert's headline is the user's own text, and stays.
+ */
+export function withPlaceholders(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(withPlaceholders);
+  if (isContainer(value))
+    return Object.fromEntries(
+      Object.entries(value).map(([name, field]) => [name, name === 'headline' ? field : withPlaceholders(field)]),
+    );
+  if (typeof value !== 'string') return value;
+  if (PLACEHOLDERS['<time>']?.(value) === true && Math.abs(Date.parse(value) - Date.now()) < DAY_MS) return '<time>';
+  return /\s/.test(value) ? '<text>' : value;
 }
 
 function isContainer(value: unknown): value is Readonly<Record<string, unknown>> {

@@ -1,4 +1,4 @@
-import type { PublicApiSurface } from '../../../generate/release/public-names.ts';
+import type { PublicApiSurface } from './public-names.ts';
 
 /** Lists removed names, and inputs that a released command or service newly requires. */
 export function compareNames(released: PublicApiSurface, current: PublicApiSurface): string[] {

@@ -100,15 +100,9 @@ function compareEnums(old: Schema, now: Schema, direction: Direction): string[] 
   ];
 }
 
-/** Released schemas match the max UUID in lower case only. Zod's pattern matches any case, which is compatible. */
-const MAX_UUID = 'ffffffff-ffff-ffff-ffff-ffffffffffff';
-const MAX_UUID_IN_ANY_CASE = '[fF]{8}-[fF]{4}-[fF]{4}-[fF]{4}-[fF]{12}';
-
 function compareConstraints(old: Schema, now: Schema, direction: Direction): string[] {
   if (direction !== 'input') return old.format === undefined || old.format === now.format ? [] : ['format changed'];
-  const isWidened = old.pattern?.replace(MAX_UUID, MAX_UUID_IN_ANY_CASE) === now.pattern;
-  const widened = isWidened ? { ...old, pattern: now.pattern } : old;
-  const exact = (['format', 'pattern', 'multipleOf'] as const).filter((key) => key in now && now[key] !== widened[key]);
+  const exact = (['format', 'pattern', 'multipleOf'] as const).filter((key) => key in now && now[key] !== old[key]);
   return [
     ...LOWER_BOUNDS.filter((key) => (now[key] ?? -Infinity) > (old[key] ?? -Infinity)).map((key) => `${key} raised`),
     ...UPPER_BOUNDS.filter((key) => (now[key] ?? Infinity) < (old[key] ?? Infinity)).map((key) => `${key} lowered`),
