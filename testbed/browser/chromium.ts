@@ -4,6 +4,7 @@ import { launch, type Browser } from 'puppeteer-core';
 
 /** Chromium without its user interface, which needs a fraction of the CPU time. */
 const SHELL = 'chromium-headless-shell';
+export const PIPE = '--remote-debugging-pipe';
 const NAMES = [SHELL, 'chromium', 'chromium-browser', 'google-chrome'];
 
 function findChromium(names: readonly string[]): string {
@@ -33,8 +34,8 @@ const SAVINGS = [
   '--disable-gpu',
   // Requests do not pass through another process.
   '--enable-features=NetworkServiceInProcess2',
-  // Pages are left before the last optimising compiler pays off.
-  '--js-flags=--no-turbofan',
+  // Pages are left before the last optimising compiler pays off, and before their garbage needs much collecting.
+  '--js-flags=--no-turbofan --single-threaded-gc --min-semi-space-size=32 --initial-old-space-size=256',
 ];
 
 /**
@@ -49,9 +50,15 @@ export async function openChromium(
   const executablePath = findChromium(NAMES.filter((name) => kind === 'any' || name !== SHELL));
   const args = [...ARGUMENTS, ...(process.env['NODE_TEST_CONTEXT'] === undefined ? [] : SAVINGS)];
   if (kind === 'full') args.push('--disable-software-rasterizer');
+  // On a pipe, Chromium ends with this process, whose signals can therefore be left alone.
+  const handlesSignals = !more.includes(PIPE);
   return await launch({
     executablePath: await wrap(executablePath),
     headless: executablePath.endsWith(SHELL) ? 'shell' : true,
     args: [...args, ...more],
+    handleSIGINT: handlesSignals,
+    handleSIGTERM: handlesSignals,
+    handleSIGHUP: handlesSignals,
+    issuesEnabled: false,
   });
 }

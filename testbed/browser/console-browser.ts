@@ -1,22 +1,11 @@
-import assert from 'node:assert/strict';
-import type { Browser, Page } from 'puppeteer-core';
+import type { Browser, BrowserContext, Page } from 'puppeteer-core';
 import { eventually } from '../eventually.ts';
+import { makeDraft, pollNow } from './draft-page.ts';
 
 export const WIDE = { width: 1280, height: 800 };
 /** Laid out alike, with a quarter of the dots: a processor draws each one. */
 export const DRAFT = { ...WIDE, deviceScaleFactor: 0.5 };
 export const DEADLINE_MS = 60_000;
-
-/**
- * Browser code. Software WebGL takes seconds of CPU time for each map, so a draft page has none until `enableMaps`, and
- * shows the console's fallback.
- */
-const WITHOUT_WEBGL = `{
-  const { getContext } = HTMLCanvasElement.prototype;
-  HTMLCanvasElement.prototype.getContext = function (kind, ...options) {
-    return kind.startsWith('webgl') && window.name !== 'maps' ? null : getContext.call(this, kind, ...options);
-  };
-}`;
 
 /** The error responses that each page has received. A toast that reports one is gone by the time a wait fails. */
 const errorResponses = new WeakMap<Page, string[]>();
@@ -34,6 +23,7 @@ export class ConsoleBrowser implements AsyncDisposable {
   readonly #faults: string[] = [];
   /** Paths for which a busy API had no time, and which it has not answered since. */
   readonly #unanswered = new Set<string>();
+  readonly #contexts: BrowserContext[] = [];
   readonly #chromium: Browser;
   readonly #origin: string;
   readonly #isDraft: boolean;
@@ -55,10 +45,11 @@ export class ConsoleBrowser implements AsyncDisposable {
   /** @param address a path, or a link that signs in */
   async open(address: string): Promise<Page> {
     const context = await this.#chromium.createBrowserContext();
+    this.#contexts.push(context);
     const page = await context.newPage();
     page.setDefaultTimeout(DEADLINE_MS);
     await page.setViewport(this.#isDraft ? DRAFT : WIDE);
-    if (this.#isDraft) await Promise.all([wear(page, 'light'), page.evaluateOnNewDocument(WITHOUT_WEBGL)]);
+    if (this.#isDraft) await Promise.all([wear(page, 'light'), makeDraft(page)]);
     const note = (fault: string): void => void this.#faults.push(`${page.url()}: ${fault}`);
     // Leaves a page with unsaved input, unless the test answers the question itself.
     page.on('dialog', (dialog) => void (page.listenerCount('dialog') === 1 && dialog.accept()));
@@ -109,6 +100,8 @@ export class ConsoleBrowser implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    // A test may have closed a context itself.
+    await Promise.allSettled(this.#contexts.map((context) => context.close()));
     await this.#close();
   }
 }
@@ -117,23 +110,50 @@ export async function says(page: Page, text: string): Promise<void> {
   await untilTrue(page, text, `document.body.innerText.includes(${JSON.stringify(text)})`);
 }
 
+/** The pauses of one round of tries, which takes about half a second. */
+const PAUSES_MS = [10, 15, 20, 25, 30, 40, 50, 60, 80, 80, 80, 80];
+/** A wait that outlasts a debounce is probably for the console's next poll. The gaps grow, in case it is not. */
+const ROUNDS_WITH_POLL = [2, 4, 8, 16];
+
 /**
- * Repeats browser code until it is true, across navigations. `waitForFunction` would run an action again in the
- * document that the action has opened. A failure includes the page's text.
+ * Repeats browser code until its result is truthy, across navigations, and returns that. The page does the repeating,
+ * which costs less than a message for each try. `waitForFunction` would run an action again in the document that the
+ * action has opened.
  */
+export async function untilFound(page: Page, code: string): Promise<unknown> {
+  const round = `(async () => {
+    for (const pauseMs of [${PAUSES_MS.join()}]) {
+      const found = ${code};
+      if (found) return found;
+      await new Promise((resolve) => setTimeout(resolve, pauseMs));
+    }
+  })()`;
+  let rounds = 0;
+  return await eventually(async () => {
+    const found = await page.evaluate(round);
+    if (found !== undefined) return found;
+    rounds += 1;
+    if (ROUNDS_WITH_POLL.includes(rounds)) await pollNow(page);
+    throw new Error(`not found in ${rounds} rounds`);
+  }, DEADLINE_MS);
+}
+
+/** Repeats browser code until it is true. A failure includes the page's text. */
 export async function untilTrue(page: Page, name: string, code: string): Promise<void> {
   try {
-    await eventually(async () => assert.equal(await page.evaluate(code), true), DEADLINE_MS);
+    await untilFound(page, code);
   } catch (cause) {
     throw new Error(`no "${name}" at ${describePage(page)}:\n${await visibleText(page)}`, { cause });
   }
 }
 
-/** The text of each visible element that matches, with all white space reduced to single spaces. */
+/** Browser code: the text of each visible element that matches, with all white space reduced to single spaces. */
+export const readTexts = (selector: string): string => `[...document.querySelectorAll(${JSON.stringify(selector)})]
+  .filter((each) => each.checkVisibility())
+  .map((each) => (each.innerText ?? each.textContent).replace(/\\s+/g, ' ').trim())`;
+
 export async function visibleTexts(page: Page, selector: string): Promise<string[]> {
-  return (await page.evaluate(`[...document.querySelectorAll(${JSON.stringify(selector)})]
-    .filter((each) => each.checkVisibility())
-    .map((each) => (each.innerText ?? each.textContent).replace(/\\s+/g, ' ').trim())`)) as string[];
+  return (await page.evaluate(readTexts(selector))) as string[];
 }
 
 export const visibleText = async (page: Page): Promise<string> => (await visibleTexts(page, 'body')).join('');

@@ -6,42 +6,48 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { AxeResults, RunOptions } from 'axe-core';
 import type { Page } from 'puppeteer-core';
-import { openChromium } from '../../testbed/browser/chromium.ts';
 import {
   DRAFT,
   DEADLINE_MS,
   describePage,
   ConsoleBrowser,
+  readTexts,
+  untilFound,
   untilTrue,
   visibleText,
   visibleTexts,
   wear,
 } from '../../testbed/browser/console-browser.ts';
-import { closeChromium } from './chromium.ts';
+import { enableMaps } from '../../testbed/browser/draft-page.ts';
+import { borrowChromium } from './chromium.ts';
 import { eventually } from './eventually.ts';
+import { sweep } from './sweeps.ts';
+
+export { enableMaps };
 
 const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 export const PHONE = { width: 360, height: 740 };
-/** Another theme changes colours alone. */
-const CHECKS: readonly (readonly ['light' | 'dark', RunOptions])[] = [
-  ['light', { resultTypes: ['violations'], selectors: false }],
-  ['dark', { resultTypes: ['violations'], selectors: false, runOnly: ['color-contrast', 'link-in-text-block'] }],
-];
+const ALL_RULES: RunOptions = { resultTypes: ['violations'], selectors: false };
+/**
+ * Another theme changes colours alone. The sample takes the dark one, because a colour that bypasses the tokens is
+ * chosen to suit the light one.
+ */
+const CHECKS = sweep<readonly (readonly ['light' | 'dark', RunOptions])[]>({
+  sample: [['dark', ALL_RULES]],
+  whole: [
+    ['light', ALL_RULES],
+    ['dark', { ...ALL_RULES, runOnly: ['color-contrast', 'link-in-text-block'] }],
+  ],
+});
 
-/** The browser's CPU time counts towards the test file. */
-export async function openConsoleBrowser(origin: string, detail: 'draft' | 'full' = 'draft'): Promise<ConsoleBrowser> {
-  const chromium = await openChromium();
-  return new ConsoleBrowser(chromium, origin, detail, () => closeChromium(chromium));
+export async function openConsoleBrowser(origin: string): Promise<ConsoleBrowser> {
+  const { chromium, release } = await borrowChromium();
+  return new ConsoleBrowser(chromium, origin, 'draft', () => Promise.resolve(release()));
 }
 
-/** Maps that the page opens are drawn until the result is disposed of. The tab's name survives a reload. */
-export async function enableMaps(page: Page): Promise<AsyncDisposable> {
-  await page.evaluate(`window.name = 'maps'`);
-  return {
-    [Symbol.asyncDispose]: async () => {
-      if (!page.isClosed()) await page.evaluate(`window.name = ''`);
-    },
-  };
+/** For a page with a map on which the test asserts nothing. */
+export async function enableMapsInWholeSweep(page: Page): Promise<AsyncDisposable | undefined> {
+  return sweep({ sample: false, whole: true }) ? await enableMaps(page) : undefined;
 }
 
 /**
@@ -157,13 +163,19 @@ export async function choose(page: Page, label: string, option: string): Promise
  * instead, or the whole page if there is none.
  */
 export async function shows(page: Page, expected: string | RegExp, selector = 'body'): Promise<string> {
-  return await eventually(async () => {
-    const text = (await visibleTexts(page, selector)).join('\n');
-    const found = typeof expected === 'string' ? text.includes(expected) && expected : expected.exec(text)?.[0];
-    if (found) return found;
-    const instead = text || `nothing in ${selector}, on a page with: ${await visibleText(page)}`;
-    return assert.fail(`no "${String(expected)}" at ${describePage(page)}:\n${instead}`);
-  }, DEADLINE_MS);
+  const text = `${readTexts(selector)}.join('\\n')`;
+  const quoted = JSON.stringify(expected);
+  const find =
+    typeof expected === 'string'
+      ? `${text}.includes(${quoted}) && ${quoted}`
+      : `${String(expected)}.exec(${text})?.[0]`;
+  try {
+    return String(await untilFound(page, find));
+  } catch (cause) {
+    const found = (await visibleTexts(page, selector)).join('\n');
+    const instead = found || `nothing in ${selector}, on a page with: ${await visibleText(page)}`;
+    throw new Error(`no "${String(expected)}" at ${describePage(page)}:\n${instead}`, { cause });
+  }
 }
 
 /** Saves the limit in the value panel, and closes the panel if warnings keep it open. */
@@ -206,18 +218,19 @@ export async function pressByKeyboard(page: Page, name: string): Promise<void> {
   assert.fail(`nobody can reach "${name}" by the keyboard`);
 }
 
-/** In both themes and on a phone: what a machine can see of what people with a screen reader or a small screen need. */
+async function findViolations(page: Page, options: RunOptions): Promise<string[]> {
+  if ((await page.evaluate('typeof axe')) === 'undefined') await page.evaluate(AXE);
+  const run = `axe.run(${JSON.stringify(options)}).then(({ violations }) => violations)`;
+  const violations = (await page.evaluate(run)) as AxeResults['violations'];
+  return violations.map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html.slice(0, 120)).join(' | ')}`);
+}
+
+/** What a machine can see of what people with a screen reader, weak eyes or a small screen need. */
 export async function assertForEverybody(page: Page): Promise<void> {
   const path = new URL(page.url()).pathname;
-  if ((await page.evaluate('typeof axe')) === 'undefined') await page.evaluate(AXE);
   for (const [theme, options] of CHECKS) {
     await wear(page, theme);
-    const run = `axe.run(${JSON.stringify(options)}).then(({ violations }) => violations)`;
-    const violations = (await page.evaluate(run)) as AxeResults['violations'];
-    const found = violations.map(
-      ({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html.slice(0, 120)).join(' | ')}`,
-    );
-    assert.deepEqual(found, [], `${path}, ${theme}`);
+    assert.deepEqual(await findViolations(page, options), [], `${path}, ${theme}`);
   }
   await page.setViewport({ ...DRAFT, ...PHONE });
   // Plots are drawn anew for it.

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { Page } from 'puppeteer-core';
-import { openChromium } from '../../testbed/browser/chromium.ts';
+import { openChromium, PIPE } from '../../testbed/browser/chromium.ts';
 import { ConsoleBrowser } from '../../testbed/browser/console-browser.ts';
 import { startLoopbackServer } from '../../testbed/stack/loopback-server.ts';
 import { ntfyArguments } from '../../testbed/stack/ntfy-arguments.ts';
@@ -40,7 +40,7 @@ async function openPhone(folder: string) {
     await writeFile(path, `#!/bin/sh\nexec ${enter} ${program} "$@"\n`, { mode: 0o700 });
     return path;
   };
-  const chromium = await openChromium('any', ['--remote-debugging-pipe'], wrap);
+  const chromium = await openChromium('any', [PIPE], wrap);
   return new ConsoleBrowser(chromium, CONSOLE, 'draft', () => chromium.close().finally(() => holder.kill()));
 }
 
