@@ -29,13 +29,18 @@ export function openInProcessGateway(client: GatewayClient, saved: SavedState, o
   const decoder = createMessageDecoder(adoptions.decoderSettings(), saved.snapshot);
   const inventory = new Inventory(decoder);
   const names = new NameReporter(decoder);
+  const binaryStates = new BinaryStates();
+  const deliver = (entry: QueueEntry): void => {
+    binaryStates.record(entry, 'delivered', clock.stampUs());
+    onEntry(entry);
+  };
   const router = new MessageRouter({
     decoder,
     clock,
     adoptions,
     inventory,
-    forwarder: { submit: onEntry } as unknown as Forwarder,
-    binaryStates: new BinaryStates(),
+    forwarder: { submit: deliver } as unknown as Forwarder,
+    binaryStates,
     queue: { whenSafe: () => Promise.resolve() } as unknown as DiskQueue,
     receipts: new Receipts(),
     copies: new RetainedCopies(),
@@ -44,6 +49,17 @@ export function openInProcessGateway(client: GatewayClient, saved: SavedState, o
   return {
     send: (address: string, payload: string) =>
       void router.handle({ [address.startsWith('/') ? 'path' : 'topic']: address, payload: Buffer.from(payload) }),
+    /** As for an entry that was still on the disk at a restart. */
+    deliver,
+    /** Returns the devices whose alarm is sent again when a rule for the metric changes. */
+    restateAlarms(metric: string): string[] {
+      binaryStates.restateAlarms([metric]);
+      const restated = binaryStates.takeRestatements(
+        () => clock.stampUs(),
+        (state) => !adoptions.isOfFormerHardware(state),
+      );
+      return restated.map(({ device }) => device);
+    },
     async sync(): Promise<void> {
       const reply = await client.sync({ inventory: inventory.report(), ...names.report(adoptions.devices) });
       assert.equal(reply.status, 200, JSON.stringify(reply.body));

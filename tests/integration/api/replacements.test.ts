@@ -4,6 +4,7 @@ import { newSensorsSchema } from '../../../contracts/api/gateways.ts';
 import { replacementCheckSchema } from '../../../contracts/api/replacements.ts';
 import { gatewaySyncReplySchema, type HeardSensor } from '../../../contracts/protocol/gateway.ts';
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import type { QueueEntry } from '../../../services/gateway/queue/entry.ts';
 import { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 import { rowPack } from '../../../testbed/readings/waveforms.ts';
 import { Registry } from '../../../testbed/registry/registry.ts';
@@ -12,6 +13,7 @@ import { saveDescriptions } from '../../../control/fleet/metrics/value-units.ts'
 import { runTelltale } from '../../support/command-line.ts';
 import { eventually } from '../../support/eventually.ts';
 import { GatewayClient, HEALTHY_STATUS, heardSensor } from '../../support/gateway-client.ts';
+import { openInProcessGateway } from '../../support/in-process-gateway.ts';
 import { createReadingsStore } from '../../support/persisting.ts';
 import { startRegistryWorker } from '../../support/registry-worker.ts';
 import { openApi, type RunningApi } from '../../support/running-api.ts';
@@ -208,6 +210,59 @@ test('new hardware under the same id loses the old mapping, and the values that 
   const [adoption] = (await syncOf(gateway)).adopted ?? [];
   assert.deepEqual([adoption?.fields?.['temp'], adoption?.key_id], [['temperature', 'Cel'], null]);
   assert.deepEqual(await statesAt('board'), []);
+});
+
+test("a gateway sends a new sensor's values in its own unit, and no dead sensor's alarm, also after a restart", async () => {
+  const client = await GatewayClient.enrol(api, 'pantry');
+  const queued: QueueEntry[] = [];
+  let gateway = openInProcessGateway(client, {}, (entry) => queued.push(entry));
+  const send = (messages: Record<string, object>): void => {
+    for (const [id, body] of Object.entries(messages)) gateway.send(`/sensors/${id}`, JSON.stringify(body));
+  };
+  const takeQueued = () =>
+    queued
+      .splice(0)
+      .flatMap(({ device, series }) => series.map((each) => `${device} ${each.n} ${'v' in each && each.v}`))
+      .sort();
+
+  send({ chest: { temp: 41 }, basin: { water_leak: true }, tank: { water_leak: true } });
+  await gateway.sync();
+  await adopt('pantry', { sensor: 'chest', fields: { temp: ['temperature', 'degF'] } });
+  for (const sensor of ['basin', 'tank']) await adopt('pantry', { sensor });
+  await gateway.sync();
+  const oldEntries = [...queued];
+  assert.deepEqual(takeQueued(), ['basin water_leak true', 'chest temperature 5', 'tank water_leak true']);
+  assert.deepEqual(gateway.restateAlarms('water_leak').sort(), ['basin', 'tank']);
+  await storeMetrics('chest', { temperature: 'Cel' });
+  for (const device of ['basin', 'tank']) await storeMetrics(device, { water_leak: null });
+
+  send({ new1: { temp: 20 }, new2: { leak: false }, new3: { temperature: 4 } });
+  await gateway.sync();
+  await adopt('pantry', { sensor: 'new1', device: 'chest', resume: true });
+  await replace('basin', { sensor: 'new2' });
+  await adopt('pantry', { sensor: 'new3', device: 'tank', resume: true });
+  const replacedUs = Date.now() * 1000;
+  await gateway.sync();
+  const isCurrent = ({ series }: QueueEntry) => series.every((each) => 't' in each && each.t >= replacedUs);
+  assert.ok(queued.every(isCurrent), 'rules skip a reading that is dated before the replacement');
+  assert.deepEqual(takeQueued(), ['basin water_leak false', 'chest temperature 20', 'tank temperature 4']);
+  assert.deepEqual(gateway.restateAlarms('water_leak'), []);
+
+  gateway = openInProcessGateway(client, gateway.save(), (entry) => queued.push(entry));
+  for (const entry of oldEntries) gateway.deliver(entry);
+  takeQueued();
+  assert.deepEqual(gateway.restateAlarms('water_leak'), []);
+  send({ chest: { temp: 32 }, basin: { water_leak: false }, new1: { temp: 21 }, new2: { leak: true } });
+  assert.deepEqual(takeQueued(), ['basin water_leak true', 'chest temperature 21']);
+  assert.deepEqual(gateway.restateAlarms('water_leak'), ['basin']);
+
+  // A new board under the same id, in another unit.
+  await gateway.sync();
+  await replace('chest', { sensor: 'new1', fields: { temp: ['temperature', 'degF'] } });
+  await gateway.sync();
+  send({ new1: { temp: 32 } });
+  assert.deepEqual(takeQueued(), ['chest temperature 0']);
+  assert.doesNotMatch((await statesAt('pantry')).join(), /waiting/);
 });
 
 test("a number continues in the old sensor's unit if it fits that better than the guess", async () => {
