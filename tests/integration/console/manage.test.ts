@@ -27,7 +27,10 @@ before(async () => {
   const readings = Array.from({ length: 50 }, (_, index) =>
     numberReading('x', (nowMs - index * 1000) * 1000, index + 10),
   );
-  await region.send({ device: 'north-1', readings });
+  await region.send({
+    device: 'north-1',
+    readings: [...readings, numberReading('temperature', nowMs * 1000, 7, 'Cel')],
+  });
   await region.sumUp();
   jobs = await runJobs(api);
   browser = await openConsoleBrowser(api.url);
@@ -69,6 +72,7 @@ test('the second of two people who change one rule is told what changed, and los
   await type(ben, 'Alert title', 'The tower shakes');
   await press(ben, 'Save changes');
   await says(ben, 'Version 2 is active');
+  await ben.close();
 
   await press(ana, 'Save changes');
   await says(ana, 'another user has saved version 2');
@@ -82,9 +86,14 @@ test('the second of two people who change one rule is told what changed, and los
   assert.deepEqual([headline, limit], ['The tower shakes', typed]);
 });
 
-test('a rule from a template can be saved disabled, says so, and is enabled later', async () => {
+test('a rule from a template is backtested as a draft, can be saved disabled, says so, and is enabled later', async () => {
   await browser.go(ana, '/rules#add');
   await chooseTemplate(ana, 'Cold chain');
+  await says(ana, 'Not saved yet');
+  await type(ana, 'For', '0');
+  await says(ana, 'No alerts in 24');
+  await type(ana, 'Upper limit', '6');
+  await says(ana, '1 alert in 24');
   await press(ana, 'Save without enabling');
   await says(ana, 'Disabled: raises no alerts');
   await press(ana, 'Enable');
