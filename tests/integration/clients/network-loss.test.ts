@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { setTimeout as delay } from 'node:timers/promises';
 import { after, before, test } from 'node:test';
 import { WebSocket } from 'ws';
 import { AlertClient } from '../../../clients/js/src/index.ts';
@@ -10,7 +9,8 @@ import { startRedis, type TestRedis } from '../../support/redis.ts';
 import { startBroadcasterHere, type RunningBroadcaster } from '../../support/running-broadcaster.ts';
 import { TestAlertLog } from '../../support/alert-log.ts';
 
-const WITHOUT_NETWORK_MS = 5000;
+/** At least so many alerts are raised while the network is silent, and while it breaks connections. */
+const ALERTS = { silent: 50, broken: 100 };
 
 let server: TestRedis;
 let broadcaster: RunningBroadcaster;
@@ -87,41 +87,46 @@ async function raise(count: number): Promise<readonly string[]> {
   return subjects;
 }
 
-for (const [where, start] of [
-  ['Node', () => Promise.resolve(inNode())],
-  ['Chromium', inChromium],
-] as const) {
-  test(`a client in ${where} that has no network for 5 s loses no alert and gets none twice`, async () => {
-    await using runner = await start();
-    const { look } = runner;
-    await eventually(async () => assert.equal((await look()).states.at(-1), 'live'));
-    const expected = [...(await raise(3))];
-    await eventually(async () => assert.deepEqual((await look()).subjects, expected));
-
-    // Nothing passes, and nobody is told: a phone that is out of reach.
-    network.cutOff = true;
-    const silentUntil = performance.now() + WITHOUT_NETWORK_MS;
-    while (performance.now() < silentUntil) {
+test('a client in Node or Chromium that has no network for seconds loses no alert and gets none twice', async () => {
+  await using node = inNode();
+  await using chromium = await inChromium();
+  const expected: string[] = [];
+  const assertOfBoth = async (check: (seen: Seen, where: 'node' | 'chromium') => void): Promise<void> => {
+    check(await node.look(), 'node');
+    check(await chromium.look(), 'chromium');
+  };
+  const untilUpToDate = () =>
+    eventually(
+      () => assertOfBoth(({ subjects, states }) => assert.deepEqual([subjects, states.at(-1)], [expected, 'live'])),
+      60_000,
+    );
+  /** Raises alerts until there are enough, and each client has gone through these states. */
+  const raiseUntil = async (count: number, course: RegExp, disturb = (): void => undefined): Promise<void> => {
+    const total = expected.length + count;
+    const earlier = { node: (await node.look()).states.length, chromium: (await chromium.look()).states.length };
+    await eventually(async () => {
+      disturb();
       expected.push(...(await raise(2)));
-      await delay(200);
-    }
-    await eventually(async () => assert.ok((await look()).states.includes('waiting'), 'it did not notice'));
-    network.cutOff = false;
-    await eventually(async () => assert.deepEqual((await look()).subjects, expected));
+      assert.ok(expected.length >= total, 'too few alerts were raised');
+      await assertOfBoth(({ states }, where) => assert.match(states.slice(earlier[where]).join(), course, where));
+    }, 60_000);
+  };
+  await untilUpToDate();
+  expected.push(...(await raise(3)));
+  await untilUpToDate();
 
-    // Connections break, and new ones are refused at once.
-    const brokenUntil = performance.now() + WITHOUT_NETWORK_MS;
-    while (performance.now() < brokenUntil) {
-      network.drop();
-      expected.push(...(await raise(2)));
-      await delay(100);
-    }
-    expected.push(...(await raise(2)));
-    await eventually(async () => assert.deepEqual((await look()).subjects, expected), 60_000);
-    await eventually(async () => assert.equal((await look()).states.at(-1), 'live'));
-    assert.equal((await look()).gaps, 0);
-  });
-}
+  // Nothing passes, and nobody is told: a phone that is out of reach. It notices, and tries again.
+  network.cutOff = true;
+  await raiseUntil(ALERTS.silent, /waiting,connecting/);
+  network.cutOff = false;
+  await untilUpToDate();
+
+  // Connections break, and so do new ones.
+  await raiseUntil(ALERTS.broken, /waiting.*waiting/, () => network.drop());
+  expected.push(...(await raise(2)));
+  await untilUpToDate();
+  await assertOfBoth(({ gaps }, where) => assert.equal(gaps, 0, where));
+});
 
 test('a page asks a server of another origin what is active', async () => {
   await using opened = await openClientPage();
