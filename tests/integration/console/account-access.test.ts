@@ -92,10 +92,10 @@ test('an invitation without a site asks for one, and a used one says so in place
 
   const [, code = ''] = (await textOf(page, '[role=status] .command code')).split('#join=');
   await new ApiClient(origin).call('POST', '/accounts/join', { code, handle: 'ben', name: 'Ben', password: PASSWORD });
-  await using guest = await openConsoleBrowser(origin);
-  const joining = await guest.open(`/#join=${code}`);
+  const joining = await browser.open(`/#join=${code}`);
   await says(joining, 'This invitation was used');
   assert.equal(await joining.$('input'), null);
+  await joining.close();
 });
 
 test('signing out without a way back in offers to set a password first', async () => {

@@ -25,6 +25,7 @@ import { MailServer } from '../../../testbed/stack/mail-server.ts';
 import { headerOf } from '../../support/mail-parts.ts';
 import { startMosquitto } from '../../support/mosquitto.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';
+import { sweep } from '../../support/sweeps.ts';
 
 let platform: Notifying;
 let browser: ConsoleBrowser;
@@ -72,7 +73,13 @@ async function remove(name: string, isMachine = false): Promise<void> {
 const stored = async (): Promise<Readonly<Record<string, unknown>>> =>
   (await loadChannels(platform.stores.database, platform.keyRing))[0]?.configuration ?? {};
 
-for (const name of ['telegram', 'pushover', 'pagerduty', 'twilio', 'fcm', 'home-assistant'] as const) {
+/** The sample has a channel for people that confirms delivery, one for apps that does not, and a webhook. */
+const KINDS = sweep<readonly (keyof typeof PROVIDERS)[]>({
+  sample: ['telegram', 'fcm', 'home-assistant'],
+  whole: ['telegram', 'pushover', 'pagerduty', 'twilio', 'fcm', 'home-assistant'],
+});
+
+for (const name of KINDS) {
   test(`a ${name} channel is created, edited, tested and deleted in the console`, async () => {
     await using server = await startProvider(PROVIDERS[name]);
     const { kind, ...fields } = PROVIDERS[name].channel(server.url) as { kind: string };
@@ -99,13 +106,21 @@ for (const name of ['telegram', 'pushover', 'pagerduty', 'twilio', 'fcm', 'home-
   });
 }
 
-for (const [name, setting] of [
-  ['telegram', 'replies'],
-  ['pushover', 'replies'],
-  ['twilio', 'call'],
-  ['ntfy', 'replies'],
-  ['ntfy', 'dead_man_switch'],
-] as const) {
+const SWITCHES = sweep<readonly (readonly [name: keyof typeof PROVIDERS, setting: string])[]>({
+  sample: [
+    ['twilio', 'call'],
+    ['ntfy', 'dead_man_switch'],
+  ],
+  whole: [
+    ['telegram', 'replies'],
+    ['pushover', 'replies'],
+    ['twilio', 'call'],
+    ['ntfy', 'replies'],
+    ['ntfy', 'dead_man_switch'],
+  ],
+});
+
+for (const [name, setting] of SWITCHES) {
   test(`${setting} of a ${name} channel is kept by an edit, and turned off in the form`, async () => {
     await using server = await startProvider(PROVIDERS[name]);
     await platform.addChannel({ ...PROVIDERS[name].channel(server.url), id: 'desk', name: 'Desk', [setting]: true });

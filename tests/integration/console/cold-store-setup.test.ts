@@ -198,6 +198,7 @@ test('two colleagues are emailed about the fridges, acknowledge from the email, 
   await press(phone, 'Acknowledge');
   await says(phone, 'Recorded as ana.');
   assert.equal(await phone.$eval('dd:last-child', (cell) => cell.textContent), 'ana');
+  await phone.close();
   assert.deepEqual(await (await acknowledge(ben)).json(), {
     headline: alert.headline,
     acknowledged_by: 'ana',
@@ -222,7 +223,9 @@ test('two colleagues are emailed about the fridges, acknowledge from the email, 
   await says(later, 'The value has crossed its limit 3 times.');
   await press(later, 'Acknowledge');
   await says(later, 'Recorded as ben.');
-  await says(await browser.open(ana), 'ben has already acknowledged it.');
+  await later.goto(origin + ana);
+  await says(later, 'ben has already acknowledged it.');
+  await later.close();
 });
 
 test('another metric needs its own limits, the id comes from the title, and unmatched parts are unticked', async () => {

@@ -211,7 +211,7 @@ test("a limit's address opens its panel, which also mutes, disables, backtests a
     resultOf(await setLimit(api.stores, ADMIN, limitInputSchema.parse({ metric: 'a', ...input }))).rule;
   const exemption = await set({ device: 'north-1', exempt: true });
   const limit = await set({ site: 'cellar', above: 5 });
-  page = await browser.open(`/rules/${exemption}#welcome=${await api.createLink('ana')}`);
+  await browser.load(page, `/rules/${exemption}`);
   await shows(page, /^A Cellar Above 5 V .* Vaccines Exempt\s+Offline devices/, '.rules .panel');
   await press(page, 'Remove exemption…');
   await clickOn(page, '.dialog .main');
@@ -399,8 +399,8 @@ test('the value panel backtests a dragged limit, names who is notified, and remo
   );
   const controls = await visibleTexts(viewer, 'dialog :is(button, input, select, a, [role=slider])');
   assert.deepEqual(controls, ['Vaccines · Cellar', '', '1 day', '7 days', '30 days', '1 year']);
+  await viewer.close();
 
-  await page.bringToFront();
   await clickOn(page, HUMIDITY);
   await shows(page, 'Inherited Above 81 %', '.value-reach');
   await click(page, 'Exempt this device');
@@ -447,8 +447,7 @@ test('the value panel offers the repairs that health has found, sets the margin,
         finding,
       );
     });
-    await browser.go(page, '/');
-    await page.reload();
+    await browser.load(page, '/');
     await clickOn(page, HUMIDITY.replace('humidity', 'probe'));
   };
   const isSavedAs = (...expected: unknown[]) =>

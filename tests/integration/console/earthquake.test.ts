@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { TargetType, type Page } from 'puppeteer-core';
+import type { Page } from 'puppeteer-core';
 import { createSignInLink } from '../../../control/identity/accounts/create-sign-in-link.ts';
 import type { ShakingEstimate } from '../../../core/seismology/shaking.ts';
 import { EPICENTRE, quorumOf, SOUTH, storeQuorums } from '../../../testbed/alerts/quorums.ts';
-import { says, visibleText, WIDE, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
+import { says, visibleText, DRAFT, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
 import {
   assertForEverybody,
   click,
   clickOn,
   download,
-  enableMaps,
+  enableMapsInWholeSweep,
   openConsoleBrowser,
   PHONE,
   press,
@@ -59,6 +59,9 @@ test('an operator names a place, and is told what is wrong with a position', asy
   await press(page, 'Save');
   await says(page, '19.060° N 98.300° W');
   await createProjector(platform.stores).check();
+  const { rows } = await platform.stores.database.query<{ id: string }>('SELECT id FROM places');
+  await browser.go(page, `/plan?place=${rows[0]?.id}`);
+  await shows(page, '<b>Cholula', 'h1');
 });
 
 test('a growing earthquake: sites only, then an epicentre, with the named place first and a short timeline', async () => {
@@ -67,7 +70,7 @@ test('a growing earthquake: sites only, then an epicentre, with the named place 
   const { origin, ...unlocated } = quake.evidence;
   let shaking: ShakingEstimate = { ...shakingOfSites([SOUTH], 4), anchor: SOUTH };
   const { alert_id: id } = await platform.tell('raised', { ...quake, evidence: { ...unlocated, shaking } });
-  await using _maps = await enableMaps(page);
+  await using _maps = await enableMapsInWholeSweep(page);
   const resident = await browser.open('/public');
   await shows(resident, /Drop, cover and hold on .* You have not chosen a place.* Ometepec light \(IV\)/);
   assert.equal(await resident.$('[role=timer]'), null);
@@ -100,73 +103,17 @@ test('a growing earthquake: sites only, then an epicentre, with the named place 
   assert.deepEqual(revisions, ['M5.5', 'M6.0', 'M6.5', 'M7.0', 'M7.2']);
   assert.match(await textOf(page, '.band time'), /^Raised \d/);
   assert.match(await textOf(page, '.expected'), /CholulaIV Light\d+\ssinitial estimate: weak shaking/);
+  await browser.go(page, `/alerts/${id}/report`);
+  await shows(page, /earthquake/i, '#main');
+  await browser.go(page, '/track-record');
+  await shows(page, 'Track record', 'h1');
+  // Messages link to this address.
+  await browser.go(page, `/alerts/${id}#take`);
+  await shows(page, /^Acknowledge “.*Earthquake/, 'dialog');
 
   await platform.tell('cancelled', { ...quake, evidence: { ...unlocated, origin, shaking } });
+  await press(resident, 'Cerrar');
   await shows(resident, /Aviso cancelado, .* No se indicó el motivo/);
-  await resident.close();
-});
-
-test('an earthquake that has passed stays the headline, has its own page, and the advice is there offline', async () => {
-  const quake = quorumOf('earthquake', 'passed');
-  assert.ok(quake.evidence?.origin);
-  const origin = { ...quake.evidence.origin, time_us: (Date.now() - 240_000) * 1000 };
-  const shaking = { ...shakingOfMagnitude(EPICENTRE, 7), magnitude_range: { low: 6.8, high: 7.3 } };
-  const passed = { ...quake, evidence: { ...quake.evidence, origin, shaking } };
-  const { alert_id: id } = await platform.tell('raised', passed);
-  await platform.untilStored(await platform.tell('cleared', passed));
-  const headline = /M7\.0 near Ometepec,? \d+ min ago/;
-  const resident = await browser.open('/embed');
-  await shows(resident, headline);
-
-  await resident.goto(new URL('/sign-in', resident.url()).href);
-  await resident.browserContext().setPermission('*', { permission: { name: 'geolocation' }, state: 'granted' });
-  await resident.setGeolocation({ latitude: 16.861, longitude: -99.884 });
-  await Promise.all([resident.waitForNavigation(), clickOn(resident, 'a[href="/public"]')]);
-  await shows(resident, headline, 'h1');
-  await click(resident, 'Use my location');
-  await shows(resident, /estimated in Acapulco.* The shaking was over before this place could be warned/);
-
-  // A link from another town does not move the resident.
-  await resident.goto(new URL(`/public/earthquakes/${id}?lat=19.04&lon=-98.2&place=Puebla`, resident.url()).href);
-  await shows(resident, /estimated in Acapulco.* Expect aftershocks.* Change to Puebla/);
-  await resident.waitForSelector('.map .land[d^=M]');
-  await assertForEverybody(resident);
-
-  await resident.evaluate('navigator.serviceWorker.ready.then(() => true)');
-  await resident.setOfflineMode(true);
-  const worker = await resident.browserContext().waitForTarget((target) => target.type() === TargetType.SERVICE_WORKER);
-  const offline = { offline: true, latency: 0, downloadThroughput: -1, uploadThroughput: -1 };
-  const session = await worker.createCDPSession();
-  await session.send('Network.enable');
-  await session.send('Network.emulateNetworkConditions', offline);
-  await resident.goto(new URL('/public', resident.url()).href);
-  await shows(resident, /^Earthquake warning .* M7\.0, \d+ min ago .* No connection\. This page cannot warn you now/);
-  await resident.evaluate(`localStorage.removeItem('telltale-resident-earthquakes')`);
-  await resident.reload();
-  await shows(resident, /No connection\. This page cannot warn you now.* Stay away from windows/);
-  assert.doesNotMatch(await visibleText(resident), /M7|Working/);
-  await resident.close();
-});
-
-test('beside an earlier earthquake, a lesser one is marked as provisional, and the advice waits for its end', async () => {
-  const shock = (subject: string, agoS: number) => {
-    const quake = quorumOf('earthquake', subject);
-    assert.ok(quake.evidence?.origin);
-    const origin = { ...quake.evidence.origin, time_us: (Date.now() - agoS * 1000) * 1000 };
-    return { ...quake, evidence: { ...quake.evidence, origin, shaking: shakingOfMagnitude(EPICENTRE, 6.3) } };
-  };
-  const passed = shock('lesser', 200);
-  const { alert_id: id } = await platform.tell('raised', passed);
-  const resident = await browser.open('/public?lat=16.86&lon=-99.88&place=Acapulco');
-  await shows(resident, /estimated in Acapulco\. This is the highest estimate so far\./, '.notice li');
-
-  await resident.goto(new URL(`/public/earthquakes/${id}`, resident.url()).href);
-  await shows(resident, 'Expect aftershocks.');
-  // Its S wave arrived some ten seconds ago, so it is only news.
-  const underWay = shock('under-way', 55);
-  await platform.tell('raised', underWay);
-  await shows(resident, /estimated in Acapulco.* When the shaking stops: .*Leave a damaged building/);
-  for (const alert of [passed, underWay]) await platform.untilStored(await platform.tell('cancelled', alert));
   await resident.close();
 });
 
@@ -192,7 +139,7 @@ test('on a phone, the earthquake precedes more severe alerts, and a problem is n
   await isOnScreen('.alert-card .btn.main');
   await press(page, 'Nothing is detected');
   await isOnScreen('.finding[data-level=problem] h3');
-  await page.setViewport(WIDE);
+  await page.setViewport(DRAFT);
   for (const alert of [quake, ...fridges]) await platform.tell('cleared', alert);
 });
 

@@ -537,6 +537,7 @@ test("after a move, an alert calls the site the current one, and the old zone's 
   const viewer = await browser.open(`/alerts#welcome=${await api.createLink('sol')}`);
   await viewer.waitForSelector('.timeline-lanes h2');
   assert.match(await textOf(viewer, '.timeline-lanes'), /Devices that were moved or deleted.*Too warm/s);
+  await viewer.close();
 });
 
 /** Stores an outage of these devices and their alerts, as the notifier and the worker would. */
@@ -624,6 +625,7 @@ test('Home has one card for an outage and one for a value that keeps crossing, w
 
   const [crossing] = await query(`SELECT id FROM alerts WHERE rule_id = 'damp' AND crossing = 2`);
   await browser.load(page, `/alerts/${String(crossing)}#mute`);
+  await shows(page, /^Mute .*north-1/, 'dialog');
   await choose(page, 'Mute for', '8');
   await press(page, 'Mute');
   await says(page, 'Muted until');

@@ -92,6 +92,7 @@ test('everybody else gets to the jobs page of the console, and no further', asyn
 });
 
 test('who is disabled, no admin any longer or signed out is out at once, with a cookie too', async () => {
+  const cookies = new Map<string, string>();
   for (const [handle, change] of [
     ['dora', { disabled: true }],
     ['rita', { role: 'viewer' }],
@@ -105,8 +106,10 @@ test('who is disabled, no admin any longer or signed out is out at once, with a 
         ? await api.ask('DELETE', '/v1/sessions/current', { token })
         : await api.ask('PATCH', `/v1/accounts/${handle}`, { token: admin, body: change });
     assert.ok(status < 300, `${handle}: ${status}`);
-    await eventually(async () => assert.equal(await open('/admin/jobs', { cookie }), '/settings/jobs', handle));
+    cookies.set(handle, cookie);
   }
+  for (const [handle, cookie] of cookies)
+    await eventually(async () => assert.equal(await open('/admin/jobs', { cookie }), '/settings/jobs', handle));
 });
 
 test('in a browser the jobs page leads to the queues', async () => {

@@ -4,8 +4,9 @@ import type { Page } from 'puppeteer-core';
 import { untilLoaded } from '../../../testbed/browser/console-browser.ts';
 import { openConsoleBrowser } from '../../support/console-browser.ts';
 import { openApi } from '../../support/running-api.ts';
+import { sweep } from '../../support/sweeps.ts';
 
-const EXPIRIES = 10;
+const EXPIRIES = sweep({ sample: 4, whole: 10 });
 
 /** Its access token is over, as after 15 minutes: the page asks for another one before it loads anything. */
 async function expire(page: Page, path: string): Promise<void> {

@@ -7,7 +7,7 @@ import { newDrillSchema } from '../../../contracts/operations/drills.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { createSignInLink } from '../../../control/identity/accounts/create-sign-in-link.ts';
 import { startDrill } from '../../../control/notifications/drills/start-drill.ts';
-import { says, untilLoaded, wear, WIDE, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
+import { DRAFT, says, untilLoaded, wear, WIDE, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
 import {
   assertForEverybody,
   choose,
@@ -35,6 +35,7 @@ let platform: Notifying;
 let server: MailServer;
 let browser: ConsoleBrowser;
 let origin: string;
+let page: Page;
 before(async () => {
   platform = await openNotifying();
   server = await new MailServer().start();
@@ -53,6 +54,8 @@ before(async () => {
   origin = await platform.startApi();
   await platform.startNotifier();
   browser = await openConsoleBrowser(origin);
+  const { code } = valueOf(await createSignInLink(platform.accounts, ADMIN, 'ana'));
+  page = await browser.open(`/drills#welcome=${code}`);
 });
 after(async () => {
   await browser[Symbol.asyncDispose]();
@@ -77,16 +80,14 @@ function linkIn(mail: ReceivedMail, pattern: RegExp): string {
 }
 
 test('of three people in a drill two answer, and the report says who, how fast and by which channel', async () => {
-  const { code } = valueOf(await createSignInLink(platform.accounts, ADMIN, 'ana'));
-  const console = await browser.open(`/drills#welcome=${code}`);
-  await press(console, 'Start a drill');
+  await press(page, 'Start a drill');
   for (const name of ['marta', 'luis', 'rosa']) {
-    await fill(console, 'Participants', name);
-    await click(console, name);
+    await fill(page, 'Participants', name);
+    await click(page, name);
   }
-  await clickOn(console, 'input[name=at_night]');
-  await press(console, 'Start drill');
-  await says(console, '0 of 3 people responded');
+  await clickOn(page, 'input[name=at_night]');
+  await press(page, 'Start drill');
+  await says(page, '0 of 3 people responded');
 
   for (const name of ['marta', 'luis']) {
     const phone = await browser.open(linkIn(await mailTo(name), /https:\S+#got=\S+/));
@@ -94,9 +95,9 @@ test('of three people in a drill two answer, and the report says who, how fast a
     await says(phone, `Thank you, ${name}`);
     await phone.close();
   }
-  await says(console, '2 of 3 people responded');
-  await says(console, 'rosa: delivered, no response');
-  const rows = (await console.evaluate(
+  await says(page, '2 of 3 people responded');
+  await says(page, 'rosa: delivered, no response');
+  const rows = (await page.evaluate(
     `[...document.querySelectorAll('table.who tbody tr')].map((row) => [...row.cells].map((cell) => cell.innerText))`,
   )) as string[][];
   assert.deepEqual(rows.map(([who, channel]) => [who, channel]).sort(), [
@@ -104,7 +105,6 @@ test('of three people in a drill two answer, and the report says who, how fast a
     ['marta', 'Mail'],
   ]);
   assert.ok(rows.every(([, , seconds]) => Number.parseInt(seconds ?? '') < 120));
-  await console.close();
 });
 
 test('the next drill is on the page of the last one, and can be called off', async () => {
@@ -115,8 +115,7 @@ test('the next drill is on the page of the last one, and can be called off', asy
   const { rows } = await platform.stores.database.query<{ id: string }>(
     'SELECT id FROM drills ORDER BY starts_at LIMIT 1',
   );
-  const { code } = valueOf(await createSignInLink(platform.accounts, ADMIN, 'ana'));
-  const page = await browser.open(`/drills/${rows[0]?.id ?? ''}#welcome=${code}`);
+  await browser.load(page, `/drills/${rows[0]?.id ?? ''}`);
   await says(page, '2 people, via Mail.');
   await click(page, 'View');
   await says(page, '2 participants');
@@ -125,13 +124,10 @@ test('the next drill is on the page of the last one, and can be called off', asy
   await clickOn(page, 'dialog button.main');
   await says(page, 'None scheduled');
   await says(page, 'Cancelled');
-  await page.close();
 });
 
 test('a drill can be scheduled before the page has loaded the channels', async () => {
-  const { code } = valueOf(await createSignInLink(platform.accounts, ADMIN, 'ana'));
-  const page = await browser.open(`/drills#welcome=${code}`);
-  await untilLoaded(page);
+  await browser.load(page, '/drills');
   await click(page, 'Start a drill');
   await page.waitForSelector('dialog[open]');
   const tomorrow = new Date(Date.now() + 86_400_000).toISOString().slice(0, 10);
@@ -144,13 +140,10 @@ test('a drill can be scheduled before the page has loaded the channels', async (
   await shows(page, 'Cancel this drill?');
   await click(page, 'Cancel drill');
   await shows(page, 'Cancelled');
-  await page.close();
 });
 
 test('a second click on Start drill starts no second drill', async () => {
-  const { code } = valueOf(await createSignInLink(platform.accounts, ADMIN, 'ana'));
-  const page = await browser.open(`/drills#welcome=${code}`);
-  await untilLoaded(page);
+  await browser.load(page, '/drills');
   await click(page, 'Start a drill');
   await page.waitForSelector('dialog[open]');
   let starts = 0;
@@ -165,7 +158,6 @@ test('a second click on Start drill starts no second drill', async () => {
   }`);
   await shows(page, 'Cancel drill');
   assert.equal(starts, 1);
-  await page.close();
 });
 
 async function shake(device: string, { lat, lon }: typeof OMETEPEC, subject: string): Promise<void> {
@@ -196,12 +188,10 @@ test('a mail server that dies shows in the console within a minute, and what did
   const raised = await platform.tell('raised', { subject: 'door', rule: 'doors', headline: 'Door' });
   await platform.untilStored(raised);
   await eventually(() => assert.equal(receiver.posts.length, 1));
-  const { code } = valueOf(await createSignInLink(platform.accounts, ADMIN, 'ana'));
-  const page = await browser.open(`/settings/channels#welcome=${code}`);
+  await browser.load(page, '/settings/channels');
   await says(page, 'Failing since');
   await page.goto(`${origin}/alerts/${raised.alert_id}`);
   await says(page, 'does not answer');
-  await page.close();
 });
 
 test('what is broken on the way fits a phone', async () => {
@@ -209,26 +199,25 @@ test('what is broken on the way fits a phone', async () => {
     `INSERT INTO proofs (link, failure, looked_at) VALUES ('ingest', 'away', now() + interval '1 minute')
      ON CONFLICT (link) DO UPDATE SET failure = excluded.failure, looked_at = excluded.looked_at`,
   );
-  const { code } = valueOf(await createSignInLink(platform.accounts, ADMIN, 'ana'));
-  const phone = await browser.open(`/drills#welcome=${code}`);
-  await phone.setViewport(PHONE);
-  await says(phone, 'Needs attention');
-  assert.equal(await phone.evaluate('document.documentElement.scrollWidth'), PHONE.width);
-  await phone.close();
+  await page.setViewport(PHONE);
+  await browser.load(page, '/drills');
+  await says(page, 'Needs attention');
+  assert.equal(await page.evaluate('document.documentElement.scrollWidth'), PHONE.width);
+  await page.setViewport(DRAFT);
 });
 
 test('a stranger subscribes to an area, is told of an earthquake there and of none elsewhere, and leaves', async () => {
   server.mails.length = 0;
-  const page = await browser.open('/public');
-  await says(page, 'Place names: GeoNames, CC BY 4.0');
-  await fill(page, 'Your town', 'ometep');
-  await click(page, 'Ometepec');
-  await click(page, 'Warnings by email');
-  await says(page, 'No such alerts in the last 30 days.');
-  await fill(page, 'Email', 'eva@example.org');
-  await choose(page, 'Write to me for', 'Light shaking');
-  await click(page, 'Subscribe');
-  await says(page, 'We have sent you an email');
+  const stranger = await browser.open('/public');
+  await says(stranger, 'Place names: GeoNames, CC BY 4.0');
+  await fill(stranger, 'Your town', 'ometep');
+  await click(stranger, 'Ometepec');
+  await click(stranger, 'Warnings by email');
+  await says(stranger, 'No such alerts in the last 30 days.');
+  await fill(stranger, 'Email', 'eva@example.org');
+  await choose(stranger, 'Write to me for', 'Light shaking');
+  await click(stranger, 'Subscribe');
+  await says(stranger, 'We have sent you an email');
   const stored = await platform.stores.database.query('SELECT min_intensity FROM subscribers');
   assert.deepEqual(stored.rows, [{ min_intensity: 4 }]);
 
@@ -246,9 +235,9 @@ test('a stranger subscribes to an area, is told of an earthquake there and of no
   assert.match(partOf(told, 'text/plain'), /Earthquake/);
   assert.equal(server.mails.length, 0, 'the earthquake elsewhere is told to nobody');
 
-  await page.bringToFront();
-  await shows(page, /Drop, cover and hold on .* in Ometepec/);
-  await page.close();
+  await stranger.bringToFront();
+  await shows(stranger, /Drop, cover and hold on .* in Ometepec/);
+  await stranger.close();
 
   const leaving = await browser.open(linkIn(told, /https:\S+\/leave\/\S+/));
   await press(leaving, 'Unsubscribe');
@@ -269,13 +258,11 @@ async function hear(device: string): Promise<void> {
 test('pages about telling people are for everybody', async () => {
   await hear('coast');
   await shake('coast', OMETEPEC, 'now');
-  const { code } = valueOf(await createSignInLink(platform.accounts, ADMIN, 'ana'));
-  const page = await browser.open(`/drills#welcome=${code}`);
-  await untilLoaded(page);
+  await browser.load(page, '/drills');
   const { rows } = await platform.stores.database.query<{ id: string }>('SELECT id FROM drills LIMIT 1');
   const faults: string[] = [];
   const look = async (path: string): Promise<void> => {
-    await keepPictures(page, path);
+    await keepPictures(path);
     await assertForEverybody(page).catch((error: unknown) => faults.push(String(error)));
   };
   for (const path of ['/settings/channels', '/drills', `/drills/${rows[0]?.id ?? ''}`]) {
@@ -288,11 +275,10 @@ test('pages about telling people are for everybody', async () => {
     await look(path);
   }
   assert.deepEqual(faults, []);
-  await page.close();
 });
 
 /** To be looked at beside the design, where somebody wants them. */
-async function keepPictures(page: Page, path: string): Promise<void> {
+async function keepPictures(path: string): Promise<void> {
   const folder = process.env['TELLTALE_TEST_PICTURES'];
   if (folder === undefined) return;
   const name = path.split('/').slice(1, 3).join('-').slice(0, 20);
