@@ -139,8 +139,9 @@ function readInstalledVersion(folder: string): string | undefined {
 /** Symlinks each dependency that `source` has at the locked version, and installs the rest. Much faster than `npm ci`. */
 async function linkModules(folder: string, source: string): Promise<void> {
   const { packages } = lockSchema.parse(JSON.parse(await readFile(join(folder, 'package-lock.json'), 'utf8')));
+  // Release 0.1.0 lists the embedded database among its development tools.
   const needed = Object.entries(packages)
-    .filter(([path, { dev }]) => path !== '' && dev !== true)
+    .filter(([path, { dev }]) => path !== '' && (dev !== true || path.includes('/@electric-sql/')))
     .filter(([path, { optional }]) => optional !== true || existsSync(join(source, path)));
   const others = needed.filter(([path, { version }]) => readInstalledVersion(join(source, path)) !== version);
   if (!others.every(([path]) => TOP.test(path))) {

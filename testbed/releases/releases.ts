@@ -13,5 +13,5 @@ export type Release = keyof typeof RELEASE_COMMITS;
 
 export const RELEASES = Object.keys(RELEASE_COMMITS) as readonly Release[];
 
-/** The only release that may run beside this version, and to which it can be rolled back. */
-export const PREVIOUS_RELEASE: Release = '0.7.0';
+/** The newest release. Benchmarks compare with it, and the tests of deployments and of power cuts upgrade from it. */
+export const PREVIOUS_RELEASE: Release = '0.8.0';

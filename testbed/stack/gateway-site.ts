@@ -29,8 +29,6 @@ export interface GatewayPlatform {
   readonly redisUrl: string;
   readonly consoleUrl: string;
   readonly folder: string;
-  /** By default, this build's gateway. */
-  readonly program?: string | undefined;
   /** Ends the gateway's processes if the caller dies. */
   readonly guard?: OrphanProcessGuard;
   readonly onStart?: (running: RunningProcess) => void;
@@ -42,8 +40,6 @@ export class GatewaySite implements AsyncDisposable {
   readonly directory: string;
   /** The arguments of the first start, with the one-time token. */
   readonly setupArgs: readonly string[];
-  /** The program that the next start runs. */
-  program: string;
   readonly #platform: GatewayPlatform;
   readonly #metricsPort: number;
   #running: RunningProcess | undefined;
@@ -51,7 +47,6 @@ export class GatewaySite implements AsyncDisposable {
   private constructor(platform: GatewayPlatform, id: string, metricsPort: number, args: readonly string[]) {
     this.id = id;
     this.directory = join(platform.folder, id);
-    this.program = platform.program ?? compiledProgramPath('services/gateway/main.js');
     this.#platform = platform;
     this.#metricsPort = metricsPort;
     this.setupArgs = [
@@ -77,7 +72,7 @@ export class GatewaySite implements AsyncDisposable {
   }
 
   async spawn(args: readonly string[] = []): Promise<RunningProcess> {
-    const { program } = this;
+    const program = compiledProgramPath('services/gateway/main.js');
     const env = { ...withoutTelltaleSettings(process.env), NODE_EXTRA_CA_CERTS: undefined };
     const spec = { name: this.id, command: process.execPath, args: [program, '--data', this.directory, ...args], env };
     const running = await startProcess(spec, this.#platform.guard);

@@ -1,8 +1,4 @@
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { z } from 'zod';
 import { runTelltale, type CommandPlace } from './command-line.ts';
 import { ManualClock } from './manual-clock.ts';
@@ -52,17 +48,4 @@ export function assertFinds(
   const [finding] = findings.filter((each) => found.test(each.found));
   assert.ok(finding !== undefined, `${check} does not find ${found.source}: ${JSON.stringify(checks)}`);
   assert.match(finding.fix ?? '', fix);
-}
-
-/** A library that sets the clock of the program that it is preloaded into. */
-export async function buildOtherTime(
-  aheadS: number,
-): Promise<AsyncDisposable & { readonly environment: ServiceSettings }> {
-  const folder = await mkdtemp(join(tmpdir(), 'telltale-other-time-'));
-  const library = join(folder, 'other-time.so');
-  execFileSync('gcc', ['-shared', '-fPIC', '-O2', '-o', library, 'tests/support/other-time.c']);
-  return {
-    environment: { LD_PRELOAD: library, OTHER_TIME_AHEAD_S: String(aheadS) },
-    [Symbol.asyncDispose]: () => rm(folder, { recursive: true }),
-  };
 }

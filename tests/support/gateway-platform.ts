@@ -11,11 +11,8 @@ import type { TestPlatform } from './platform.ts';
 
 const SECRET = 'a-secret-of-20-chars';
 
-/**
- * Adds the API, the notifier and a gateway that takes HTTP posts.
- * @param program the gateway of another release
- */
-export async function addGatewayAndApi(platform: TestPlatform, args: readonly string[] = [], program?: string) {
+/** Adds the API, the notifier and a gateway that takes HTTP posts. */
+export async function addGatewayAndApi(platform: TestPlatform, args: readonly string[] = []) {
   await Promise.all([platform.start('api'), platform.start('notifier')]);
   const { consoleUrl, folder } = platform;
   const { redisUrl, databaseUrl } = platform.stores;
@@ -29,7 +26,7 @@ export async function addGatewayAndApi(platform: TestPlatform, args: readonly st
   };
   const context = { stores, redisUrl, consoleUrl, folder, onStart: endWithTests };
   const allArgs = [...args, '--webhook-port', port, '--webhook-secret-file', join(folder, 'secret')];
-  const site = await GatewaySite.open({ ...context, program }, 'home', allArgs).catch(async (error: unknown) => {
+  const site = await GatewaySite.open(context, 'home', allArgs).catch(async (error: unknown) => {
     await closeStores();
     throw error;
   });
@@ -38,7 +35,7 @@ export async function addGatewayAndApi(platform: TestPlatform, args: readonly st
     address: `127.0.0.1:${port}`,
     secret: SECRET,
     admin,
-    /** Starts another gateway of this build on the same port. */
+    /** Starts another gateway on the same port. */
     openSite: (id: string) => GatewaySite.open(context, id, allArgs),
     database: stores.database,
     telltale: (...words: string[]) => runTelltale(words, platform.settingsOf('api')),

@@ -11,7 +11,7 @@ import { parseAllDocuments } from 'yaml';
 import { SERVICE_NAMES } from '../../../contracts/services.ts';
 import { parseSentinelUrl } from '../../../platform/redis/sentinel.ts';
 import { VERSION } from '../../../platform/version.ts';
-import { PREVIOUS_RELEASE, RELEASE_COMMITS, type Release } from '../../../testbed/releases/releases.ts';
+import { PREVIOUS_RELEASE, RELEASE_COMMITS } from '../../../testbed/releases/releases.ts';
 import {
   missingKubernetesProgram,
   startKubernetesCluster,
@@ -28,9 +28,8 @@ import {
 import { findProgram } from '../../support/other-programs.ts';
 import { openWorkerStores } from '../../support/worker-stores.ts';
 
-const MANUAL = ['docs/kubernetes.md', 'docs/releases/0.4.0.md'].map((page) => readFileSync(page, 'utf8')).join('\n');
+const MANUAL = readFileSync('docs/kubernetes.md', 'utf8');
 const SCALED = ['api', 'broadcaster', 'ingest', 'notifier', 'worker'];
-const MESH_KINDS = 'peerauthentication,authorizationpolicy,requestauthentication,servicemonitor';
 
 const documented = (text: string): string =>
   MANUAL.split('```').find((part, index) => index % 2 === 1 && part.includes(text)) ??
@@ -111,16 +110,16 @@ async function defineCustomResources(): Promise<void> {
 /** Leaves the namespace itself, whose deletion needs a controller. */
 const removeWorkloads = () => shell('kubectl -n telltale delete deploy,statefulset --all --wait=false');
 
-const needs = (release: Release) => ({
-  skip: spawnSync('git', ['cat-file', '-e', RELEASE_COMMITS[release]]).status !== 0 && `this clone lacks ${release}`,
-});
+const COMMIT = RELEASE_COMMITS[PREVIOUS_RELEASE];
+const lacksRelease =
+  spawnSync('git', ['cat-file', '-e', COMMIT]).status !== 0 && `this clone lacks ${PREVIOUS_RELEASE}`;
 
-/** Installs and scales a release's overlay. Of its files, only the secrets remain. */
-async function installRelease(release: Release, overlay: string): Promise<void> {
+/** Installs and scales the previous release's overlay. Of its files, only the secrets remain. */
+async function installRelease(overlay: string): Promise<void> {
   await removeWorkloads();
   await shell('kubectl -n telltale delete authorizationpolicy --all');
-  await openClone(`${overlay}-${release}`);
-  await shell(`git -C '${resolve()}' archive ${RELEASE_COMMITS[release]} deploy/kubernetes | tar x
+  await openClone(`${overlay}-${PREVIOUS_RELEASE}`);
+  await shell(`git -C '${resolve()}' archive ${COMMIT} deploy/kubernetes | tar x
     deploy/kubernetes/make-secrets.sh ${overlay}
     kubectl apply -k deploy/kubernetes/overlays/${overlay}
     find deploy -type f -not -path '*/secrets/*' -delete`);
@@ -290,79 +289,28 @@ describe(
       assert.match(secret('worker/database-url'), /@(postgres-[012]\.postgres:5432[,/]){3}telltale$/);
     });
 
-    for (const release of ['0.4.0', '0.5.0', '0.6.0', PREVIOUS_RELEASE] as const) {
-      for (const overlay of ['small', 'large']) {
-        test(
-          `${overlay}: the documented upgrade from ${release} replaces the image, and keeps the secrets and the replicas`,
-          needs(release),
-          async () => {
-            await installRelease(release, overlay);
-            const readImages = async () =>
-              new Set((await get('deploy,statefulset', '..image')).match(/(?<=\btelltale:)\S+/g));
-            const readSecrets = () => shell(`cat deploy/kubernetes/overlays/${overlay}/secrets/*/*-url`);
-            assert.deepEqual(await readImages(), new Set([release]));
-            const secrets = await readSecrets();
-            await copyManifests();
-
-            // No pod becomes ready here, so the test cannot wait for the rollout.
-            await shell(
-              documented('rollout status deploy/worker')
-                .replace(/^npm run build|^.*rollout status.*$/gm, '')
-                .replaceAll('small', overlay),
-            );
-            assert.deepEqual(await readImages(), new Set([VERSION]));
-            assert.equal(await readSecrets(), secrets);
-            await assertScaled();
-          },
-        );
-      }
-    }
-
     for (const overlay of ['small', 'large']) {
       test(
-        `${overlay}: the documented upgrade from 0.3.0 keeps the mesh and the replicas`,
-        needs('0.3.0'),
+        `${overlay}: the documented upgrade from ${PREVIOUS_RELEASE} replaces the image, and keeps the secrets and the replicas`,
+        { skip: lacksRelease },
         async () => {
-          await installRelease('0.3.0', overlay);
-          const readMesh = async () => [
-            await readLabels(),
-            await get('requestauthentication,peerauthentication,servicemonitor', '.items[*].spec'),
-            await get('deploy,statefulset', '.items[*].spec.template.metadata.annotations'),
-            (await get('deploy', '.items[*].spec.template.spec.containers[0].env')).match(/TRUSTED_PROXIES[^}]+/g),
-          ];
-          const before = await readMesh();
+          await installRelease(overlay);
+          const readImages = async () =>
+            new Set((await get('deploy,statefulset', '..image')).match(/(?<=\btelltale:)\S+/g));
+          const readSecrets = () => shell(`cat deploy/kubernetes/overlays/${overlay}/secrets/*/*-url`);
+          assert.deepEqual(await readImages(), new Set([PREVIOUS_RELEASE]));
+          const secrets = await readSecrets();
           await copyManifests();
 
-          // Without the upgrade step, nothing is applied.
-          await assert.rejects(apply(overlay), { stdout: '', stderr: /secrets/ });
-          await shell(documented('set-last-applied').replace('npm run build', '').replaceAll('small', overlay));
-          assert.deepEqual(await readMesh(), before);
-          await assertScaled();
-          // A tool that prunes would delete whatever the overlay no longer has.
-          const names = new Set(
-            (await build(overlay)).map(({ kind, metadata }) => `${kind.toLowerCase()}/${metadata.name}`),
-          );
-          for (const line of (await shell(`kubectl -n telltale get ${MESH_KINDS} -o name`)).trim().split('\n'))
-            assert.ok(names.has(line.replace(/\..*\//, '/')), line);
-          if (overlay === 'small') return;
-          await assert.rejects(shell('deploy/kubernetes/make-secrets.sh large failover'), {
-            code: 2,
-            stderr: /new installation/,
-          });
-
-          // Claims and orphaning need controllers, which this cluster lacks.
+          // No pod becomes ready here, so the test cannot wait for the rollout.
           await shell(
-            documented('--cascade=orphan')
-              .replace(/^.*patch pvc.*$/gm, '')
-              .replace('--cascade=orphan', ''),
+            documented('rollout status deploy/worker')
+              .replace(/^npm run build|^.*rollout status.*$/gm, '')
+              .replaceAll('small', overlay),
           );
-          assert.equal(
-            await get(
-              'statefulset postgres redis',
-              '.items[*].spec.volumeClaimTemplates[0].spec.resources.requests.storage',
-            ),
-            '2Ti 50Gi',
-          );
+          assert.deepEqual(await readImages(), new Set([VERSION]));
+          assert.equal(await readSecrets(), secrets);
+          await assertScaled();
         },
       );
     }

@@ -1,13 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { assertOneRenewal, createWorker } from '../../support/renewal-takeovers.ts';
+import { assertOneRenewal } from '../../support/renewal-takeovers.ts';
 
 test('shaking that returns gets one alert, without a magnitude, although workers take over before and after it', async (t) => {
-  const intensity = await assertOneRenewal(t, {
-    30: createWorker,
-    34: createWorker,
-    40: createWorker,
-    44: createWorker,
-  });
+  const intensity = await assertOneRenewal(t, [30, 34, 40, 44]);
   assert.ok(intensity >= 5, `intensity ${intensity}`);
 });

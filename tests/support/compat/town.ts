@@ -1,9 +1,6 @@
 import assert from 'node:assert/strict';
 import { Webhook } from 'standardwebhooks';
 import type { Alert } from '../../../contracts/api/alerts.ts';
-import type { ReportSchedule } from '../../../contracts/api/report-schedules.ts';
-import { keyFileOf } from '../channels/fcm.ts';
-import { ShellyModel } from '../channels/relays.ts';
 import { auditData } from '../data-audit.ts';
 import { eventually } from '../eventually.ts';
 import { headersOf, HookReceiver } from '../hook-receiver.ts';
@@ -14,7 +11,6 @@ import { SeismicNetwork } from './seismic-network.ts';
 
 const PASSWORD = 'a long and unusual passphrase';
 const OUTAGE = { status: 503, headers: { 'retry-after': '3600' } };
-const CERTIFICATE_SHA256 = 'ab'.repeat(32);
 
 interface Delivery {
   readonly id: string;
@@ -31,20 +27,16 @@ interface Body {
 
 /**
  * What one town stores: stations, earthquake rules, an operator with a password, a session and an API token, a signed
- * webhook, and a route with an escalation. It uses the REST API, so one release can create it and another check it.
+ * webhook, and a route with an escalation. It uses the REST API, so it can be checked after a move or a restore.
  */
 export class Town implements AsyncDisposable {
   readonly network: SeismicNetwork;
   readonly #name: string;
   readonly #admin: ApiClient;
   readonly #receiver = new HookReceiver();
-  readonly #relay = new HookReceiver();
-  /** The address of servers that only have to be configured. */
-  readonly #placeholder = new HookReceiver();
   readonly #logins: ApiClient[] = [];
   /** Expected JSON by API path. */
   readonly #resources = new Map<string, object>();
-  #schedule: ReportSchedule | undefined;
   #webhookSecret = '';
   #pending: readonly Delivery[] = [];
 
@@ -65,74 +57,6 @@ export class Town implements AsyncDisposable {
     await this.#createOperator();
     await this.#createRoute();
     await this.network.register(this.#admin, id, longitude);
-  }
-
-  /** Adds what release 0.2.0 lacks. All of it is stored beside a definition, where a strict reader does not look. */
-  async createExtended(): Promise<void> {
-    const id = `${this.#name}-cold`;
-    const definition = {
-      kind: 'threshold',
-      id,
-      severity: 'Minor',
-      headline: 'Out of range',
-      scope: { metrics: ['temperature'] },
-      when: 'above',
-      limit: 8,
-      clear_limit: 7,
-      or_below: { limit: 2, clear_limit: 3 },
-    };
-    await this.#admin.call('POST', '/rules', definition);
-    await this.#admin.call('POST', '/channels', {
-      id,
-      kind: 'webhook',
-      name: id,
-      preset: 'slack',
-      url: this.#receiver.url,
-    });
-    const route = { id, rules: [id], tags: ['fridge'], min_intensity: 4, acknowledge_by_link: true, channels: [id] };
-    await this.#admin.call('POST', '/routes', route);
-    this.#resources.set(`/rules/${id}`, { definition }).set(`/routes/${id}`, route);
-    this.#resources.set(`/channels/${id}`, { settings: { preset: 'slack' } });
-  }
-
-  /** Adds what release 0.3.0 lacks: a relay, on a route with its own language and drill setting. */
-  async createRelay(): Promise<void> {
-    const id = `${this.#name}-relay`;
-    const channel = { id, kind: 'webhook', name: id };
-    this.#relay.respond = new ShellyModel(1).respond;
-    const url = `http://admin:secret@127.0.0.1:${(await this.#relay.start()).port}`;
-    await this.#admin.call('POST', '/channels', { ...channel, preset: 'shelly', url });
-    const route = { id, rules: [`${this.#name}-cold`], channels: [id], language: 'es', drills: false };
-    await this.#admin.call('POST', '/routes', route);
-    this.#resources.set(`/channels/${id}`, { ...channel, settings: { preset: 'shelly' } }).set(`/routes/${id}`, route);
-  }
-
-  /** Adds what release 0.4.0 lacks. */
-  async createProbesAndRecords(): Promise<void> {
-    await this.#placeholder.start();
-    await this.#createProbeWatch();
-    await this.#createEditedSchedule();
-    await this.#followCatalogue();
-  }
-
-  /** Adds what release 0.5.0 lacks. Call it after `createProbesAndRecords`. */
-  async createFormulaAndAppChannel(): Promise<void> {
-    const id = `${this.#name}-tank`;
-    const common = { severity: 'Minor', headline: 'Filling', when: 'above', limit: 2, clear_limit: 1 };
-    const inputs = { level: { metric: 'level', unit: 'cm', max_age_s: 600 } };
-    const formula = { ...common, kind: 'formula', id, scope: { tags: [id] }, formula: 'level * 2', inputs, unit: 'l' };
-    const scope = { metrics: ['level'], tags: [id] };
-    const rate = { ...common, kind: 'rate', id: `${id}-rate`, scope, over_s: 60, sends_changes: true };
-    for (const definition of [formula, rate]) {
-      await this.#admin.call('POST', '/rules', definition);
-      this.#resources.set(`/rules/${definition.id}`, { definition, enabled: true });
-    }
-    const { origin } = new URL(this.#placeholder.url);
-    const channel = { id, kind: 'fcm', name: id };
-    const settings = { alert_topic: 'tanks' };
-    const provider = { api_url: origin, service_account: keyFileOf(origin) };
-    await this.#admin.call('POST', '/channels', { ...channel, ...settings, ...provider });
-    this.#resources.set(`/channels/${id}`, { ...channel, settings });
   }
 
   /** Raises an earthquake while the webhook receiver is down, which leaves a retry and an escalation pending. */
@@ -175,7 +99,6 @@ export class Town implements AsyncDisposable {
     for (const [path, expected] of this.#resources) {
       assert.deepEqual(compareJson(expected, await this.#admin.call('GET', path), path), []);
     }
-    await this.#assertScheduleIsIntact();
   }
 
   /**
@@ -217,7 +140,7 @@ export class Town implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await Promise.all([this.#receiver, this.#relay, this.#placeholder].map((server) => server[Symbol.asyncDispose]()));
+    await this.#receiver[Symbol.asyncDispose]();
   }
 
   get #email(): string {
@@ -270,69 +193,6 @@ export class Town implements AsyncDisposable {
     });
     this.#logins.push(session, session.withToken(secret));
     this.#resources.set(`/accounts/${account.handle}`, account);
-  }
-
-  /** A rule that watches each probe, a webhook that follows maintenance, and a relay with a pinned certificate. */
-  async #createProbeWatch(): Promise<void> {
-    const id = `${this.#name}-probes`;
-    const definition = {
-      kind: 'absence',
-      id,
-      severity: 'Minor',
-      headline: 'A probe is silent',
-      scope: { metrics: ['fridge', 'freezer'], tags: [id] },
-      absent_s: 600,
-      per_metric: true,
-      removed_probes: [`${this.#name}-0/freezer`],
-    };
-    await this.#admin.call('POST', '/rules', definition);
-    const { url } = this.#placeholder;
-    const channels = [
-      { id, url, settings: { follows_maintenance: true } },
-      {
-        id: `${id}-pinned`,
-        url: url.replace('http:', 'https:'),
-        settings: { preset: 'shelly', certificate_sha256: CERTIFICATE_SHA256 },
-      },
-    ];
-    for (const { settings, ...channel } of channels) {
-      await this.#admin.call('POST', '/channels', { kind: 'webhook', name: channel.id, ...channel, ...settings });
-      this.#resources.set(`/channels/${channel.id}`, { settings });
-    }
-    const route = { id, rules: [id], channels: channels.map((channel) => channel.id), urgency_by_shaking: true };
-    await this.#admin.call('POST', '/routes', route);
-    this.#resources.set(`/rules/${id}`, { definition }).set(`/routes/${id}`, route);
-  }
-
-  async #createEditedSchedule(): Promise<void> {
-    const id = `${this.#name}-mail`;
-    const server = { host: '127.0.0.1', port: this.#placeholder.port, security: 'none', from: 'alerts@example.org' };
-    await this.#admin.call('POST', '/channels', { id, kind: 'email', name: id, ...server });
-    const schedule = { tags: [this.#name], channel: id, recipients: [this.#email] };
-    const added = await this.#admin.call<ReportSchedule>('POST', '/report-schedules', {
-      ...schedule,
-      period: 'weekly',
-    });
-    const edited = { ...schedule, period: 'monthly' };
-    this.#schedule = await this.#admin.call<ReportSchedule>('PUT', `/report-schedules/${added.id}`, edited);
-  }
-
-  async #assertScheduleIsIntact(): Promise<void> {
-    if (this.#schedule === undefined) return;
-    const { id, tags, period, channel, recipients } = this.#schedule;
-    const { items } = await this.#admin.call<{ items: ReportSchedule[] }>('GET', '/report-schedules');
-    const stored = items.find((schedule) => schedule.id === id);
-    assert.deepEqual(compareJson({ tags, period, channel, recipients }, stored, 'schedule'), []);
-  }
-
-  /** These settings belong to the installation, so the next town replaces the address. */
-  async #followCatalogue(): Promise<void> {
-    const name = 'Observatory';
-    const centre = { name, url: this.#placeholder.url };
-    await this.#admin.call('PUT', '/data-centres', { items: [centre] });
-    await this.#admin.call('PATCH', '/track-record/settings', { catalogue: centre, public: true });
-    this.#resources.set('/data-centres', { items: [{ name, url: '<text>' }] });
-    this.#resources.set('/track-record', { settings: { catalogue: { name, url: '<text>' }, public: true } });
   }
 
   async #listDeliveries(): Promise<readonly Delivery[]> {

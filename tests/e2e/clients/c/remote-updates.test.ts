@@ -19,7 +19,7 @@ import * as management from '../../../../platform/redis/device-management.ts';
 import { openRedis, type Redis } from '../../../../platform/redis/open-redis.ts';
 import { findFreePort } from '../../../../runtime/process/free-port.ts';
 import { findCommit } from '../../../../testbed/releases/build-release.ts';
-import { RELEASES, type Release } from '../../../../testbed/releases/releases.ts';
+import { PREVIOUS_RELEASE, type Release } from '../../../../testbed/releases/releases.ts';
 import { openCertificates } from '../../../support/certificates.ts';
 import { runTelltale } from '../../../support/command-line.ts';
 import { eventually } from '../../../support/eventually.ts';
@@ -263,9 +263,9 @@ test('Linux nodes are managed remotely', { concurrency: true }, async (context) 
   using redis = connectTo(platform);
   await management.publishConfigKey(redis, publicKeyTextOf(configKey));
   const world = { platform, redis, images };
-  // The C library exists since 0.3.0. Compiled first, because the compiler would starve the scenarios of CPU time.
+  // The oldest and the newest node. They are compiled first, because the compiler would starve the scenarios of CPU time.
   const released = new Map<Release, string | undefined>();
-  for (const release of RELEASES.slice(RELEASES.indexOf('0.3.0')))
+  for (const release of ['0.3.0', PREVIOUS_RELEASE] as const)
     released.set(release, await buildReleasedNode(platform.folder, release));
   await Promise.all([
     context.test('rollouts change their settings, restart them and update them', () =>
