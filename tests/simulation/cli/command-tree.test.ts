@@ -26,20 +26,20 @@ function wordsOf(line: string): readonly string[] {
 }
 
 test('every command has examples, each of which runs that command', async () => {
-  const leaves = leavesOf(createProgram());
+  const program = createProgram();
+  const leaves = leavesOf(program);
   assert.ok(leaves.length >= 35, `${leaves.length} commands`);
+  const reached: string[] = [];
+  for (const { path, command } of leaves) command.action(() => void reached.push(path));
   for (const { path, command } of leaves) {
     const [, listed = ''] = /\nExamples:\n(.*)$/s.exec(helpOf(command)) ?? [];
     const examples = listed.split('\n').filter((line) => line.trim() !== '');
     assert.notEqual(examples.length, 0, `telltale ${path} has no example`);
     for (const example of examples) {
-      const program = createProgram();
-      const reached: string[] = [];
-      for (const leaf of leavesOf(program)) leaf.command.action(() => void reached.push(leaf.path));
       const [name, ...words] = wordsOf(example.replace(/ > .*$/, ''));
       assert.equal(name, 'telltale');
       await program.parseAsync([...words], { from: 'user' });
-      assert.deepEqual(reached, [path], example);
+      assert.deepEqual(reached.splice(0), [path], example);
     }
   }
 });

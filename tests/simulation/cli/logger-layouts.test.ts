@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import * as fc from 'fast-check';
 import type { ReadingsFileOptions } from '../../../cli/alerting/backtest/readings/options.ts';
 import { parseReadingsFile } from '../../support/readings-file.ts';
+import { sweep } from '../../support/sweeps.ts';
 
 interface Unit {
   readonly spelling: string;
@@ -219,6 +220,6 @@ test('a file of any layout, unit, separator and time format is read exactly, if 
         .map(({ device, timeUs, value }) => ({ sensor: device, ms: timeUs / 1000, value }));
       assert.deepEqual(bySensor(read), bySensor(expected), `${text}\nwas read as ${JSON.stringify(read)}`);
     }),
-    { numRuns: 400 },
+    { numRuns: sweep({ sample: 100, whole: 400 }) },
   );
 });

@@ -3,8 +3,9 @@ import { describe, test } from 'node:test';
 import { fuzzParsers } from '../../../measure/fuzz/fuzz-parsers.ts';
 import { formatFinding } from '../../../measure/fuzz/fuzz-report.ts';
 import { FUZZ_TARGETS } from '../../../measure/fuzz/targets.ts';
+import { sweep } from '../../support/sweeps.ts';
 
-const CASES = 1000;
+const CASES = sweep({ sample: 100, whole: 1000 });
 /** `npm run fuzz` takes another one each time; here a failure must be about what has changed. */
 const SEED = 1;
 

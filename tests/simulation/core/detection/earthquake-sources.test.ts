@@ -19,7 +19,7 @@ import {
   stationsAt,
   type Motion,
 } from '../../../support/simulated-stations.ts';
-import { skipWithout } from '../../../support/outside-data.ts';
+import { skipLongReplay } from '../../../support/outside-data.ts';
 
 const TOWN = stationsAt([
   [0, 0],
@@ -82,7 +82,7 @@ test('dead sensors that still report do not hide an earthquake beside them', () 
 });
 
 const RECORDINGS = '../shared/data/openeew';
-const skip = skipWithout(RECORDINGS);
+const skip = skipLongReplay(RECORDINGS);
 
 test('Acapulco gets the V that its stations measured in the M5.0 next to it', { skip }, async () => {
   const { devices, quakes } = readRecordedDataset(RECORDINGS);

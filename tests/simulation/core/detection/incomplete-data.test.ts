@@ -7,7 +7,7 @@ import { shakingAt } from '../../../../core/seismology/shaking.ts';
 import { readRecordedDataset } from '../../../../measure/bench/detection/network-folder.ts';
 import { recordedPacks, RECORDINGS } from '../../../support/recorded-packs.ts';
 import { alertsOf, earthquakeRules, type Version } from '../../../support/simulated-stations.ts';
-import { skipWithout } from '../../../support/outside-data.ts';
+import { skipLongReplay, skipWithout } from '../../../support/outside-data.ts';
 
 const FOLDER = join(RECORDINGS, 'california');
 const skip = skipWithout(FOLDER);
@@ -86,7 +86,7 @@ test('a published magnitude stays when the stations that measured it tip over', 
 
 test(
   'data that resumes in the shaking of an M7.1 warns without an origin, also after its aftershocks',
-  { skip },
+  { skip: skipLongReplay(FOLDER) },
   async () => {
     const { epicentre, alertsWith } = await load('ridgecrest_2019', -12, 66);
     assertUnlocatedWarning(alertsWith(between(-10, 30, undefined)), epicentre, 37);

@@ -8,9 +8,15 @@ import { loadRecording, replayRecording } from '../../../../measure/bench/detect
 import { SHAKE_RECORDINGS } from '../../../../measure/bench/gateway/shake-stations.ts';
 import { earthquakeRules } from '../../../support/simulated-stations.ts';
 import { skipWithout } from '../../../support/outside-data.ts';
+import { sweep } from '../../../support/sweeps.ts';
 
 const skip = skipWithout(SHAKE_RECORDINGS);
 const STATIONS = ['CLC', 'JRC2', 'WCS2', 'WNM', 'WRV2', 'WVP2'].map((name) => `CI.${name}`);
+/** These aftershocks have clear P waves. */
+const REPLAY = sweep({
+  sample: { untilS: 140, aftershocks: ['22:03'] },
+  whole: { untilS: 215, aftershocks: ['22:03', '22:48', '23:19'] },
+});
 
 interface Listed {
   readonly origin: string;
@@ -26,7 +32,7 @@ test("Ridgecrest's alerts are matched with the earthquakes that raised them", { 
   const quake = quakes.find(({ recording }) => recording === 'ridgecrest_2019') ?? assert.fail();
   const originS = quake.originUs / 1e6;
   const recording = (await loadRecording(quake)).filter(
-    ({ device_id: id, device_t: timeS }) => STATIONS.includes(id) && timeS < originS + 215,
+    ({ device_id: id, device_t: timeS }) => STATIONS.includes(id) && timeS < originS + REPLAY.untilS,
   );
   const alerts = replayRecording(recording, devices, earthquakeRules()).flatMap(({ of, nowUs, transition }) => {
     if (of !== 'quorum' || transition.kind !== 'raised') return [];
@@ -56,8 +62,7 @@ test("Ridgecrest's alerts are matched with the earthquakes that raised them", { 
   };
   const matched = matchedAt(0);
   assert.equal(matched[0], '19:53');
-  // These aftershocks have clear P waves.
-  for (const id of ['22:03', '22:48', '23:19']) assert.ok(matched.includes(id), `${id} is not in ${matched.join()}`);
+  for (const id of REPLAY.aftershocks) assert.ok(matched.includes(id), `${id} is not in ${matched.join()}`);
   assert.deepEqual(matched, matched.filter(Boolean).sort());
   assert.deepEqual(matchedAt(600).filter(Boolean), []);
 });

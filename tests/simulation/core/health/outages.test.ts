@@ -3,8 +3,9 @@ import { test } from 'node:test';
 import { uniformAt } from '../../../../firmware-sim/random.ts';
 import type { FoundOutage } from '../../../../core/health/outage.ts';
 import { OutageWorld, SETTLE_S } from '../../../support/outage-world.ts';
+import { sweep } from '../../../support/sweeps.ts';
 
-const SEEDS = 10;
+const SEEDS = sweep({ sample: 2, whole: 10 });
 const INTERVALS_S = [10, 10, 60, 60, 300, 3600];
 const SITES = ['north', 'south', 'east'];
 

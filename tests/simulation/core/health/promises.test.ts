@@ -14,9 +14,10 @@ import { NOW_MS, zonesAt, type Installation } from '../../../support/health/inst
 import { SimulatedFleet } from '../../../support/health/simulated-fleet.ts';
 import { reportHealth } from '../../../support/health/simulated-health.ts';
 import { notify, type NotifiedAlert } from '../../../support/health/simulated-notifier.ts';
+import { sweep } from '../../../support/sweeps.ts';
 
 const SEED = Number(process.env['TELLTALE_TEST_SEED'] ?? 1);
-const RUNS = 150;
+const RUNS = sweep({ sample: 50, whole: 150 });
 
 interface Outcome {
   readonly installation: Installation;

@@ -6,13 +6,17 @@ import { SensorHealthMonitors } from '../../../../core/sensor-health/sensor-moni
 import { readRecordedDataset } from '../../../../measure/bench/detection/network-folder.ts';
 import { recordedPacks, RECORDINGS } from '../../../support/recorded-packs.ts';
 import { skipWithout } from '../../../support/outside-data.ts';
+import { sweep } from '../../../support/sweeps.ts';
 
 /** That of the shipped rules for sparse networks. */
 const ROLE = { isMobile: false, clockToleranceS: 1.25 };
 /** This device does lose messages. */
 const LOSES_MESSAGES = '2020_1_29 024 gaps';
+const NETWORKS = sweep({ sample: ['openeew'], whole: ['openeew', 'california', 'new-zealand', 'taiwan', 'quiet'] });
+/** The sample is the recording with that device, which shows that a fault is found. */
+const RECORDING_NAMES = sweep({ sample: /^2020_1_29$/, whole: /^/ });
 
-for (const network of ['openeew', 'california', 'new-zealand', 'taiwan', 'quiet']) {
+for (const network of NETWORKS) {
   const folder = join(RECORDINGS, network);
   test(
     `no healthy sensor of ${network} is flagged before, during or after shaking`,
@@ -21,6 +25,7 @@ for (const network of ['openeew', 'california', 'new-zealand', 'taiwan', 'quiet'
       const columns = new ReadingColumns();
       const flagged = new Set<string>();
       for (const { path, recording } of readRecordedDataset(folder).quakes) {
+        if (!RECORDING_NAMES.test(recording)) continue;
         const monitors = new SensorHealthMonitors();
         for await (const { device, arrivedUs, readings } of recordedPacks(path)) {
           const monitor = monitors.of(device);

@@ -6,7 +6,10 @@ import { isSeverityAtLeast } from '../../../../core/notifications/route-match.ts
 import type { AlertChange } from '../../../../core/notifications/tracked-alert.ts';
 import { GroupingWorld } from '../../../support/grouping-world.ts';
 import { OUTAGE, type Attempted } from '../../../support/notification-world.ts';
+import { sweep } from '../../../support/sweeps.ts';
 
+/** A group that never releases its alerts shows only in the 14th run, so the sample has twice as many. */
+const RUNS = sweep({ sample: 28, whole: 60 });
 /** Longer than a storm's window, the hold of an offline message and the first retries. */
 const CALM_S = 150;
 const ESCALATE_AFTER_S = 120;
@@ -230,7 +233,7 @@ test('grouping hides nothing from people, and changes nothing for programs', asy
       assert.deepEqual(sentToProgram(world), sentToProgram(ungrouped));
       groupMessages += world.attempts.filter(({ group }) => group !== undefined).length;
     }),
-    { numRuns: 60 },
+    { numRuns: RUNS },
   );
-  assert.ok(groupMessages > 200, `only ${groupMessages} messages were about groups`);
+  assert.ok(groupMessages > (10 * RUNS) / 3, `only ${groupMessages} messages were about groups`);
 });

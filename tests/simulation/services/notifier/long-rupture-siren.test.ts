@@ -12,10 +12,10 @@ import { sirenRoute } from '../../../support/channels/siren-routes.ts';
 import { NotificationWorld } from '../../../support/notification-world.ts';
 import { renewedShaking } from '../../../support/renewed-shaking.ts';
 import { alertsOf, atKm, earthquakeRules, START_US } from '../../../support/simulated-stations.ts';
-import { skipWithout } from '../../../support/outside-data.ts';
+import { skipLongReplay } from '../../../support/outside-data.ts';
 
 const RECORDINGS = '../shared/data/few-stations';
-const skip = skipWithout(RECORDINGS);
+const skip = skipLongReplay(RECORDINGS);
 const FOLLOWED_S = 240;
 
 function outlineAt({ lat, lon }: Position): ZoneOutline {

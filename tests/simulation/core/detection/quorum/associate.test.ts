@@ -3,8 +3,12 @@ import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { EMPTY_QUORUM_STATE, type QuorumState } from '../../../../../core/detection/quorum/quorum-state.ts';
 import { distanceM } from '../../../../../core/geo/position.ts';
-import { arrivalUs, quakeRule, raised, START_US, type Source } from '../../../../support/wave-triggers.ts';
+import { arrivalUs, quakeRule, raised, square, START_US, type Source } from '../../../../support/wave-triggers.ts';
 import { DEVICES, kinds, ordered, quake, QUAKE, run, type Step, told } from '../../../../support/quorum-course.ts';
+import { sweep } from '../../../../support/sweeps.ts';
+
+/** With more than 20 stations, a source is located from a selection of them. */
+const devices = sweep({ sample: square(5, 7), whole: DEVICES });
 
 test('the whole quake is one alert that is updated as more devices feel it, and clears when it is over', () => {
   const course = run(quakeRule(), quake(QUAKE), { untilUs: START_US + 120e6 });
@@ -51,7 +55,7 @@ test('triggers at random, and what moves with the speed of sound, convince nobod
       });
       assert.deepEqual(run(quakeRule(), ordered(steps)).transitions, []);
     }),
-    { numRuns: 8 },
+    { numRuns: sweep({ sample: 2, whole: 8 }) },
   );
   const thunder = DEVICES.map((device) => {
     const onsetUs = Math.round(START_US + (distanceM(device.position, QUAKE) / 340) * 1e6);
@@ -70,16 +74,16 @@ test('devices that should have heard it and have not keep it from being an alert
 });
 
 test('a stronger quake in the shaking of a weaker one makes its alert more severe', () => {
-  const steps = quake(QUAKE);
-  const again = quake({ ...QUAKE, timeUs: START_US + 30e6 }, { peak: 3 });
-  const course = run(quakeRule(), [...steps, ...again], { untilUs: START_US + 200e6 });
+  const steps = quake(QUAKE, { devices });
+  const again = quake({ ...QUAKE, timeUs: START_US + 30e6 }, { devices, peak: 3 });
+  const course = run(quakeRule(), [...steps, ...again], { devices, untilUs: START_US + 200e6 });
   const severities = course.transitions.map(({ kind, severity }) => `${kind} ${severity}`);
   assert.ok(severities.includes('updated Extreme'), severities.join());
 });
 
 test('a quake after the alert of another one has cleared is another alert', () => {
-  const again = quake({ ...QUAKE, timeUs: START_US + 120e6 });
-  const course = run(quakeRule(), [...quake(QUAKE), ...again], { untilUs: START_US + 300e6 });
+  const again = quake({ ...QUAKE, timeUs: START_US + 120e6 }, { devices });
+  const course = run(quakeRule(), [...quake(QUAKE, { devices }), ...again], { devices, untilUs: START_US + 300e6 });
   assert.equal(kinds(course).filter((kind) => kind === 'raised').length, 2, kinds(course).join());
   assert.equal(kinds(course).filter((kind) => kind === 'cleared').length, 2);
 });
@@ -91,18 +95,22 @@ test('the same news again changes nothing, and state that was kept and read goes
   await fc.assert(
     fc.property(anyDelays, (delays) => {
       const steps = ordered(
-        quake(QUAKE).map(({ news, nowUs }, index) => ({ news, nowUs: nowUs + (delays[index] ?? 0) * 1000 })),
+        quake(QUAKE, { devices }).map(({ news, nowUs }, index) => ({
+          news,
+          nowUs: nowUs + (delays[index] ?? 0) * 1000,
+        })),
       );
-      const once = run(quakeRule(), steps, { untilUs: START_US + 100e6 });
+      const options = { devices, untilUs: START_US + 100e6 };
+      const once = run(quakeRule(), steps, options);
       const twice = steps.flatMap((step) => [step, step]);
-      assert.deepEqual(told(run(quakeRule(), twice, { untilUs: START_US + 100e6 })), told(once));
+      assert.deepEqual(told(run(quakeRule(), twice, options)), told(once));
       const kept = run(quakeRule(), steps, {
-        untilUs: START_US + 100e6,
+        ...options,
         keep: (state) => JSON.parse(JSON.stringify(state)) as QuorumState,
       });
       assert.deepEqual(kept.transitions, once.transitions);
       assert.equal(once.transitions.filter(({ kind }) => kind === 'raised').length, 1, 'in whatever order they come');
     }),
-    { numRuns: 2 },
+    { numRuns: sweep({ sample: 1, whole: 2 }) },
   );
 });

@@ -4,6 +4,7 @@ import { distanceM } from '../../../../../core/geo/position.ts';
 import { sensorNoiseAt } from '../../../../../firmware-sim/ground-motion/noise.ts';
 import { groundAccelerationAt } from '../../../../../firmware-sim/ground-motion/shaking.ts';
 import { alertsOf, atKm, packsOf, START_US, stationsAt, type Motion } from '../../../../support/simulated-stations.ts';
+import { sweep } from '../../../../support/sweeps.ts';
 
 const EAST_KM = [0, 2, -2, -1, 1, -2, 2, 0.5, -1.3, 1];
 const NORTH_KM = [0, 1, -1, 2, -2, 1, -1, 1.5, -0.6, 0.6];
@@ -37,7 +38,7 @@ test('a noisy station that has just started does not keep an epicentre from bein
 });
 
 test('every quiet station votes in the minute after its start, although its first samples understate its noise', () => {
-  for (const seed of [7, 11, 13]) {
+  for (const seed of sweep({ sample: [7], whole: [7, 11, 13] })) {
     const last = alertWithNoise(seed).at(-1);
     assert.ok(last);
     const voters = new Set(last.evidence.readings.map(({ device }) => device));
@@ -53,7 +54,7 @@ test('a station votes when the P wave arrives just as the warm-up of its rule en
   const votesOf = (sent: typeof packs) => alertsOf(recording, undefined, sent)[0]?.at(-1)?.evidence.readings ?? [];
   const quiet = votesOf(packs).filter(({ device }) => device !== `dev-${NOISY}`);
   assert.equal(quiet.length, STATIONS.length - 1);
-  for (const warmUpS of [19.8, 19.9, 20]) {
+  for (const warmUpS of sweep({ sample: [19.8, 20], whole: [19.8, 19.9, 20] })) {
     const startsUs = new Map(quiet.map(({ device, time_us: onsetUs }) => [device, onsetUs - warmUpS * 1e6]));
     const shortened = packs.flatMap((pack) => {
       const readings = pack.readings.filter(({ timeUs }) => timeUs >= (startsUs.get(pack.device) ?? Infinity));

@@ -5,6 +5,7 @@ import { loadRecording, replayRecording } from '../../../../../measure/bench/det
 import { SHAKE_RECORDINGS } from '../../../../../measure/bench/gateway/shake-stations.ts';
 import { earthquakeRules } from '../../../../support/simulated-stations.ts';
 import { skipWithout } from '../../../../support/outside-data.ts';
+import { sweep } from '../../../../support/sweeps.ts';
 
 const STATIONS = ['CLC', 'JRC2', 'SLA', 'WBM', 'WCS2', 'WNM', 'WVP2'].map((name) => `CI.${name}`);
 const skip = skipWithout(SHAKE_RECORDINGS);
@@ -19,7 +20,7 @@ test(
     const recording = (await loadRecording(quake)).filter(
       ({ device_id: id, device_t: timeS }) => STATIONS.includes(id) && timeS > originS - 28 && timeS < originS + 70,
     );
-    for (const resumedS of [38, 52]) {
+    for (const resumedS of sweep({ sample: [38], whole: [38, 52] })) {
       const received = recording.filter(({ device_t: timeS }) => timeS < originS + 22 || timeS >= originS + resumedS);
       const [main, ...later] = replayRecording(received, devices, earthquakeRules()).flatMap(({ of, transition }) =>
         of === 'quorum' && transition.kind === 'raised' ? [transition] : [],

@@ -16,6 +16,7 @@ import { readRecordedDataset } from '../../../../../measure/bench/detection/netw
 import { recordedPacks, RECORDINGS } from '../../../../support/recorded-packs.ts';
 import { columnsOf } from '../../../../support/reading-columns.ts';
 import { skipWithout } from '../../../../support/outside-data.ts';
+import { sweep } from '../../../../support/sweeps.ts';
 
 const AXES = ['acc_x', 'acc_y', 'acc_z'];
 const START_US = 1_790_000_000e6;
@@ -108,6 +109,8 @@ test('a device that never sends one axis is reported', () => {
 const OPENEEW = join(RECORDINGS, 'openeew');
 /** All six recordings instead of the first. */
 const IS_FULL = process.env['TELLTALE_TEST_FULL_REPLAY'] === 'true';
+/** The last layout differs from the aligned one in every way. */
+const RECORDED_LAYOUTS = sweep({ sample: Object.entries(LAYOUTS).slice(-1), whole: Object.entries(LAYOUTS) });
 
 test(
   'recorded earthquakes raise the same alerts in every layout, and none when late',
@@ -128,8 +131,7 @@ test(
       };
       const raised = raisedAt(aligned);
       assert.notDeepEqual(raised, [], recording);
-      for (const [name, layout] of Object.entries(LAYOUTS))
-        assert.deepEqual(raisedAt(layout), raised, `${recording} ${name}`);
+      for (const [name, layout] of RECORDED_LAYOUTS) assert.deepEqual(raisedAt(layout), raised, `${recording} ${name}`);
       assert.deepEqual(raisedAt(aligned, 90e6), [], `${recording} 90 s late`);
     }
   },

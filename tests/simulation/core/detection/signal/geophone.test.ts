@@ -7,8 +7,15 @@ import { asShakePacks, type StationModel } from '../../../../support/geophone-pa
 import { recordedPacks, RECORDINGS } from '../../../../support/recorded-packs.ts';
 import { earthquakeRules } from '../../../../support/simulated-stations.ts';
 import { skipWithout } from '../../../../support/outside-data.ts';
+import { sweep } from '../../../../support/sweeps.ts';
 
 const OPENEEW = join(RECORDINGS, 'openeew');
+/** The models that the stations of a network have, in turn. */
+const FLEETS = sweep<readonly (readonly StationModel[])[]>({
+  sample: [['1D'], ['3D']],
+  whole: [['1D'], ['3D'], ['accelerometer', '4D', '1D']],
+});
+
 test('Shakes of every model detect a recorded earthquake', { skip: skipWithout(OPENEEW) }, async () => {
   const { devices, quakes } = readRecordedDataset(OPENEEW);
   const recorded = quakes.find(({ recording }) => recording === '2017_12_25');
@@ -25,7 +32,7 @@ test('Shakes of every model detect a recorded earthquake', { skip: skipWithout(O
   };
   const reference = detect('accelerometer');
   assert.deepEqual(detect('4D'), reference, 'a 4D votes once, with its accelerometer');
-  for (const models of [['1D'], ['3D'], ['accelerometer', '4D', '1D']] as const) {
+  for (const models of FLEETS) {
     const transitions = detect(...models);
     const raised = transitions.filter(({ transition }) => transition.kind === 'raised');
     assert.equal(raised.length, 1, models.join());
