@@ -7,8 +7,9 @@ import { ObservedRegion } from '../../support/observed-region.ts';
 import { startRegistryWorker } from '../../support/registry-worker.ts';
 import { openApi, type RunningApi } from '../../support/running-api.ts';
 import { arbitraryOf, type JsonSchema } from '../../support/schema-arbitrary.ts';
+import { sweep } from '../../support/sweeps.ts';
 
-const REQUESTS = 2000;
+const REQUESTS = sweep({ sample: 300, whole: 2000 });
 const SEED = 20_261_222;
 /** At once: the API answers them beside each other. */
 const TOGETHER = 10;
@@ -80,12 +81,25 @@ function textOf(value: unknown): string {
   );
 }
 
+/** A few hundred requests to operations that are drawn at random would miss a third of them, so each has its turn. */
+async function drawInTurns(operations: readonly fc.Arbitrary<Request>[]): Promise<Request[]> {
+  const turns = await fc.sample(fc.tuple(...operations), {
+    numRuns: Math.ceil(REQUESTS / operations.length),
+    seed: SEED,
+  });
+  return turns.flat().slice(0, Math.max(REQUESTS, operations.length));
+}
+
+async function drawAtRandom(operations: readonly fc.Arbitrary<Request>[]): Promise<Request[]> {
+  return await fc.sample(fc.oneof(...operations), { numRuns: REQUESTS, seed: SEED });
+}
+
 test(`${REQUESTS} requests made from the API’s own document bring no fault`, async () => {
   const document = (await api.ask('GET', '/docs/json')).body as unknown as Document;
   const requests = Object.entries(document.paths).flatMap(([path, methods]) =>
     Object.entries(methods).map(([method, operation]) => requestsOf(path, method.toUpperCase(), operation, document)),
   );
-  const made = await fc.sample(fc.oneof(...requests), { numRuns: REQUESTS, seed: SEED });
+  const made = await sweep({ sample: drawInTurns, whole: drawAtRandom })(requests);
   const token = await api.signInAs({ handle: 'requester', role: 'admin' });
   const statuses = new Map<number, number>();
   const ask = async ({ method, path, body }: Request): Promise<void> => {
@@ -102,5 +116,5 @@ test(`${REQUESTS} requests made from the API’s own document bring no fault`, a
   };
   for (let at = 0; at < made.length; at += TOGETHER) await Promise.all(made.slice(at, at + TOGETHER).map(ask));
   // Not all may fall at the door.
-  assert.ok((statuses.get(200) ?? 0) > REQUESTS / 10, JSON.stringify([...statuses]));
+  assert.ok((statuses.get(200) ?? 0) > made.length / 10, JSON.stringify([...statuses]));
 });

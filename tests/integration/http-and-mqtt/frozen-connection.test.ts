@@ -8,8 +8,10 @@ import { openIngestWithBroker, type Answer, type IngestWithBroker } from '../../
 import { ENVELOPE_KINDS, partsOf } from '../../support/sealed-envelopes.ts';
 import type { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 import { SHARD_COUNT } from '../../support/worker-stores.ts';
+import { sweep } from '../../support/sweeps.ts';
 
-const FROZEN_MS = 6000;
+/** The connection also stays frozen until messages have overtaken those that wait in it. */
+const MIN_FROZEN_MS = sweep({ sample: 0, whole: 6000 });
 const DEVICES = 6;
 const PACKS_PER_DEVICE = 40;
 
@@ -71,7 +73,7 @@ async function logged(): Promise<readonly string[]> {
   return entries.sort();
 }
 
-test('one of four connections to the broker is frozen for 6 s: nothing is lost, doubled or refused for good', async () => {
+test('one of four connections to the broker freezes: nothing is lost, doubled or refused for good', async () => {
   const publishers: Publisher[] = [];
   for (let index = 0; index < DEVICES; index += 1) publishers.push(new Publisher(await platform.addDevice()));
   const [patient, impatient] = [publishers.slice(0, DEVICES / 2), publishers.slice(DEVICES / 2)];
@@ -81,13 +83,15 @@ test('one of four connections to the broker is frozen for 6 s: nothing is lost, 
     return between.open;
   });
   const thaw = between.freezeOne();
-  const frozen = delay(FROZEN_MS);
+  const frozen = delay(MIN_FROZEN_MS);
   for (const publisher of publishers) await publisher.publishUnanswered();
   // The broker deals messages out in turn, so the other connections get three quarters.
   await eventually(() =>
     assert.ok(countUnanswered(publishers) <= (DEVICES * PACKS_PER_DEVICE) / 4, 'too few receipts'),
   );
+  const resent = countUnanswered(impatient);
   for (const publisher of impatient) await publisher.publishUnanswered();
+  await eventually(() => assert.ok(countUnanswered(impatient) < resent, 'nothing that was sent again got through'));
   await frozen;
   assert.ok(countUnanswered(patient) > 0, 'nothing waited for the connection');
   thaw();

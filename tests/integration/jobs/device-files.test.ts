@@ -5,8 +5,11 @@ import type { JobDetails } from '../../../contracts/api/jobs.ts';
 import { eventually } from '../../support/eventually.ts';
 import { openApi, type RunningApi } from '../../support/running-api.ts';
 import { runJobs } from '../../support/running-jobs.ts';
+import { sweep } from '../../support/sweeps.ts';
 
-const DEVICES = 10_000;
+/** The sample is just over the 1,000 devices of a batch. */
+const DEVICES = sweep({ sample: 1100, whole: 10_000 });
+const LINES_PER_MISTAKE = DEVICES / 50;
 
 let api: RunningApi;
 let jobs: AsyncDisposable;
@@ -55,7 +58,7 @@ async function countDevices(): Promise<number> {
   return rows[0]?.count ?? 0;
 }
 
-test('10,000 devices: each of 50 mistakes is named and nothing registered; mended, all are there within a minute', async () => {
+test(`${DEVICES} devices: each of 50 mistakes is named and nothing registered; mended, all are there`, async () => {
   const mistakes: readonly (readonly [cells: string, column: string])[] = [
     ['dev-x/,Roof,19.4,-99.1', 'id'],
     ['dev-x,Roof,91,-99.1', 'lat'],
@@ -63,7 +66,8 @@ test('10,000 devices: each of 50 mistakes is named and nothing registered; mende
     ['dev-x,Roof,19.4,', 'lat'],
     ['dev-x,Roof,19.4,west', 'lon'],
   ];
-  const wrongAt = (index: number) => (index % 200 === 7 ? mistakes[((index - 7) / 200) % mistakes.length] : undefined);
+  const wrongAt = (index: number) =>
+    index % LINES_PER_MISTAKE === 7 ? mistakes[((index - 7) / LINES_PER_MISTAKE) % mistakes.length] : undefined;
   const tableOf = (isMended: boolean): string =>
     ['id,name,lat,lon']
       .concat(
