@@ -13,6 +13,8 @@ interface TrustContext {
   };
   readonly log: Logger;
   readonly resources: ResourceStack;
+  /** Overrides of loop pauses by loop name. */
+  readonly pausesMs?: Readonly<Record<string, number>> | undefined;
 }
 
 /** Credentials for service-to-service authentication; each is undefined if not configured. */
@@ -22,11 +24,11 @@ export interface ServiceCredentials {
 }
 
 /** Loads the credentials and reloads them periodically until the service stops. */
-export function loadServiceCredentials({ config, log, resources }: TrustContext): ServiceCredentials {
+export function loadServiceCredentials({ config, log, resources, pausesMs }: TrustContext): ServiceCredentials {
   const { TELLTALE_API_SERVICE_KEYS_DIR: keysFolder, TELLTALE_API_SERVICE_TLS_DIR: tlsFolder } = config;
   const keys = keysFolder === undefined ? undefined : new ServiceHmacKeyStore(keysFolder, log);
   const certificate = tlsFolder === undefined ? undefined : new ServiceCertificate(tlsFolder, log);
-  const stop = repeat({ pauseMs: RELOAD_INTERVAL_MS }, () => {
+  const stop = repeat({ pauseMs: pausesMs?.['reload credentials'] ?? RELOAD_INTERVAL_MS }, () => {
     keys?.reload();
     certificate?.reload();
   });

@@ -125,7 +125,7 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
     resources,
     log,
     sourceOf,
-    watchEveryMs: pausesMs?.['watch visitors'],
+    pausesMs,
   });
   const guard = new HostOriginGuard({ publicUrl: publicUrl === undefined ? undefined : new URL(publicUrl) });
   const origin = { port, isSecure: publicUrl?.startsWith('https:') ?? false };
@@ -175,7 +175,7 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
   resources.defer('public page', () => publicPage.close());
   await publicPage.start();
   const broadcaster = new URL(config.TELLTALE_API_ALERTS_URL);
-  const { keys, certificate } = loadServiceCredentials({ config, log, resources });
+  const { keys, certificate } = loadServiceCredentials({ config, log, resources, pausesMs });
   const running = new RunningExports();
   resources.defer('exports', () => running.abortAll());
   await publishFdsnNetwork(redis, config.TELLTALE_FDSN_NETWORK);

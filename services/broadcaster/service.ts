@@ -53,13 +53,22 @@ interface SubscriberLoopOptions {
   readonly targets: readonly Connections[];
   readonly policy: ConnectionAdmission;
   readonly heartbeatS: number;
+  readonly reloadKeysMs: number;
 }
 
 const TIMEOUT_CHECK_INTERVAL_MS = 500;
 const PULSE_INTERVAL_MS = 1000;
 const JWKS_RELOAD_INTERVAL_MS = 5000;
 
-function startSubscriberLoops({ stream, pulse, sets, targets, policy, heartbeatS }: SubscriberLoopOptions): {
+function startSubscriberLoops({
+  stream,
+  pulse,
+  sets,
+  targets,
+  policy,
+  heartbeatS,
+  reloadKeysMs,
+}: SubscriberLoopOptions): {
   close: () => void;
 } {
   let wasAlive = stream.alive;
@@ -92,7 +101,7 @@ function startSubscriberLoops({ stream, pulse, sets, targets, policy, heartbeatS
     ),
     repeat({ pauseMs: TIMEOUT_CHECK_INTERVAL_MS }, check),
     repeat({ pauseMs: PULSE_INTERVAL_MS }, pulse),
-    repeat({ pauseMs: JWKS_RELOAD_INTERVAL_MS }, () => policy.tokens?.reload()),
+    repeat({ pauseMs: reloadKeysMs }, () => policy.tokens?.reload()),
   ];
   return { close: () => stops.forEach((stop) => stop()) };
 }
@@ -107,7 +116,12 @@ const BATCH_MS_PER_CONNECTION = 0.0005;
 /** On restart, reconnects are spread over this multiple of the time needed to admit all clients. */
 const SPREAD_MARGIN = 1.5;
 
-export async function startBroadcaster({ config, log, resources }: ServiceContext<BroadcasterConfig>): Promise<void> {
+export async function startBroadcaster({
+  config,
+  log,
+  resources,
+  pausesMs,
+}: ServiceContext<BroadcasterConfig>): Promise<void> {
   const registry = createMetricsRegistry('broadcaster');
   const connections = new RedisMetrics(registry);
   const subscriber = connections.watch(
@@ -142,7 +156,7 @@ export async function startBroadcaster({ config, log, resources }: ServiceContex
   const queue = new ConnectQueue({ perS, maxWaitS: MAX_QUEUE_WAIT_S });
   resources.defer('connections that wait', () => queue.close());
   const metrics = createBroadcasterMetrics(registry);
-  const { keys, certificate } = loadServiceCredentials({ config, log, resources });
+  const { keys, certificate } = loadServiceCredentials({ config, log, resources, pausesMs });
   const policy = new ConnectionAdmission({
     publicMode,
     tokens: openTokens(config, log),
@@ -249,7 +263,15 @@ export async function startBroadcaster({ config, log, resources }: ServiceContex
     await serviceListener.listen({ host, port: servicePort, setting: 'TELLTALE_BROADCASTER_SERVICE_PORT' });
   }
   const pulse = () => sockets.pulse();
-  const loops = startSubscriberLoops({ stream, pulse, sets, targets: [sockets, streams], policy, heartbeatS });
+  const loops = startSubscriberLoops({
+    stream,
+    pulse,
+    sets,
+    targets: [sockets, streams],
+    policy,
+    heartbeatS,
+    reloadKeysMs: pausesMs?.['reload token keys'] ?? JWKS_RELOAD_INTERVAL_MS,
+  });
   resources.defer('subscribers', () => {
     stopListening(listening);
     loops.close();

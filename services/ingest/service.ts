@@ -59,7 +59,7 @@ const MAX_REQUEST_KEYS = 100;
 type Context = ServiceContext<IngestConfig>;
 
 export async function startIngest(context: Context): Promise<void> {
-  const { config, log, resources } = context;
+  const { config, log, resources, pausesMs } = context;
   const registry = createMetricsRegistry('ingest');
   const metrics = createIngestMetrics(registry);
   const connections = await openRedisConnections(context, registry);
@@ -167,12 +167,12 @@ export async function startIngest(context: Context): Promise<void> {
   log.info({ host: config.public.host, port: config.public.port, lingerMs: config.lingerMs }, 'listening');
   if (mqtt === undefined || config.broker === undefined) return;
   mqtt.start();
-  const { createBrokerCheck, BROKER_CHECK_INTERVAL_MS: pauseMs } = await import('./mqtt/broker-check.ts');
+  const { createBrokerCheck, BROKER_CHECK_INTERVAL_MS } = await import('./mqtt/broker-check.ts');
   const brokerCheck = new RunLoop({
     name: 'check broker',
     log,
     pass: createBrokerCheck(config.broker.url, redis),
-    pauseMs,
+    pauseMs: pausesMs?.['check broker'] ?? BROKER_CHECK_INTERVAL_MS,
   });
   resources.defer('broker check', () => void brokerCheck.close());
   brokerCheck.start();
@@ -232,7 +232,7 @@ async function startSourceBlocker(
 }
 
 function createServer(
-  { config, log }: Context,
+  { config, log, pausesMs }: Context,
   findResource: ResourceRouter,
   observer: IngestOutcomeRecorder,
   { floodRejections }: IngestMetrics,
@@ -250,6 +250,7 @@ function createServer(
     port,
     portSetting: 'TELLTALE_INGEST_PORT',
     tls: requireCompleteTls(tls),
+    certificateCheckMs: pausesMs?.['check certificate'],
     unready,
     log,
     createEndpoint: () => new HttpEndpoint(findResource, clientAddress, observer, new Tarpit(tarpit)),

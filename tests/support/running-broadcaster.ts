@@ -89,10 +89,11 @@ export class BroadcasterProcess extends RunningBroadcaster<TestService> {
   }
 }
 
-/** The whole service in the process of the test. */
+/** The whole service in the process of the test. @param pausesMs shorter pauses for its loops */
 export async function startBroadcasterHere(
   redisUrl: string,
   settings: ServiceSettings = PUBLIC,
+  pausesMs: Readonly<Record<string, number>> = {},
 ): Promise<RunningBroadcaster> {
   const [port, adminPort] = [await findFreePort(), await findFreePort()];
   const log: string[] = [];
@@ -108,7 +109,7 @@ export async function startBroadcasterHere(
     throw error;
   };
   try {
-    await startBroadcaster({ config, log: logger, resources, fail });
+    await startBroadcaster({ config, log: logger, resources, fail, pausesMs });
   } catch (error) {
     await resources.close();
     throw error;

@@ -22,11 +22,15 @@ export const DEFAULT_LIMITS = {
   TELLTALE_INGEST_LIMIT_ADDRESS_PER_S: '',
 };
 
-/** @param overrides configuration that has no setting */
+/**
+ * @param overrides configuration that has no setting
+ * @param pausesMs shorter pauses for its loops
+ */
 export async function startIngestHere(
   redisUrl: string,
   settings: ServiceSettings = {},
   overrides: Partial<IngestConfig> = {},
+  pausesMs: Readonly<Record<string, number>> = {},
 ): Promise<RunningIngest> {
   const port = await findFreePort();
   const adminPort = await findFreePort();
@@ -49,6 +53,7 @@ export async function startIngestHere(
       config: { ...config, ...overrides },
       log: logger,
       resources,
+      pausesMs,
       fail: (error) => {
         throw error;
       },

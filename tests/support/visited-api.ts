@@ -36,8 +36,8 @@ export class VisitedApi implements AsyncDisposable {
   }
 }
 
-/** Whoever behaves unlike others is looked for each 15 s: a test that waits for it several times has no time for that. */
-const PAUSES_MS = { 'watch visitors': 2000 };
+/** By default a block takes up to 18 s to follow the requests that cause it, and some tests wait for several. */
+const PAUSES_MS = { 'store requests': 250, 'watch visitors': 1000, 'refresh blocks': 250, 'refresh places': 250 };
 
 export async function openVisitedApi(settings: ServiceSettings = {}): Promise<VisitedApi> {
   const port = await findFreePort();

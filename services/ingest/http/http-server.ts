@@ -22,6 +22,8 @@ export interface HttpServerOptions {
   readonly portSetting: string;
   /** Undefined for plain HTTP. */
   readonly tls: TlsFiles | undefined;
+  /** Overrides how often the TLS files are checked for a renewal. */
+  readonly certificateCheckMs?: number | undefined;
   readonly createEndpoint: () => HttpEndpoint;
   readonly unready: () => readonly string[];
   readonly log: Logger;
@@ -67,7 +69,7 @@ export class HttpServer {
   }
 
   async listen(): Promise<void> {
-    const { binding, host, port, portSetting, tls } = this.#options;
+    const { binding, host, port, portSetting, tls, certificateCheckMs = CERTIFICATE_CHECK_INTERVAL_MS } = this.#options;
     if (tls === undefined) {
       await this.#open((app) => listenExclusively(app, host, port, portSetting));
       return;
@@ -80,7 +82,7 @@ export class HttpServer {
     await this.#open((app) => listenShared(app, host, port));
     this.#timer = setInterval(() => {
       this.#renewing = this.#renewing.then(() => this.#renew(tls));
-    }, CERTIFICATE_CHECK_INTERVAL_MS);
+    }, certificateCheckMs);
   }
 
   /** Responds to every request in flight before closing. */

@@ -29,11 +29,15 @@ before(async () => {
   folder = await mkdtemp(join(tmpdir(), 'telltale-tokens-'));
   keys = await loadOrCreateSigningKeys(folder, false);
   server = await startRedis();
-  broadcaster = await startBroadcasterHere(server.url, {
-    TELLTALE_BROADCASTER_JWKS_PATH: keys.jwksPath,
-    TELLTALE_BROADCASTER_MAX_PER_ACCOUNT: '3',
-    TELLTALE_BROADCASTER_MAX_PER_ADDRESS: '12',
-  });
+  broadcaster = await startBroadcasterHere(
+    server.url,
+    {
+      TELLTALE_BROADCASTER_JWKS_PATH: keys.jwksPath,
+      TELLTALE_BROADCASTER_MAX_PER_ACCOUNT: '3',
+      TELLTALE_BROADCASTER_MAX_PER_ADDRESS: '12',
+    },
+    { 'reload token keys': 200 },
+  );
   log = new TestAlertLog(server.url);
 });
 after(async () => {

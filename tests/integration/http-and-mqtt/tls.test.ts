@@ -60,11 +60,12 @@ before(async () => {
   for (const name of ['first', 'second', 'device']) await certificates.issue(name);
   await certificates.issueBySelf('stranger');
   await install('first');
-  ingest = await startIngestHere(redis.url, {
+  const files = {
     TELLTALE_INGEST_TLS_CERT_PATH: path('live.pem'),
     TELLTALE_INGEST_TLS_KEY_PATH: path('live.key'),
     TELLTALE_INGEST_TLS_CLIENT_CA_PATH: path('ca.pem'),
-  });
+  };
+  ingest = await startIngestHere(redis.url, files, {}, { 'check certificate': 200 });
 });
 after(async () => {
   await ingest[Symbol.asyncDispose]();
@@ -130,11 +131,13 @@ test('a renewal under load fails no request, but for connections that are just b
 });
 
 test('files that do not belong together are not taken up', async () => {
+  // A check may also have come between the two files of an earlier renewal.
+  const earlier = ingest.log.length;
   await copyFile(path('first.key'), path('live.key'));
   await eventually(
     () =>
       assert.ok(
-        ingest.log.some((line) => line.includes('cannot be used')),
+        ingest.log.slice(earlier).some((line) => line.includes('cannot be used')),
         'nothing is reported',
       ),
     15_000,

@@ -18,7 +18,8 @@ test('when the mail server dies the next channel tells it, once, and both are se
   await platform.addMailChannel(port);
   await platform.addChannel({ kind: 'webhook', name: 'Siren', url: receiver.url });
   await platform.addRoute({ to: { people: ['marta'] }, channels: ['mail', 'siren'] });
-  await platform.startNotifier();
+  // No check may find the server dead before a message does.
+  const first = await platform.startNotifier({}, { 'check channels': 3_600_000 });
   await platform.tell('raised', { subject: 'dev-1' });
   await eventually(async () => assert.equal((await stateOfMail()).state, 'well'));
 
@@ -33,8 +34,10 @@ test('when the mail server dies the next channel tells it, once, and both are se
   assert.equal(failed?.attempts[0]?.failure, '127.0.0.1 does not answer');
   assert.equal((await stateOfMail()).state, 'failing');
 
+  await first.close();
+  await platform.startNotifier({}, { 'check channels': 200 });
   await using again = await new MailServer().start(port);
-  await eventually(async () => assert.equal((await stateOfMail()).state, 'well'), 60_000);
+  await eventually(async () => assert.equal((await stateOfMail()).state, 'well'));
   await eventually(async () => {
     const [mail] = (await find()).filter(({ channel }) => channel.id === 'mail');
     assert.deepEqual(
@@ -45,16 +48,20 @@ test('when the mail server dies the next channel tells it, once, and both are se
   assert.deepEqual([again.mails.length, receiver.posts.length], [0, 1]);
 });
 
-test('a mail server that nobody has needed yet shows that it is down within a minute', async () => {
+test('a mail server that nobody has needed yet shows that it is down, and that it is back', async () => {
   await using platform = await openNotifying();
   const server = await new MailServer().start();
+  const { port } = server;
   await server[Symbol.asyncDispose]();
-  await platform.addMailChannel(server.port);
-  await platform.startNotifier();
+  await platform.addMailChannel(port);
+  await platform.startNotifier({}, { 'check channels': 200 });
+  const findMail = async () => valueOf(await findChannel(platform.accounts, ADMIN, 'mail'));
   await eventually(async () => {
-    const { state, failure } = valueOf(await findChannel(platform.accounts, ADMIN, 'mail'));
+    const { state, failure } = await findMail();
     assert.deepEqual([state, failure], ['failing', '127.0.0.1 does not answer']);
-  }, 60_000);
+  });
+  await using _again = await new MailServer().start(port);
+  await eventually(async () => assert.equal((await findMail()).state, 'untried'));
 });
 
 test('the messages about one alert to one recipient share a key', async () => {

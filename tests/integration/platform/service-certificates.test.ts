@@ -13,15 +13,16 @@ import { openSubscriber } from '../../support/alert-subscriber.ts';
 import { openCertificates, type Certificates } from '../../support/certificates.ts';
 import { eventually } from '../../support/eventually.ts';
 import { openApi, type RunningApi } from '../../support/running-api.ts';
-import { startBroadcasterProcess, type BroadcasterProcess } from '../../support/running-broadcaster.ts';
+import { startBroadcasterHere, type RunningBroadcaster } from '../../support/running-broadcaster.ts';
 
 const log = createLogger('test', 'silent');
 const PATH = '/v1/alerts/active';
 const ANSWER = { withinMs: 5000 };
+const PAUSES_MS = { 'reload credentials': 200 };
 
 let certificates: Certificates;
 let api: RunningApi;
-let broadcaster: BroadcasterProcess;
+let broadcaster: RunningBroadcaster;
 /** Where services are led in. */
 let door: URL;
 
@@ -40,15 +41,22 @@ before(async () => {
   await certificates.issueBySelf('stranger');
   const port = await findFreePort();
   door = new URL(`https://127.0.0.1:${port}`);
-  api = await openApi({
-    TELLTALE_API_ALERTS_URL: door.origin,
-    TELLTALE_API_SERVICE_TLS_DIR: await install('api', 'first'),
-  });
-  broadcaster = await startBroadcasterProcess(api.stores.server.url, {
-    TELLTALE_BROADCASTER_PUBLIC: 'true',
-    TELLTALE_BROADCASTER_SERVICE_PORT: String(port),
-    TELLTALE_API_SERVICE_TLS_DIR: await install('broadcaster', 'first'),
-  });
+  api = await openApi(
+    {
+      TELLTALE_API_ALERTS_URL: door.origin,
+      TELLTALE_API_SERVICE_TLS_DIR: await install('api', 'first'),
+    },
+    PAUSES_MS,
+  );
+  broadcaster = await startBroadcasterHere(
+    api.stores.server.url,
+    {
+      TELLTALE_BROADCASTER_PUBLIC: 'true',
+      TELLTALE_BROADCASTER_SERVICE_PORT: String(port),
+      TELLTALE_API_SERVICE_TLS_DIR: await install('broadcaster', 'first'),
+    },
+    PAUSES_MS,
+  );
 });
 after(async () => {
   await broadcaster[Symbol.asyncDispose]();
@@ -129,7 +137,7 @@ test('certificates are renewed on both sides under load without a request that f
 
 test('a port for services without a certificate, and files that do not belong together, are start-up errors', async () => {
   const start = async (settings: Readonly<Record<string, string>>) =>
-    await startBroadcasterProcess(api.stores.server.url, { TELLTALE_BROADCASTER_PUBLIC: 'true', ...settings });
+    await startBroadcasterHere(api.stores.server.url, { TELLTALE_BROADCASTER_PUBLIC: 'true', ...settings });
   await assert.rejects(start({ TELLTALE_BROADCASTER_SERVICE_PORT: '1' }), /set TELLTALE_API_SERVICE_TLS_DIR/);
   const folder = await install('mixed', 'first');
   await copyFile(certificates.path('second.key'), join(folder, 'tls.key'));

@@ -80,8 +80,8 @@ export interface TrafficControlOptions {
   readonly resources: ResourceStack;
   readonly log: Logger;
   readonly sourceOf: (request: Pick<FastifyRequest, 'raw'>) => string | null;
-  /** Overrides the default interval of the abuse check. */
-  readonly watchEveryMs?: number | undefined;
+  /** Overrides of loop pauses by loop name. */
+  readonly pausesMs?: Readonly<Record<string, number>> | undefined;
 }
 
 export interface TrafficControl {
@@ -104,7 +104,8 @@ const MAX_SCANNED_PATHS = 5;
 const MAX_GUESSED_ACCOUNTS = 5;
 
 export async function startTrafficControl(parts: TrafficControlOptions): Promise<TrafficControl> {
-  const { config, stores, registry, resources, log, watchEveryMs = ABUSE_CHECK_INTERVAL_MS } = parts;
+  const { config, stores, registry, resources, log, pausesMs } = parts;
+  const watchEveryMs = pausesMs?.['watch visitors'] ?? ABUSE_CHECK_INTERVAL_MS;
   const sourceOf = (request: FastifyRequest): string | null =>
     (getRequestMetadata(request).source ??= parts.sourceOf(request));
   const metrics = createTrafficMetrics(registry);
@@ -135,7 +136,7 @@ export async function startTrafficControl(parts: TrafficControlOptions): Promise
   await places.refresh();
   const storing = new RunLoop({
     name: 'store requests',
-    pauseMs: FLUSH_INTERVAL_MS,
+    pauseMs: pausesMs?.['store requests'] ?? FLUSH_INTERVAL_MS,
     pass: () => requests.store(),
     log,
     metrics: loopMetrics,
@@ -153,7 +154,10 @@ export async function startTrafficControl(parts: TrafficControlOptions): Promise
         pass: () => runSecurityChecks(parts, watchEveryMs),
       },
     ] satisfies Pick<LoopOptions, 'name' | 'pass' | 'pauseMs' | 'idle'>[]
-  ).map((options) => new RunLoop({ ...options, log, metrics: loopMetrics }));
+  ).map(
+    (options) =>
+      new RunLoop({ ...options, pauseMs: pausesMs?.[options.name] ?? options.pauseMs, log, metrics: loopMetrics }),
+  );
   resources.deferBestEffort('visitors', async () => {
     // The request log must not wait for the loops that depend on Redis.
     await Promise.all([storing.close().then(() => requests.store()), ...loops.map((loop) => loop.close())]);
