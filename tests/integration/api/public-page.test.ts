@@ -30,8 +30,8 @@ before(async () => {
   await platform.tell('cleared', quorumOf('earthquake', 'past'));
   await platform.tell('raised', { ...quorumOf('earthquake', 'drill'), status: 'Exercise' });
   for (let index = 0; index < 50; index += 1) {
-    await platform.tell('raised', { subject: `fridge-${index}`, severity: 'Minor', at_us: Date.now() * 1000 });
-    await platform.tell('raised', quorumOf('gunshot', `shot-${index}`));
+    await platform.append('raised', { subject: `fridge-${index}`, severity: 'Minor', at_us: Date.now() * 1000 });
+    await platform.append('raised', quorumOf('gunshot', `shot-${index}`));
   }
   await eventually(async () => assert.equal((await stores.database.query('SELECT FROM alerts')).rowCount, 102));
   // As the worker does an hour after the end.

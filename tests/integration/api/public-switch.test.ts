@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { WebSocket } from 'ws';
+import { checkExposure } from '../../../cli/system/doctor/exposure-check.ts';
 import { AlertClient } from '../../../clients/js/src/index.ts';
 import { publicStatusPageSchema } from '../../../contracts/api/public.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
@@ -17,7 +18,6 @@ import { EPICENTRE, quorumOf, storeQuorums } from '../../../testbed/alerts/quoru
 import { ALL, connectSubscriber, openSubscriber } from '../../support/alert-subscriber.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { standBefore } from '../../support/cut-off-server.ts';
-import { diagnose } from '../../support/doctor.ts';
 import { DEVICE_DATA, projectQuorums } from '../../support/earthquakes.ts';
 import { eventually } from '../../support/eventually.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';
@@ -68,8 +68,7 @@ const statusOf = async (path: string, init?: RequestInit) => (await fetch(`${ori
 const loadPage = async () => publicStatusPageSchema.parse(JSON.parse(await read('/v1/public')));
 const mayBeFramed = async () => !(await fetch(`${origin}/embed`)).headers.has('x-frame-options');
 const untilMode = (mode: string) => eventually(async () => assert.equal((await loadPage()).site?.mode, mode));
-const exposure = async () =>
-  (await diagnose({ REDIS_URL: platform.stores.server.url })).checks.map(({ found }) => found).join('\n');
+const exposure = async () => (await checkExposure(platform.stores.server.url)).map(({ found }) => found).join('\n');
 
 /** One alert of each kind. The drill comes last and reaches every page. */
 async function raiseAll(subject: string): Promise<void> {

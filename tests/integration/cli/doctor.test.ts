@@ -58,7 +58,7 @@ test('a platform to which nothing is wrong is well, one line a check, and the ex
       'warning setup step: no rule for real alerts yet',
     ],
   );
-  const { code, stdout } = await runTelltale(['doctor'], healthy, {});
+  const { code, stdout } = await runTelltale(['doctor'], healthy);
   assert.equal(code, 0);
   for (const line of stdout.trimEnd().split('\n')) assert.match(line, /^(ok {7}|warning {2})\S/);
   assert.equal(stdout.trimEnd().split('\n').length, checks.length);
@@ -151,13 +151,13 @@ test('a database without our tables, one of an older version, and one without Po
   const admin = stores.openDatabase(database.url);
   await admin.query(`DELETE FROM schema_migrations WHERE name = '0011_dashboard_indexes'`);
   await admin.query('DROP EXTENSION postgis CASCADE');
-  const older = await diagnose({ ...healthy, DATABASE_URL: database.url });
+  const older = await diagnoseWithoutWorker({ ...healthy, DATABASE_URL: database.url });
   assertFinds(older, 'migrations', 'problem', { found: /missing: 0011_dashboard_indexes/, fix: /telltale migrate/ });
   assertFinds(older, 'postgis', 'problem', { found: /PostGIS is not enabled in/, fix: /CREATE EXTENSION postgis/ });
   await admin.query(
     `INSERT INTO schema_migrations (name, run_on) VALUES ('0011_dashboard_indexes', now()), ('9999_later', now())`,
   );
-  assertFinds(await diagnose({ ...healthy, DATABASE_URL: database.url }), 'migrations', 'warning', {
+  assertFinds(await diagnoseWithoutWorker({ ...healthy, DATABASE_URL: database.url }), 'migrations', 'warning', {
     found: /newer version: 9999_later/,
     fix: /run the newest version/,
   });
@@ -168,7 +168,7 @@ test('a database of 0.7.0, which lacks the view of current rules, is reported as
   await stores
     .openDatabase(database.url)
     .query(`DROP VIEW current_rules; DELETE FROM schema_migrations WHERE name = '0091_current_rules'`);
-  const diagnosis = await diagnose({ ...healthy, DATABASE_URL: database.url });
+  const diagnosis = await diagnoseWithoutWorker({ ...healthy, DATABASE_URL: database.url });
   assertFinds(diagnosis, 'migrations', 'problem', { found: /missing: 0091_current_rules/, fix: /telltale migrate/ });
 });
 

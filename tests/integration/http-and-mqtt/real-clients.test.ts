@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
+import { execFile, execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { promisify } from 'node:util';
 import { createSigner, httpbis } from 'http-message-signatures';
@@ -79,23 +79,19 @@ test('mosquitto_pub publishes a JWS that jose signed, and its receipt says that 
   assert.deepEqual(receipt, { nonce, status: 202, accepted: 1 });
 });
 
+/** Compiles the example with this main file, and returns the path of the program. */
+async function buildExample(main: string): Promise<string> {
+  const program = join(folder, basename(main, '.c'));
+  const options = ['-std=c99', '-D_POSIX_C_SOURCE=200809L', '-Wall', '-Wextra', '-Werror', '-iquote', EXAMPLE];
+  await run('cc', [...options, join(EXAMPLE, 'telltale.c'), main, '-lmbedcrypto', '-o', program]);
+  return program;
+}
+
 test('the C example signs with mbedTLS and posts, and every one of its signatures is good', async () => {
   const device = await platform.addDevice();
-  const program = join(folder, 'post');
-  const sources = ['telltale.c', 'post.c'].map((file) => join(EXAMPLE, file));
   // The printf of the smaller chips garbles numbers of 64 bits.
   assert.doesNotMatch(await readFile(join(EXAMPLE, 'telltale.c'), 'utf8'), /PRI[a-z]*64|%[0-9]*(ll|j|z)/);
-  await run('cc', [
-    '-std=c99',
-    '-D_POSIX_C_SOURCE=200809L',
-    '-Wall',
-    '-Wextra',
-    '-Werror',
-    ...sources,
-    '-lmbedcrypto',
-    '-o',
-    program,
-  ]);
+  const program = await buildExample(join(EXAMPLE, 'post.c'));
   const pem = join(folder, 'key.pem');
   await writeFile(pem, device.key().privateKey.export({ type: 'sec1', format: 'pem' }), { mode: 0o600 });
   const post = async (content: string, extra: readonly string[] = []) => {
@@ -108,8 +104,7 @@ test('the C example signs with mbedTLS and posts, and every one of its signature
   };
   const createdS = Math.floor(Date.now() / 1000);
   let last = createdS * 2 ** 20;
-  // Half of the halves of a signature have their highest bit set, and one in 256 is a byte shorter: DER has each form.
-  for (let i = 0; i < 300; i += 1) {
+  for (let i = 0; i < 5; i += 1) {
     const { code, stdout } = await post(`[{"n":"pga","u":"m/s2","v":${i},"t":${-i}}]`, [
       String(createdS),
       String(last),
@@ -120,4 +115,37 @@ test('the C example signs with mbedTLS and posts, and every one of its signature
   const refused = await post('{"not":"a pack"}', [String(createdS), String(last)]);
   assert.equal(refused.code, 1);
   assert.match(refused.stdout, /schema-invalid/);
+});
+
+/** Converts the signature on its standard input. */
+const DER_TO_RAW = `
+#include <stdio.h>
+#include <string.h>
+#include "telltale.h"
+
+int main(void) {
+  unsigned char der[80], raw[64];
+  memset(raw, 0xff, sizeof raw);
+  if (telltale_der_to_raw(der, fread(der, 1, sizeof der, stdin), raw) != 0) return 1;
+  return fwrite(raw, sizeof raw, 1, stdout) != 1;
+}
+`;
+
+/** DER drops an integer's leading zeros, which one in 256 has, and puts a zero before a highest bit that is set. */
+const INTEGERS = [32, 31, 30].flatMap((bytes) => [
+  { der: '7f'.repeat(bytes), raw: '7f'.repeat(bytes).padStart(64, '0') },
+  { der: `00${'80'.repeat(bytes)}`, raw: '80'.repeat(bytes).padStart(64, '0') },
+]);
+
+test('the C example converts each form that the halves of a signature have in DER', async () => {
+  const main = join(folder, 'der-to-raw.c');
+  await writeFile(main, DER_TO_RAW);
+  const program = await buildExample(main);
+  const tagged = (tag: number, content: Buffer) => Buffer.concat([Buffer.of(tag, content.length), content]);
+  for (const r of INTEGERS) {
+    for (const s of INTEGERS) {
+      const input = tagged(0x30, Buffer.concat([r, s].map(({ der }) => tagged(0x02, Buffer.from(der, 'hex')))));
+      assert.equal(execFileSync(program, { input }).toString('hex'), r.raw + s.raw);
+    }
+  }
 });

@@ -13,6 +13,7 @@ import { readSample, startIngestHere } from '../../support/running-ingest.ts';
 import type { ServiceSettings } from '../../support/process.ts';
 import { seededBytes } from '../../support/seeded.ts';
 import type { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
 
 const LIMIT = 8;
 /** Outlasts the tests. */
@@ -248,6 +249,7 @@ test('a flood of failures makes few events, with their number and without anythi
   const [address, other] = [newAddress(), newAddress()];
   assertAccepted(await sendFrom(address, device.request()), 1);
   assertAccepted(await sendFrom(other, device.request()), 1);
+  using clock = new ManualClock('Date.now');
   const sent: string[] = [];
   for (let count = 0; count < 40; count += 1) {
     const apiKey = createApiKey(randomBytes).text;
@@ -264,9 +266,11 @@ test('a flood of failures makes few events, with their number and without anythi
     await sendFrom(address, request);
     await sendFrom(other, device.request({ apiKey }));
   }
+  // Repeats are reported together, every ten seconds.
   const eventsOf = async (kind: string, at: string) =>
     (await readEvents()).filter((event) => event.kind === kind && event.address === at);
   await eventually(async () => {
+    clock.advance(1000);
     const counted = (events: readonly SecurityEvent[]) =>
       events.reduce((sum, { detail }) => sum + (detail.count ?? 0), 0);
     assert.equal(counted(await eventsOf('bad-signature', address)), 40);

@@ -3,23 +3,23 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { after, afterEach, before, test } from 'node:test';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { StartupError } from '../../../platform/lifecycle/startup-error.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis, waitForRedis, type Redis } from '../../../platform/redis/open-redis.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
-import { startProgram, startService, type ServiceSettings } from '../../support/process.ts';
+import { startProgram, type ServiceSettings } from '../../support/process.ts';
 import { startRedis, type TestRedis } from '../../support/redis.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
+import { startIngestHere } from '../../support/running-ingest.ts';
+import { SHARD_COUNT } from '../../support/worker-stores.ts';
 
 let server: TestRedis;
 let redis: Redis;
-/** It takes its time, which others use. */
-let refusesAbsent: Promise<void>;
 
 before(async () => {
   server = await startRedis();
   redis = openRedis({ url: server.url, name: 'test', mode: 'offline-queue' }, createLogger('test', 'silent'));
   await waitForRedis(redis, 10_000);
-  refusesAbsent = assertRefuses({ REDIS_URL: `redis://127.0.0.1:${await findFreePort()}` }, /REDIS_URL/);
-  refusesAbsent.catch(() => undefined);
 });
 afterEach(async () => {
   await redis.config('SET', 'appendonly', 'yes', 'maxmemory-policy', 'noeviction');
@@ -50,6 +50,17 @@ async function assertRefuses(changes: ServiceSettings, ...explanations: readonly
   assert.ok(!output.includes(new URL(server.url).password), 'the password of Redis is in the log');
 }
 
+/** The same in this process. A start-up error is what a program prints without a stack trace. */
+async function assertRefusesHere(changes: ServiceSettings, ...explanations: readonly RegExp[]): Promise<void> {
+  const start = async () => await (await startIngestHere(server.url, changes))[Symbol.asyncDispose]();
+  await assert.rejects(start, (error) => {
+    assert.ok(error instanceof StartupError, String(error));
+    for (const explanation of explanations) assert.match(error.message, explanation);
+    assert.ok(!error.message.includes(new URL(server.url).password), 'the password of Redis is in the message');
+    return true;
+  });
+}
+
 test('a Redis without an append-only file is refused', async () => {
   await redis.config('SET', 'appendonly', 'no');
   await assertRefuses({}, /appendonly yes/);
@@ -57,17 +68,17 @@ test('a Redis without an append-only file is refused', async () => {
 
 test('a Redis that evicts is refused', async () => {
   await redis.config('SET', 'maxmemory-policy', 'allkeys-lru');
-  await assertRefuses({}, /maxmemory-policy noeviction/);
+  await assertRefusesHere({}, /maxmemory-policy noeviction/);
 });
 
 test('another number of shards than the data has is refused', async () => {
   await redis.set(redisKeys.shardCount, '32');
-  await assertRefuses({ TELLTALE_SHARDS: '16' }, /TELLTALE_SHARDS=32/);
+  await assertRefusesHere({ TELLTALE_SHARDS: '16' }, /TELLTALE_SHARDS=32/);
   assert.equal(await redis.get(redisKeys.shardCount), '32');
 });
 
 test('the first start lays down the number of shards', async () => {
-  await using ingest = await startService('ingest', await settings({ TELLTALE_SHARDS: '8' }));
+  await using ingest = await startIngestHere(server.url, { TELLTALE_SHARDS: '8' });
   assert.equal(await redis.get(redisKeys.shardCount), '8');
   assert.equal((await fetch(`${ingest.adminUrl}/readyz`)).status, 200);
 });
@@ -105,21 +116,26 @@ for (const [setting, what] of [
 }
 
 test('a second ingest on the port of the first is refused, and the first goes on', async () => {
-  const first = await settings();
-  await using ingest = await startService('ingest', first);
-  const port = first.TELLTALE_INGEST_PORT ?? '';
-  await assertRefuses({ TELLTALE_INGEST_PORT: port }, new RegExp(`\\b${port}\\b`), /TELLTALE_INGEST_PORT/);
+  await using ingest = await startIngestHere(server.url);
+  const port = String(ingest.port);
+  await assertRefuses(
+    { TELLTALE_INGEST_PORT: port, TELLTALE_SHARDS: String(SHARD_COUNT) },
+    new RegExp(`\\b${port}\\b`),
+    /TELLTALE_INGEST_PORT/,
+  );
   assert.equal((await fetch(`${ingest.adminUrl}/readyz`)).status, 200);
   assert.equal((await fetch(`http://127.0.0.1:${port}/`)).status, 404);
 });
 
 test('the admin port is not where the public port is', async () => {
-  const own = await settings({ TELLTALE_INGEST_HOST: '127.0.0.2' });
-  await using ingest = await startService('ingest', own);
-  assert.equal((await fetch(`http://127.0.0.2:${own.TELLTALE_INGEST_PORT}/v1/time`)).status, 200);
+  await using ingest = await startIngestHere(server.url, { TELLTALE_INGEST_HOST: '127.0.0.2' });
+  assert.equal((await fetch(`http://127.0.0.2:${ingest.port}/v1/time`)).status, 200);
   await assert.rejects(fetch(ingest.adminUrl.replace('127.0.0.1', '127.0.0.2')));
 });
 
 test('a Redis that is not there is refused after a while, with what to check', async () => {
-  await refusesAbsent;
+  const absent = { REDIS_URL: `redis://127.0.0.1:${await findFreePort()}` };
+  using clock = new ManualClock('setTimeout');
+  const hurry = setInterval(() => clock.advance(10_000), 50);
+  await assertRefusesHere(absent, /REDIS_URL/).finally(() => clearInterval(hurry));
 });

@@ -1,18 +1,12 @@
 import assert from 'node:assert/strict';
-import { createHook } from 'node:async_hooks';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { after, afterEach, before, test } from 'node:test';
 import { Registry } from 'prom-client';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { openJobWorker } from '../../../platform/jobs/job-queues.ts';
-import { dozeBetweenCommits, isDozing, isSolo, stayAwake, UNTIL_COMMIT } from '../../../platform/lifecycle/solo.ts';
-import { repeat } from '../../../platform/lifecycle/ticks.ts';
+import { isSolo } from '../../../platform/lifecycle/solo.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { createIngestHeartbeat, readIngestUptime } from '../../../platform/redis/ingest-heartbeat.ts';
 import { openRedis, waitForRedis, type Redis } from '../../../platform/redis/open-redis.ts';
-import { openPgliteFolder } from '../../../runtime/database/embedded-database.ts';
 import { serviceEnvironment } from '../../../runtime/settings/environment.ts';
 import { NotifierStore } from '../../../services/notifier/store/notifier-store.ts';
 import { Leases } from '../../../services/worker/lease/leases.ts';
@@ -133,42 +127,4 @@ test('the search for stalled jobs writes nothing while no job runs', async () =>
   await using jobs = openJobWorker('people', () => Promise.resolve(), { url: server.url, name: 'jobs' }, options, log);
   await jobs.worker.getBackend().moveStalledJobsToWait();
   assert.equal(await redis.exists(jobs.worker.toKey('stalled-check')), 0);
-});
-
-// The last test, because the process goes on dozing.
-test('polls doze while the embedded database is only read, and a commit wakes them', async (context) => {
-  const folder = await mkdtemp(join(tmpdir(), 'telltale-solo-'));
-  context.after(() => rm(folder, { recursive: true }));
-  await using database = await openPgliteFolder(join(folder, 'pglite'));
-  dozeBetweenCommits(join(folder, 'missing'));
-  assert.equal(isDozing(), false, 'without a watch, polls go on');
-  const watchers = new Set<number>();
-  const hook = createHook({
-    init: (id, type) => {
-      if (type === 'FSEVENTWRAP') watchers.add(id);
-    },
-    destroy: (id) => void watchers.delete(id),
-  }).enable();
-  context.after(() => hook.disable());
-  // The supervisor calls it again after a restart. A watch that stayed open would start another one with every commit.
-  dozeBetweenCommits(join(folder, 'pglite'));
-  dozeBetweenCommits(join(folder, 'pglite'));
-  const untilDozing = () =>
-    eventually(async () => {
-      await database.query('SELECT count(*) FROM pg_class');
-      assert.ok(isDozing(), 'it is awake');
-    });
-  await untilDozing();
-
-  let polls = 0;
-  // No deadline of a test is long enough for this pause.
-  const stop = repeat({ pauseMs: 10, idle: { ...UNTIL_COMMIT, pauseMs: 3_600_000 } }, () => (polls += 1));
-  context.after(stop);
-  await database.exec('CREATE TABLE revoked_keys ()');
-  await eventually(() => assert.ok(polls > 0, 'the poll sleeps on'));
-
-  await untilDozing();
-  assert.equal(watchers.size, 1);
-  stayAwake();
-  assert.equal(isDozing(), false);
 });

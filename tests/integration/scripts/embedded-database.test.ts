@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { createHook } from 'node:async_hooks';
 import { once } from 'node:events';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { connect, type Socket } from 'node:net';
@@ -9,6 +10,8 @@ import { after, before, test } from 'node:test';
 import type { PGlite } from '@electric-sql/pglite';
 import pg from 'pg';
 import { from as copyFrom } from 'pg-copy-streams';
+import { dozeBetweenCommits, isDozing, stayAwake, UNTIL_COMMIT } from '../../../platform/lifecycle/solo.ts';
+import { repeat } from '../../../platform/lifecycle/ticks.ts';
 import { findDamage } from '../../../platform/postgres/find-damage.ts';
 import { serveDatabase, type DatabaseListener } from '../../../runtime/database/database-listener.ts';
 import { openPgliteFolder } from '../../../runtime/database/embedded-database.ts';
@@ -226,13 +229,41 @@ test('PostGIS finds its projections and its optional extensions', async () => {
   assert.deepEqual(rows, [{ metres: 111_319 }]);
 });
 
-test('what was stored is there after the next start', async () => {
-  const place = 'POINT(-99.1 19.4)';
-  await withClient((client) => client.query('CREATE TABLE places AS SELECT $1::geography AS place', [place]));
-  await stop();
-  await serve();
-  const { rows } = await withClient((client) => client.query('SELECT ST_AsText(place) AS place FROM places'));
-  assert.deepEqual(rows, [{ place }]);
+test('polls doze while the embedded database is only read, and a commit wakes them', async (context) => {
+  // Without a folder to watch, the process stays awake, as later files need it.
+  const stopDozing = () => dozeBetweenCommits(join(parent, 'missing'));
+  context.after(stopDozing);
+  stopDozing();
+  assert.equal(isDozing(), false, 'without a watch, polls go on');
+  const watchers = new Set<number>();
+  const hook = createHook({
+    init: (id, type) => {
+      if (type === 'FSEVENTWRAP') watchers.add(id);
+    },
+    destroy: (id) => void watchers.delete(id),
+  }).enable();
+  context.after(() => hook.disable());
+  // The supervisor calls it again after a restart. A watch that stayed open would start another one with every commit.
+  dozeBetweenCommits(folder);
+  dozeBetweenCommits(folder);
+  const untilDozing = () =>
+    eventually(async () => {
+      await db.query('SELECT count(*) FROM pg_class');
+      assert.ok(isDozing(), 'it is awake');
+    });
+  await untilDozing();
+
+  let polls = 0;
+  // No deadline of a test is long enough for this pause.
+  const stop = repeat({ pauseMs: 10, idle: { ...UNTIL_COMMIT, pauseMs: 3_600_000 } }, () => (polls += 1));
+  context.after(stop);
+  await db.exec('CREATE TABLE revoked_keys ()');
+  await eventually(() => assert.ok(polls > 0, 'the poll sleeps on'));
+
+  await untilDozing();
+  assert.equal(watchers.size, 1);
+  stayAwake();
+  assert.equal(isDozing(), false);
 });
 
 test('a database whose commits do not wait for the disk is not opened', async () => {
@@ -243,7 +274,9 @@ test('a database whose commits do not wait for the disk is not opened', async ()
   await serve();
 });
 
-test('a table that a cut has emptied is found through its index, and a sound database has no damage', async () => {
+test('what was stored is there after the next start, and a table that a cut has emptied is found through its index', async () => {
+  const place = 'POINT(-99.1 19.4)';
+  await withClient((client) => client.query('CREATE TABLE places AS SELECT $1::geography AS place', [place]));
   const path = await withClient(async (client) => {
     await client.query('CREATE TABLE cut (id int PRIMARY KEY); INSERT INTO cut SELECT generate_series(1, 100)');
     assert.deepEqual(await findDamage(client), []);
@@ -252,6 +285,8 @@ test('a table that a cut has emptied is found through its index, and a sound dat
   await stop();
   await writeFile(join(folder, path), '');
   await serve();
+  const { rows } = await withClient((client) => client.query('SELECT ST_AsText(place) AS place FROM places'));
+  assert.deepEqual(rows, [{ place }]);
   assert.deepEqual(
     (await withClient(findDamage)).map(({ name, isIndex }) => [name, isIndex]),
     [['cut', false]],

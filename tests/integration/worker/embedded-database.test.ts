@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { tmpdir } from 'node:os';
 import { after, before, test } from 'node:test';
 import type { Pool } from 'pg';
 import { EMBEDDED_DATABASE_BUDGET } from '../../../control/alerting/backtest/database-budget.ts';
@@ -25,6 +26,14 @@ import { sendArrays } from '../../support/sent-arrays.ts';
 import { readPositions } from '../../support/stored-positions.ts';
 import { assertChunksReadBackExactly } from '../../support/waveforms.ts';
 import { openWorkerStores } from '../../support/worker-stores.ts';
+import { writeLocalRuntimeInfo } from '../../../platform/config/run-file.ts';
+import { findFreePort } from '../../../runtime/process/free-port.ts';
+import { openScratchFolder } from '../../../testbed/stack/scratch-folder.ts';
+import { runTelltale } from '../../support/command-line.ts';
+import { standBefore } from '../../support/cut-off-server.ts';
+import { realDeadlines } from '../../support/deadlines.ts';
+import { eventually } from '../../support/eventually.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
 
 const NOW_US = Date.now() * 1000;
 /** Three minutes before an hour ends, a while ago. */
@@ -53,6 +62,44 @@ test('connections that share the embedded session prepare no statement', async (
   const text = 'SELECT count(*)::int AS prepared FROM pg_prepared_statements WHERE $1';
   const results = await Promise.all([1, 2, 3].map(() => queryPrepared(embedded.database, text, [true])));
   for (const { rows } of results) assert.deepEqual(rows, [{ prepared: 0 }]);
+});
+
+/** Longer than a server may take to connect or to answer. Twice this is less than a client may take to log in. */
+const BUSY_MS = 25_000;
+
+test('a command waits while the embedded database computes, and while it serves another client', async () => {
+  const { server, url } = await standBefore(embedded.database.options.connectionString ?? '');
+  await using network = server;
+  await using folder = await openScratchFolder(tmpdir(), 'telltale-busy-');
+  await writeLocalRuntimeInfo(folder.path, {
+    pid: process.pid,
+    ingest_url: `http://127.0.0.1:${await findFreePort()}`,
+    alerts_url: `ws://127.0.0.1:${await findFreePort()}`,
+    redis_url: `redis://127.0.0.1:${await findFreePort()}`,
+    database_url: url,
+    database_folder: folder.path,
+  });
+  const other = await embedded.database.connect();
+  await other.query('BEGIN');
+  using _deadlines = realDeadlines();
+  using clock = new ManualClock('setTimeout');
+  // While a statement runs, the database's process does not even answer a login.
+  network.cutOff = true;
+  const listing = runTelltale(['rules', 'list'], { TELLTALE_DEV_DIR: folder.path });
+  try {
+    const client = await eventually(() => network.open[0] ?? assert.fail('the command has not connected'));
+    let sent = '';
+    client.on('data', (bytes) => (sent += bytes.toString()));
+    clock.advance(BUSY_MS);
+    network.cutOff = false;
+    await eventually(() => assert.match(sent, /SELECT/));
+    clock.advance(BUSY_MS);
+  } finally {
+    await other.query('COMMIT');
+    other.release();
+  }
+  const { code, stderr } = await listing;
+  assert.equal(code, 0, stderr);
 });
 
 test('the embedded database keeps positions and clocks as PostgreSQL does', async () => {

@@ -121,8 +121,7 @@ describe('a worker', { concurrency: 2 }, () => {
   });
 
   test('the end of maintenance raises a condition that still holds, while PostgreSQL is stopped', async () => {
-    await using postgres = await startPostgres();
-    await using stores = await openWorkerStores(postgres.url);
+    await using stores = await openWorkerStores();
     const registry = new Registry(stores.database);
     const devices = ['still-warm', 'cooled-down'];
     await registry.registerDevices(devices.map((id) => deviceRegistration(id)));
@@ -133,13 +132,14 @@ describe('a worker', { concurrency: 2 }, () => {
     // Within the maintenance, however long the next steps take.
     const sentUs = Math.min(Date.now(), endMs - 1) * 1000;
     await projectNow(stores, createProjector(stores));
-    await postgres.stop();
+    const stopped = new URL(stores.databaseUrl);
+    stopped.port = String(await findFreePort());
 
     const warm = [numberReading('x', sentUs, 99)];
     await appendPack(stores.redis, { device: 'still-warm', receivedUs: sentUs, readings: warm });
     const cooling = [numberReading('x', sentUs, 99), numberReading('x', sentUs + 1, 0)];
     await appendPack(stores.redis, { device: 'cooled-down', receivedUs: sentUs, readings: cooling });
-    await using worker = await startWorkerProcess(stores.server.url, postgres.url);
+    await using worker = await startWorkerProcess(stores.server.url, stopped.href);
     await eventually(async () => assert.deepEqual(await describeTransitions(stores.redis), ['raised still-warm 1']));
     const [raised] = await readTransitions(stores.redis);
     assert.ok((raised?.transition.at_us ?? 0) >= endMs * 1000, 'the alert was raised during maintenance');
