@@ -31,7 +31,6 @@ import { startFleet } from '../support/simulated-fleet.ts';
 import { DATA_PLANE_SERVICES } from '../../testbed/stack/data-plane.ts';
 
 const FOLDER = 'deploy/grafana/dashboards';
-const LOAD_S = 14;
 const PEOPLE_PLANE = SERVICE_NAMES.filter((name) => !DATA_PLANE_SERVICES.includes(name));
 /** All the world but a strip, so that some devices are in it. */
 const WORLD = 'MULTIPOLYGON(((-179 -89, 179 -89, 179 89, -179 89, -179 -89)))';
@@ -143,8 +142,8 @@ test('every query of every panel has an answer from a platform under load, and e
     const backtest = await openBacktests(platform);
     await backtest();
     const fromMs = Date.now() - 60_000;
-    const quake = ['--scenario', 'quake', '--quake-after', '4'];
-    const load = ['--devices', '20', '--duration', String(LOAD_S), '--attack', 'mix'];
+    const quake = ['--scenario', 'quake', '--quake-after', '2'];
+    const load = ['--devices', '20', '--duration', '0', '--attack', 'mix'];
     await using fleet = await startFleet(platform, [...load, ...quake]);
     await eventually(
       async () => assert.ok((await platform.metric('worker', 'alert_transitions_stored_total')) > 0, 'no alert'),
@@ -155,6 +154,7 @@ test('every query of every panel has an answer from a platform under load, and e
     );
     await eventually(async () => assert.ok((await platform.metric('ingest', 'rate_limited_total')) > 0, 'no flood'));
     await eventually(() => assert.ok(siren.posts.length > 0, 'nobody is told'));
+    await fleet.drain();
     await backtest();
     // What is kept of clocks is stored every ten seconds.
     await eventually(async () =>
@@ -196,7 +196,6 @@ test('every query of every panel has an answer from a platform under load, and e
       [],
       'in docs/metrics.md and measured by nobody',
     );
-    await fleet.outcome();
   } finally {
     await database.end();
   }

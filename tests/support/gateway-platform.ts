@@ -11,12 +11,22 @@ import type { TestPlatform } from './platform.ts';
 
 const SECRET = 'a-secret-of-20-chars';
 
-/** Adds the API, the notifier and a gateway that takes HTTP posts. */
-export async function addGatewayAndApi(platform: TestPlatform, args: readonly string[] = []) {
+/** Starts the API and the notifier, and returns the first admin's client. */
+export async function addApiAndNotifier(platform: TestPlatform): Promise<ApiClient> {
   await Promise.all([platform.start('api'), platform.start('notifier')]);
+  return await new ApiClient(platform.consoleUrl).signInByLink(await platform.createWelcomeLink());
+}
+
+/** Adds the API, the notifier and the gateway `home`. */
+export async function addGatewayAndApi(platform: TestPlatform, args: readonly string[] = []) {
+  const admin = await addApiAndNotifier(platform);
+  return { ...(await addGateway(platform, 'home', args)), admin };
+}
+
+/** Adds a gateway that takes HTTP posts to a platform whose API runs. */
+export async function addGateway(platform: TestPlatform, id: string, args: readonly string[]) {
   const { consoleUrl, folder } = platform;
   const { redisUrl, databaseUrl } = platform.stores;
-  const admin = await new ApiClient(consoleUrl).signInByLink(await platform.createWelcomeLink());
   const port = String(await findFreePort());
   await writeFile(join(folder, 'secret'), SECRET);
   const stores = { database: openDatabase(databaseUrl), redis: new Redis(redisUrl) };
@@ -26,7 +36,7 @@ export async function addGatewayAndApi(platform: TestPlatform, args: readonly st
   };
   const context = { stores, redisUrl, consoleUrl, folder, onStart: endWithTests };
   const allArgs = [...args, '--webhook-port', port, '--webhook-secret-file', join(folder, 'secret')];
-  const site = await GatewaySite.open(context, 'home', allArgs).catch(async (error: unknown) => {
+  const site = await GatewaySite.open(context, id, allArgs).catch(async (error: unknown) => {
     await closeStores();
     throw error;
   });
@@ -34,9 +44,8 @@ export async function addGatewayAndApi(platform: TestPlatform, args: readonly st
     site,
     address: `127.0.0.1:${port}`,
     secret: SECRET,
-    admin,
     /** Starts another gateway on the same port. */
-    openSite: (id: string) => GatewaySite.open(context, id, allArgs),
+    openSite: (other: string) => GatewaySite.open(context, other, allArgs),
     database: stores.database,
     telltale: (...words: string[]) => runTelltale(words, platform.settingsOf('api')),
     post: (path: string, body: string) =>

@@ -12,6 +12,7 @@ import type { AccountRecord } from '../../control/identity/accounts/stored-accou
 import { addChannel, type SavedChannel } from '../../control/notifications/channels/change-channels.ts';
 import { addRoute, changeRoute } from '../../control/notifications/routes/change-routes.ts';
 import { loadRoutes } from '../../control/notifications/routes/stored-route.ts';
+import type { Stores } from '../../control/stores.ts';
 import { KeyRing } from '../../platform/crypto/key-ring.ts';
 import { ResourceStack } from '../../platform/lifecycle/resource-stack.ts';
 import { createLogger } from '../../platform/log/logger.ts';
@@ -150,20 +151,8 @@ export class Notifying implements AsyncDisposable {
     await write.incr(redisKeys.registryVersion).exec();
   }
 
-  /** Waits until a running notifier has projected every change of routes, channels and accounts. */
   async untilDirectoryIsCurrent(): Promise<void> {
-    const { database, redis } = this.stores;
-    const { rows } = await database.query<{ hash: string }>('SELECT hash FROM audit_head');
-    let heads = rows.map(({ hash }) => hash);
-    await eventually(async () => {
-      const [seconds] = await redis.time();
-      const isRunning = Number(await redis.hget(redisKeys.notifyLease, 'until')) > (Number(seconds) + 1) * 1000;
-      if (!isRunning || heads.length === 0) return;
-      const projected = await redis.hget(redisKeys.notifyDirectoryVersions, LAST_AUDIT_ENTRY_FIELD);
-      if (heads.includes(projected ?? '')) return;
-      heads = [...heads, (await database.query<{ hash: string }>('SELECT hash FROM audit_head')).rows[0]?.hash ?? ''];
-      assert.fail('the directory is not projected');
-    });
+    await untilDirectoryIsCurrent(this.stores);
   }
 
   /** The next change of an alert. */
@@ -213,4 +202,19 @@ export class Notifying implements AsyncDisposable {
 export async function openNotifying(): Promise<Notifying> {
   const stores = await openWorkerStores();
   return new Notifying(stores, KeyRing.createKey('test'), await startStoringAlerts(stores));
+}
+
+/** Waits until a running notifier has projected every change of routes, channels and accounts. */
+export async function untilDirectoryIsCurrent({ database, redis }: Stores): Promise<void> {
+  const { rows } = await database.query<{ hash: string }>('SELECT hash FROM audit_head');
+  let heads = rows.map(({ hash }) => hash);
+  await eventually(async () => {
+    const [seconds] = await redis.time();
+    const isRunning = Number(await redis.hget(redisKeys.notifyLease, 'until')) > (Number(seconds) + 1) * 1000;
+    if (!isRunning || heads.length === 0) return;
+    const projected = await redis.hget(redisKeys.notifyDirectoryVersions, LAST_AUDIT_ENTRY_FIELD);
+    if (heads.includes(projected ?? '')) return;
+    heads = [...heads, (await database.query<{ hash: string }>('SELECT hash FROM audit_head')).rows[0]?.hash ?? ''];
+    assert.fail('the directory is not projected');
+  });
 }

@@ -1,19 +1,18 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
 import { Redis } from 'ioredis';
 import { connectAsync } from 'mqtt';
-import { PresenceReader } from '../../control/fleet/devices/presence.ts';
-import { eventually } from '../support/eventually.ts';
-import { addGatewayAndApi } from '../support/gateway-platform.ts';
-import { startMosquitto } from '../support/mosquitto.ts';
-import { startPlatform } from '../support/platform.ts';
+import { PresenceReader } from '../../../control/fleet/devices/presence.ts';
+import { eventually } from '../../support/eventually.ts';
+import { addGateway } from '../../support/gateway-platform.ts';
+import { startMosquitto } from '../../support/mosquitto.ts';
+import type { TestPlatform } from '../../support/platform.ts';
 
 const RETAINED = true;
+const SENSORS = ['hatch', 'floor', 'sink', 'shed', 'boiler', 'gate', 'lid'];
 
-test('a change during an outage is stored, and a superseded alarm is not, in every format', async () => {
-  await using platform = await startPlatform();
+export async function followRetainedStates(platform: TestPlatform): Promise<void> {
   await using broker = await startMosquitto();
-  await using world = await addGatewayAndApi(platform, ['--mqtt', broker.url]);
+  await using world = await addGateway(platform, 'home', ['--mqtt', broker.url]);
   const { site, database } = world;
   /** With QoS 0, so that the broker queues nothing for an absent gateway. */
   const publish = async (...messages: (readonly [topic: string, payload: object | string, retain?: boolean])[]) => {
@@ -47,7 +46,8 @@ test('a change during an outage is stored, and a superseded alarm is not, in eve
     await gateway.reaches('gateway_queue_readings', 0);
     const { rows } = await database.query<{ device: string; states: boolean[] }>(
       `SELECT device_id AS device, array_agg(coalesce(value_bool, value = 1) ORDER BY time) AS states FROM all_readings
-       WHERE device_id <> 'mark' GROUP BY 1`,
+       WHERE device_id = ANY($1) GROUP BY 1`,
+      [SENSORS],
     );
     // An on/off value may be restated.
     const changesOf = (states: boolean[]) => states.filter((state, index) => state !== states[index - 1]).join();
@@ -60,9 +60,8 @@ test('a change during an outage is stored, and a superseded alarm is not, in eve
   // The hatch has only a retained state from before the gateway knew of it.
   await publish(['state/hatch', 'OFF', RETAINED], announce('hatch', { dev_cla: 'door' }));
   await publish(announce('floor', { dev_cla: 'moisture' }), announce('sink', { dev_cla: 'moisture' }));
-  const ids = ['hatch', 'floor', 'sink', 'shed', 'boiler', 'gate', 'lid', 'mark'];
   await site.adopt(
-    ids.map((sensor) => ({ sensor })),
+    [...SENSORS, 'mark'].map((sensor) => ({ sensor })),
     () =>
       publish(
         ['sensors/mark', { count: 0 }],
@@ -138,4 +137,4 @@ test('a change during an outage is stored, and a superseded alarm is not, in eve
     () => Promise.resolve(),
   );
   await expectStates({ ...after, shed: 'false,true,false' }, next);
-});
+}

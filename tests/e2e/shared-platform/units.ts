@@ -1,21 +1,22 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
-import { conditionOf, initialDraft } from '../../console/components/value/limit-draft.ts';
-import { displayUnitOfProbe } from '../../console/components/value/probe.ts';
-import { formatInUnit } from '../../console/format/measures.ts';
-import { waitForProjection } from '../../cli/stores/with-stores.ts';
-import type { SavedLimit } from '../../contracts/api/limits.ts';
-import type { MetricAlerting } from '../../contracts/api/metric-alerting.ts';
-import type { TileMetric } from '../../contracts/api/overview.ts';
-import { send } from '../../testbed/protocol/raw-http.ts';
-import { SignedDevice } from '../../testbed/protocol/signed-device.ts';
-import { publish } from '../../testbed/stack/gateway-site.ts';
-import { eventually } from '../support/eventually.ts';
-import { addGatewayAndApi } from '../support/gateway-platform.ts';
-import { HookReceiver, jsonOf } from '../support/hook-receiver.ts';
-import { startMosquitto } from '../support/mosquitto.ts';
-import { startPlatform } from '../support/platform.ts';
-import { reseed, seededRandom } from '../support/seeded.ts';
+import { conditionOf, initialDraft } from '../../../console/components/value/limit-draft.ts';
+import { displayUnitOfProbe } from '../../../console/components/value/probe.ts';
+import { formatInUnit } from '../../../console/format/measures.ts';
+import { waitForProjection } from '../../../cli/stores/with-stores.ts';
+import type { SavedLimit } from '../../../contracts/api/limits.ts';
+import type { MetricAlerting } from '../../../contracts/api/metric-alerting.ts';
+import type { TileMetric } from '../../../contracts/api/overview.ts';
+import { send } from '../../../testbed/protocol/raw-http.ts';
+import { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
+import { publish } from '../../../testbed/stack/gateway-site.ts';
+import type { ApiClient } from '../../support/compat/api-client.ts';
+import { eventually } from '../../support/eventually.ts';
+import { addGateway } from '../../support/gateway-platform.ts';
+import { HookReceiver, jsonOf } from '../../support/hook-receiver.ts';
+import { startMosquitto } from '../../support/mosquitto.ts';
+import type { TestPlatform } from '../../support/platform.ts';
+import { reseed, seededRandom } from '../../support/seeded.ts';
+import { sweep } from '../../support/sweeps.ts';
 
 const SENSORS = 54;
 const PREFERENCES = [null, 'degF', 'Cel'] as const;
@@ -114,17 +115,33 @@ function expectedUnitOf({ chosen, preference, quantity, stated }: Sensor): Unit 
   return chosen ?? quantity.units.find(({ name }) => name === preference) ?? stated;
 }
 
+/** Keeps each sensor that is the first with its format, its unit, its preference, or its way of getting a limit. */
+function keepNewCases(sensors: readonly Sensor[]): readonly Sensor[] {
+  const seen = new Set<string>();
+  return sensors.filter((sensor) => {
+    const { format, level, way, stated, preference, quantity, inherited } = sensor;
+    const known = seen.size;
+    seen.add(format).add(level).add(`sent in ${stated.name}`);
+    seen.add(`${way}, inherited: ${inherited !== undefined}`);
+    seen.add(`${way}, converted: ${expectedUnitOf(sensor) !== stated}`);
+    if (quantity === QUANTITIES[0]) seen.add(`preferred: ${preference}`);
+    return seen.size > known;
+  });
+}
+
 const sideOf = ({ quantity }: Sensor) => (quantity.limit > quantity.usual ? 'above' : 'below');
 
-test('a limit alerts exactly when the number shown passes the number typed, and the message agrees with Home', async () => {
+export async function followUnits(platform: TestPlatform, admin: ApiClient): Promise<void> {
   reseed('units');
-  const sensors = Array.from({ length: SENSORS }, (_, index) => drawSensor(index));
+  const drawn = Array.from({ length: SENSORS }, (_, index) => drawSensor(index));
+  const sensors = sweep({ sample: keepNewCases(drawn), whole: drawn });
   await using broker = await startMosquitto();
   await using phone = await new HookReceiver().start();
   await using program = await new HookReceiver().start();
-  await using platform = await startPlatform({ TELLTALE_NOTIFIER_ALLOWED_NETWORKS: '127.0.0.1' });
-  await using world = await addGatewayAndApi(platform, ['--mqtt', broker.url]);
-  const { admin, database, site, telltale, post } = world;
+  await using world = await addGateway(platform, 'shop', ['--mqtt', broker.url]);
+  const { database, site, telltale, post } = world;
+  await using changes = new AsyncDisposableStack();
+  changes.defer(async () => assert.equal((await telltale('public-page', 'set', '--temperature-unit', '')).code, 0));
   const projected = async (): Promise<void> => {
     const { rows } = await database.query<{ version: string }>('SELECT version::text FROM registry_state');
     await waitForProjection(platform.stores.redisUrl, rows[0]!.version);
@@ -140,6 +157,7 @@ test('a limit alerts exactly when the number shown passes the number typed, and 
   await admin.call('POST', '/channels', { ...channel, id: 'program', name: 'Program', url: program.url });
   const route = { id: 'all', channels: ['phone', 'program'], every_channel: true, storm: { after: 1000, within_s: 1 } };
   await admin.call('POST', '/routes', route);
+  changes.defer(() => admin.call('DELETE', '/routes/all'));
   await admin.call('PUT', '/sites/shop', { name: 'Shop' });
 
   /** @param value in the quantity's first unit */
@@ -191,7 +209,7 @@ test('a limit alerts exactly when the number shown passes the number typed, and 
   const loadValues = async () => {
     const { items } = await admin.call<{ items: { id: string; metrics: Value[] }[] }>(
       'GET',
-      '/overview/sensors?all_metrics=true&limit=100',
+      '/overview/sensors?zone=shop&all_metrics=true&limit=100',
     );
     return {
       get: (id: string): Value => items.find((item) => item.id === id)?.metrics[0] ?? assert.fail(`${id} has no value`),
@@ -311,4 +329,4 @@ test('a limit alerts exactly when the number shown passes the number typed, and 
     assert.deepEqual(whenCleared, whenRaised);
     assert.doesNotMatch(bodies.join(), /display_unit/);
   }
-});
+}
