@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { mkdir, mkdtempDisposable } from 'node:fs/promises';
 import { join } from 'node:path';
 import { SERVICE_PORTS } from '../../contracts/services.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
@@ -10,7 +10,7 @@ import { CommandFailure } from '../../runtime/process/failure.ts';
 const READY_DEADLINE_MS = 180_000;
 const LISTENING_DEADLINE_MS = 60_000;
 const START = 'npm start';
-const SHOWN_OF_START = /^(\$ .*|Telltale is ready\.| {2}(telemetry|alerts) .*)$/;
+const SHOWN_OF_START = /^(Telltale is ready\.| {2}(telemetry|alerts) .*)$/;
 
 const DEFAULT_PORTS = {
   ...SERVICE_PORTS,
@@ -19,51 +19,45 @@ const DEFAULT_PORTS = {
   TELLTALE_DEV_MQTT_PORT: 1884,
 };
 
-/**
- * Generates docs/first-alert.md by running the README's commands on a temporary platform.
- * @param settings overrides for that platform's default settings
- */
-export async function generateFirstAlertPage(
-  readme: string,
-  settings: Readonly<Record<string, string>> = {},
-): Promise<string> {
-  const [listen = [], act = []] = readTerminals(readme);
-  // Inside the project so that npx finds the program, but in a folder that is separate from the user's files.
-  await mkdir('.telltale', { recursive: true, mode: 0o700 });
-  const folder = await mkdtemp(join(process.cwd(), '.telltale', 'transcript-'));
-  const workFolder = join(folder, 'desk');
-  await mkdir(workFolder);
+type Settings = Readonly<Record<string, string>>;
+
+/** Generates docs/first-alert.md by running the README's commands on a temporary platform. */
+export async function generateFirstAlertPage(readme: string): Promise<string> {
+  await using folder = await openProjectScratchFolder();
   await using guard = startOrphanProcessGuard();
-  try {
-    const { environment, ports } = await choosePorts(join(folder, 'platform'));
-    const open = (name: string, commands: readonly string[], cwd: string, more: NodeJS.ProcessEnv = {}) =>
-      openScriptedTerminal({ name, commands, cwd, environment: { ...environment, ...more } }, guard);
-    await using platform = await open('npm start', [START], process.cwd(), settings);
-    await platform.until(/^Ctrl-C stops everything\.$/m, READY_DEADLINE_MS);
-    await using listener = await open('the second terminal', listen, workFolder);
-    await listener.until(/^listening to /m, LISTENING_DEADLINE_MS);
-    await using actor = await open('the third terminal', act, workFolder);
-    await actor.ended();
-    await listener.until(/ raised /, LISTENING_DEADLINE_MS);
-    await listener.interrupt();
-    const shown = platform.transcript.split('\n').filter((line) => SHOWN_OF_START.test(line));
-    return stabilize(formatPage(`${shown.join('\n')}\n`, listener.transcript, actor.transcript), ports);
-  } finally {
-    await rm(folder, { recursive: true, force: true });
-  }
+  const settings: Record<string, string> = { TELLTALE_DEV_DIR: folder.path };
+  for (const name of Object.keys(DEFAULT_PORTS)) settings[name] = String(await findFreePort());
+  const terminal = { name: START, commands: [START], cwd: process.cwd(), environment: settings };
+  await using platform = await openScriptedTerminal(terminal, guard);
+  await platform.until(/^Ctrl-C stops everything\.$/m, READY_DEADLINE_MS);
+  return await followReadme(readme, settings, platform.transcript);
 }
 
-async function choosePorts(
-  folder: string,
-): Promise<{ readonly environment: NodeJS.ProcessEnv; readonly ports: ReadonlyMap<string, string> }> {
-  const environment: NodeJS.ProcessEnv = { TELLTALE_DEV_DIR: folder };
-  const ports = new Map<string, string>();
-  for (const [name, byDefault] of Object.entries(DEFAULT_PORTS)) {
-    const port = String(await findFreePort());
-    environment[name] = port;
-    ports.set(port, String(byDefault));
-  }
-  return { environment, ports };
+/**
+ * Runs the README's commands on a platform that is ready, and returns the text of docs/first-alert.md.
+ * @param settings the platform's folder and ports
+ * @param startOutput what `npm start` has printed
+ */
+export async function followReadme(readme: string, settings: Settings, startOutput: string): Promise<string> {
+  const [listen = [], act = []] = readTerminals(readme);
+  await using desk = await openProjectScratchFolder();
+  await using guard = startOrphanProcessGuard();
+  const open = (name: string, commands: readonly string[]) =>
+    openScriptedTerminal({ name, commands, cwd: desk.path, environment: settings }, guard);
+  await using listener = await open('the second terminal', listen);
+  await listener.until(/^listening to /m, LISTENING_DEADLINE_MS);
+  await using actor = await open('the third terminal', act);
+  await actor.ended();
+  await listener.until(/ raised /, LISTENING_DEADLINE_MS);
+  await listener.interrupt();
+  const shown = [`$ ${START}`, ...startOutput.split('\n').filter((line) => SHOWN_OF_START.test(line))];
+  return stabilize(formatPage(`${shown.join('\n')}\n`, listener.transcript, actor.transcript), settings);
+}
+
+/** Inside the project so that npx finds the program, but separate from the user's files. */
+async function openProjectScratchFolder(): Promise<AsyncDisposable & { readonly path: string }> {
+  await mkdir('.telltale', { recursive: true, mode: 0o700 });
+  return await mkdtempDisposable(join(process.cwd(), '.telltale', 'transcript-'));
 }
 
 function formatPage(platform: string, listener: string, actor: string): string {
@@ -107,11 +101,9 @@ const VOLATILE: readonly (readonly [RegExp, string])[] = [
   [/\b[0-9a-f]{8}-[0-9a-f]{4}-8[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}\b/g, '3f1c9a52-7b1e-8d04-9c55-0a61f2c4e7b9'],
 ];
 
-/**
- * Makes a transcript reproducible.
- * @param ports maps the ports used to the default ports
- */
-function stabilize(text: string, ports: ReadonlyMap<string, string>): string {
+/** Makes a transcript reproducible, with the default ports in place of those in the settings. */
+function stabilize(text: string, settings: Settings): string {
+  const ports = new Map(Object.entries(DEFAULT_PORTS).map(([name, port]) => [settings[name], String(port)]));
   const stable = VOLATILE.reduce((before, [pattern, replacement]) => before.replace(pattern, replacement), text);
   return stable.replace(/(?<=127\.0\.0\.1:)\d+/g, (port) => ports.get(port) ?? port);
 }

@@ -1,25 +1,33 @@
+/** `npm start` as a newcomer meets it. The tests share one run with its demo, and build on each other. */
 import assert from 'node:assert/strict';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { appendFile, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { test } from 'node:test';
-import { Redis } from 'ioredis';
+import { after, before, test } from 'node:test';
 import { z } from 'zod';
-import { START_DEMO_QUAKE_COMMAND } from '../../contracts/redis/demo.ts';
-import { redisChannels } from '../../contracts/redis/redis-keys.ts';
-import { loadLocalRuntimeInfo } from '../../platform/config/run-file.ts';
+import { readDemoSimulatorStatus, stopDemoFleet } from '../../control/system/demo/demo.ts';
+import { followReadme } from '../../generate/docs/first-alert.ts';
+import { loadLocalRuntimeInfo, type LocalRuntimeInfo } from '../../platform/config/run-file.ts';
 import { isPortFree } from '../../runtime/process/free-port.ts';
-import { scrapeMetricsText, sumMetric } from '../../runtime/terminal/read-metrics.ts';
+import { startProcess, type RunningProcess } from '../../runtime/process/running-process.ts';
+import { withoutTelltaleSettings } from '../../runtime/settings/environment.ts';
+import { withRedis } from '../../testbed/stack/clients.ts';
+import { waitForSignInLink } from '../../testbed/stack/local-run.ts';
 import { assertNoStack } from '../support/assert-nothing-unusual.ts';
+import { runTelltale } from '../support/command-line.ts';
+import { readTransitions } from '../support/detecting.ts';
+import { assertFinds, diagnose } from '../support/doctor.ts';
+import { endWithTests } from '../support/end-with-tests.ts';
 import { eventually } from '../support/eventually.ts';
 import { findPlatformPorts, PLATFORM_PORTS } from '../support/platform-ports.ts';
-import { startProgram, type ServiceSettings } from '../support/process.ts';
+import { NO_DISK_CHECK, startProgram, type ServiceSettings } from '../support/process.ts';
+import { untilAcknowledged, untilAssociated } from '../support/worker-progress.ts';
 
 /** The combined rate of the demo's 50 accelerometers. */
 const READINGS_PER_S = 50 * 30;
-/** Devices learn for ten seconds what is quiet. */
-const QUAKE_AFTER_S = 11;
-const READY_DEADLINE_MS = 120_000;
+const DEADLINE_MS = 120_000;
+/** As Notepad saves it. */
+const SETTINGS_FILE = '\uFEFFTELLTALE_WORKER_KEEP_POSITIONS_DAYS=7\r\nTELLTALE_WORKER_KEEP_READINGS_DAYS=9\r\n';
 const summarySchema = z.strictObject({
   accepted: z.int(),
   stored: z.int(),
@@ -32,19 +40,35 @@ const summarySchema = z.strictObject({
   console_ready_s: z.number(),
 });
 
-/** As somebody in the console who does not wait for the next one. */
-async function shakeNow(folder: string): Promise<void> {
-  const redis = new Redis((await loadLocalRuntimeInfo(folder))?.redis_url ?? '');
-  await redis.publish(redisChannels.demo, START_DEMO_QUAKE_COMMAND);
-  redis.disconnect();
-}
+const folder = await mkdtemp(join(tmpdir(), 'telltale-start-'));
+const settingsPath = join(folder, 'settings.env');
+const ports = await findPlatformPorts();
+const secondTerminal = { TELLTALE_DEV_DIR: folder };
+const firstTerminal = {
+  ...secondTerminal,
+  ...ports,
+  TELLTALE_WORKER_KEEP_READINGS_DAYS: '2',
+  TELLTALE_API_PUBLIC_URL: 'https://telltale.test',
+};
+let npm: RunningProcess;
+let link: string;
+let readyMessage: string;
+let run: LocalRuntimeInfo;
 
-async function untilMetric(adminPort: string | undefined, name: string, least: number): Promise<void> {
-  await eventually(async () => {
-    const value = sumMetric(await scrapeMetricsText(Number(adminPort), undefined, name), name);
-    assert.ok(value >= least, `${name} is ${value}`);
-  }, READY_DEADLINE_MS);
-}
+before(async () => {
+  await writeFile(settingsPath, SETTINGS_FILE);
+  const args = ['start', '--silent', '--', '--json'];
+  const env = { ...withoutTelltaleSettings(process.env), ...NO_DISK_CHECK, ...firstTerminal };
+  npm = await startProcess({ name: 'npm start', command: 'npm', args, env });
+  endWithTests(npm);
+  link = await waitForSignInLink(npm);
+  readyMessage = npm.lastLines(Infinity).join('\n');
+  run = (await loadLocalRuntimeInfo(folder)) ?? assert.fail('no run file');
+});
+after(async () => {
+  await npm.stop(DEADLINE_MS);
+  await rm(folder, { recursive: true });
+});
 
 /** What a command says that refuses to start. */
 async function refusal(settings: ServiceSettings): Promise<string> {
@@ -55,41 +79,81 @@ async function refusal(settings: ServiceSettings): Promise<string> {
   return lines.join('\n');
 }
 
-test('one command runs the whole platform, stores what it acknowledged, raises alerts and leaves nothing behind', async () => {
-  const folder = await mkdtemp(join(tmpdir(), 'telltale-start-'));
-  try {
-    const settings: ServiceSettings = { ...(await findPlatformPorts()), TELLTALE_DEV_DIR: folder };
-    // With `--exit-after`, a run without readings or alerts fails. The test ends it as soon as it has both.
-    const args = ['--exit-after', '600', '--json'];
-    await using start = await startProgram('scripts/start.js', args, settings);
-    const { running } = start;
-    await eventually(() => assert.match(running.lastLines().join('\n'), /Telltale is ready/), READY_DEADLINE_MS);
+// This comes first, because the demo takes most of a core for as long as it sends.
+test("the demo's earthquake raises an alert, and its sensors stop on request", async () => {
+  await withRedis(run.redis_url, async (redis) => {
+    await eventually(async () => {
+      const rules = (await readTransitions(redis)).map(({ transition }) => transition.rule);
+      assert.ok(rules.includes('demo-earthquake'), 'the demo has no earthquake');
+    }, DEADLINE_MS);
+    await stopDemoFleet({ redis });
+    await eventually(async () => assert.equal(await readDemoSimulatorStatus({ redis }), undefined), DEADLINE_MS);
+    await untilAssociated(redis);
+    await untilAcknowledged(redis);
+  });
+});
 
-    const port = settings.TELLTALE_INGEST_PORT ?? '';
-    assert.match(await refusal(settings), new RegExp(`^Port ${port} \\(TELLTALE_INGEST_PORT\\) is in use`));
-    const elsewhere = { ...(await findPlatformPorts()), TELLTALE_DEV_DIR: folder };
-    assert.match(await refusal(elsewhere), new RegExp(`^Another Telltale \\(process ${running.pid}\\) uses ${folder}`));
+test('commands in a second terminal describe the running installation', async () => {
+  assert.match(link, /^https:\/\/telltale\.test\/#welcome=/);
+  assert.match(
+    (await runTelltale(['accounts', 'link'], secondTerminal)).stdout,
+    /^https:\/\/telltale\.test\/#welcome=/,
+  );
+  const { stdout: retention } = await runTelltale(['retention'], secondTerminal);
+  assert.match(retention, /^readings +2 days/m);
+  assert.match(retention, /^device_positions +7 days/m);
 
-    await untilMetric(settings.TELLTALE_INGEST_ADMIN_PORT, 'ingest_readings_total', QUAKE_AFTER_S * READINGS_PER_S);
-    await shakeNow(folder);
-    await untilMetric(settings.TELLTALE_BROADCASTER_ADMIN_PORT, 'ws_alerts_published_total', 1);
-    const { code } = await running.stop(READY_DEADLINE_MS, 'SIGINT');
-    const lines = running.lastLines(Infinity);
-    assert.equal(code, 0, lines.join('\n'));
-    assertNoStack('start', lines);
-    const summary = summarySchema.parse(JSON.parse(running.result));
-    const { accepted, stored, alerts, delivered, console: _link, console_ready_s: consoleReadyS, ...nothing } = summary;
-    assert.ok(
-      consoleReadyS > 0 && consoleReadyS * 1000 < READY_DEADLINE_MS,
-      `the console was ready after ${consoleReadyS} s`,
-    );
-    assert.deepEqual(nothing, { duplicates: 0, rejected: 0, lost: 0 });
-    assert.equal(stored, accepted);
-    assert.ok(accepted >= READINGS_PER_S, `${accepted} readings`);
-    assert.ok(alerts > 0 && delivered >= alerts, `${alerts} alerts, ${delivered} delivered`);
-    for (const name of PLATFORM_PORTS)
-      assert.ok(await isPortFree('127.0.0.1', Number(settings[name])), `${name} is in use`);
-  } finally {
-    await rm(folder, { recursive: true });
+  for (const env of [secondTerminal, firstTerminal]) {
+    const { ok, checks } = await diagnose(env);
+    assert.ok(ok, JSON.stringify(checks));
+    const found = (name: string) => checks.flatMap((each) => (each.check === name ? each.found : [])).join('\n');
+    assert.equal(found('settings'), 'the running services accepted their settings');
+    assert.match(found('health'), /^setup step: no notification channel yet/m);
+    assert.match(found('exposure'), /clients without a token get only /);
+    assert.doesNotMatch(found('exposure'), /get every alert/);
   }
+
+  await appendFile(settingsPath, 'TELLTALE_WORKER_KEEP_HOUR_DAYS=1\r\nTELLTALE_BROADCASTER_PUBLIC=true\r\n');
+  const edited = await diagnose(secondTerminal);
+  await writeFile(settingsPath, SETTINGS_FILE);
+  assertFinds(edited, 'settings', 'warning', { found: /settings\.env has changed/, fix: /restart/ });
+  assertFinds(edited, 'settings', 'problem', { found: /KEEP_HOUR_DAYS/, fix: /did you mean/ });
+  assert.doesNotMatch(JSON.stringify(edited), /get every alert/);
+});
+
+test('whoever follows the README alone has a device whose reading raises an alert, as docs/first-alert.md shows', async () => {
+  const page = await followReadme(await readFile('README.md', 'utf8'), { ...secondTerminal, ...ports }, readyMessage);
+  assert.match(page, /raised {2}Severe \(Actual\) {2}Temperature too high: .* {2}temperature 45 Cel, limit 30 Cel/);
+  assert.equal(page, await readFile('docs/first-alert.md', 'utf8'), '"npm run docs:transcript" writes it');
+});
+
+test('a second start is refused, on the same ports or in the same folder', async () => {
+  const port = ports['TELLTALE_INGEST_PORT'];
+  assert.match(await refusal(firstTerminal), new RegExp(`^Port ${port} \\(TELLTALE_INGEST_PORT\\) is in use`));
+  const elsewhere = { ...secondTerminal, ...(await findPlatformPorts()) };
+  assert.match(await refusal(elsewhere), new RegExp(`^Another Telltale \\(process ${run.pid}\\) uses ${folder}`));
+});
+
+test('one command runs the whole platform, stores what it acknowledged, raises alerts and leaves nothing behind', async () => {
+  const { code } = await npm.stop(DEADLINE_MS, 'SIGINT');
+  const lines = npm.lastLines(Infinity);
+  assert.equal(code, 0, lines.join('\n'));
+  assertNoStack('start', lines);
+  const summary = summarySchema.parse(JSON.parse(npm.result));
+  const { accepted, stored, alerts, delivered, console: _link, console_ready_s: consoleReadyS, ...nothing } = summary;
+  assert.ok(consoleReadyS > 0 && consoleReadyS * 1000 < DEADLINE_MS, `the console was ready after ${consoleReadyS} s`);
+  assert.deepEqual(nothing, { duplicates: 0, rejected: 0, lost: 0 });
+  assert.equal(stored, accepted);
+  assert.ok(accepted >= READINGS_PER_S, `${accepted} readings`);
+  assert.ok(alerts > 0 && delivered >= alerts, `${alerts} alerts, ${delivered} delivered`);
+  for (const name of PLATFORM_PORTS) assert.ok(await isPortFree('127.0.0.1', Number(ports[name])), `${name} is in use`);
+});
+
+test('after the stop, doctor accepts the settings in the file', async () => {
+  await writeFile(settingsPath, 'TELLTALE_BROADCASTER_PUBLIC=false\nTELLTALE_API_PUBLIC_URL=https://telltale.test\n');
+  const { checks } = await diagnose({ ...secondTerminal, ...ports });
+  assert.deepEqual(
+    checks.filter(({ check, level }) => check === 'settings' && level !== 'ok'),
+    [],
+  );
 });

@@ -73,7 +73,7 @@ test('the manual names no command and no option of telltale that does not exist'
 
 test('blocks of the language "sh" are on pages whose commands a test runs; all others are examples', () => {
   const pages = findPages().filter((page) => /^```sh$/m.test(readFileSync(page, 'utf8')));
-  // tests/e2e/first-alert.test.ts, tests/e2e/own-stores.test.ts
+  // tests/e2e/start.test.ts, tests/e2e/own-stores.test.ts
   assert.deepEqual(pages.sort(), ['README.md', 'docs/people.md']);
 });
 
