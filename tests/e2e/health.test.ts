@@ -23,6 +23,7 @@ import { loadNotifierConfig } from '../../services/notifier/config.ts';
 import { startNotifier } from '../../services/notifier/service.ts';
 import { ApiClient } from '../support/compat/api-client.ts';
 import { ADMIN, valueOf } from '../../testbed/registry/control.ts';
+import { realDeadlines } from '../support/deadlines.ts';
 import { assertFinds, diagnose } from '../support/doctor.ts';
 import { eventually } from '../support/eventually.ts';
 import { BROKEN, HEALTHY, type SetUp } from '../support/health/set-ups.ts';
@@ -278,6 +279,7 @@ test('side by side, the status of each set-up foretells whether its event notifi
   });
   await stage.build(BROKEN);
   await stage.route(BROKEN);
+  await stage.untilDeaths();
   const isExplained = (health: HealthResponse, { id, finding = '' }: SetUp): boolean =>
     codesOf(health, id).includes(finding);
   const isGreen = ({ rules }: HealthResponse, setUp: SetUp): boolean =>
@@ -411,7 +413,7 @@ test('without a notifier nobody is notified; a stream-only installation needs no
   await untilHealth(({ rules }) => rules.every(({ notifies }) => notifies === 'no'));
   assert.equal(isNotified(NO_NOTIFIER), false);
 
-  await openNotifier({ TELLTALE_NOTIFIER_STREAM_ONLY: 'true' });
+  await openNotifier({ TELLTALE_NOTIFIER_STREAM_ONLY: 'true' }, { ...PAUSES_MS, 'check health': 1000 });
   const health = await untilHealth(({ rules }) =>
     rules.some(({ id, notifies }) => id === 'no-route' && notifies === 'stream'),
   );
@@ -438,6 +440,7 @@ test('admins get one email for each overdue calibration', async () => {
 });
 
 test('a stopped broadcaster or ingest is named', async () => {
+  using _deadlines = realDeadlines();
   for (const link of ['broadcaster', 'ingest'] as const) {
     await platform.kill9(link);
     await untilHealth(({ findings }) =>

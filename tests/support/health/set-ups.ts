@@ -1,3 +1,4 @@
+import { sweep } from '../sweeps.ts';
 import type { Behaviour } from './staged-device.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -36,7 +37,16 @@ const inDays = (days: number): string =>
     .toLocaleDateString('en-US', { weekday: 'short', timeZone: 'UTC' })
     .toLowerCase();
 
-export const HEALTHY: readonly SetUp[] = [
+/**
+ * Six streaming accelerometers cost more than all fridges together, so the sample has one healthy network and one broken
+ * one. `unit/core/health/quorum-network` and `unit/core/health/rules` have the findings of the others.
+ */
+function choose(setUps: readonly SetUp[]): readonly SetUp[] {
+  const sample = setUps.filter(({ id, kind }) => kind === 'fridge' || id === 'town' || id === 'one-owner');
+  return sweep({ sample, whole: setUps });
+}
+
+export const HEALTHY = choose([
   { id: 'fridge', kind: 'fridge' },
   {
     id: 'kelvin',
@@ -50,11 +60,11 @@ export const HEALTHY: readonly SetUp[] = [
   { id: 'four-owners', kind: 'earthquake', registration: (index) => ({ owner: `owner-${index % 4}` }) },
   // Only differences between clocks matter.
   { id: 'same-offset', kind: 'earthquake', behaviour: () => ({ aheadS: 0.25 }) },
-];
+]);
 
 const SKEWS_S = [0, 4.5, 9, 2, 7, 12];
 
-export const BROKEN: readonly SetUp[] = [
+export const BROKEN = choose([
   { id: 'one-owner', kind: 'earthquake', finding: 'shared-votes', registration: () => ({ owner: 'council' }) },
   {
     id: 'two-sites',
@@ -125,4 +135,4 @@ export const BROKEN: readonly SetUp[] = [
     finding: 'routes-closed',
     route: { schedule: { time_zone: 'UTC', windows: [{ days: [inDays(3)], from: '08:00', to: '09:00' }] } },
   },
-];
+]);

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Pool } from 'pg';
 import { newAccountSchema } from '../../../contracts/operations/account.ts';
@@ -10,6 +11,7 @@ import { RULE_TEMPLATES } from '../../../core/detection/rules/rule-templates.ts'
 import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
+import { eventually } from '../eventually.ts';
 import type { TestPlatform } from '../platform.ts';
 import { Registry } from '../../../testbed/registry/registry.ts';
 import type { SetUp } from './set-ups.ts';
@@ -67,6 +69,12 @@ export class Stage implements AsyncDisposable {
       if (route !== null) valueOf(await addRoute(this.#stores, ADMIN, newRouteSchema.parse(fields)));
       await this.#change(setUp);
     }
+  }
+
+  /** Waits for the last message of each device that dies. Health is no proof of it, as a new device is briefly offline too. */
+  async untilDeaths(): Promise<void> {
+    const devices = [...this.#devices.values()].flat();
+    await eventually(() => assert.ok(!devices.some(({ isDying }) => isDying), 'a device has not died yet'));
   }
 
   /** The ground shakes, and from now on the fridges are warm. */

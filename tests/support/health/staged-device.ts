@@ -10,6 +10,7 @@ const SHAKING_S = 5;
 const SAMPLES_PER_BACKLOG_MESSAGE = 300;
 /** The platform learns the reporting interval from the span of a message, which a late report must not widen. */
 const SAMPLES_PER_MESSAGE = 3 / STEP_S;
+const MESSAGES_BEFORE_DEATH = 2;
 
 export interface Behaviour {
   /** How far its clock is ahead. */
@@ -39,9 +40,14 @@ export class StagedDevice {
     this.#behaviour = behaviour;
   }
 
+  /** Whether it is going to die, but has a message left. */
+  get isDying(): boolean {
+    return this.#behaviour.dies === true && this.#messages < MESSAGES_BEFORE_DEATH;
+  }
+
   /** Sends what it has measured since the last call. The first call includes the past that rules need to warm up. */
   async report(ingestPort: number): Promise<void> {
-    if (this.#behaviour.dies === true && this.#messages >= 2) return;
+    if (this.#behaviour.dies === true && !this.isDying) return;
     const { aheadS = 0 } = this.#behaviour;
     for (const records of this.#measure(Date.now() / 1000, aheadS)) {
       const request = this.signer.request({
