@@ -16,6 +16,7 @@ import { ApiClient } from '../support/compat/api-client.ts';
 import { eventually } from '../support/eventually.ts';
 import { npmStart } from '../support/npm-start.ts';
 import { findPlatformPorts } from '../support/platform-ports.ts';
+import { createTestDatabase, type TestDatabase } from '../support/postgres.ts';
 import type { ServiceSettings } from '../support/process.ts';
 
 const [DEVICE, SENSOR, USER, READING] = ['canary-fridge', 'canary-sensor', 'canary-user', '47.125937'];
@@ -25,6 +26,7 @@ const [API_PORT, GATEWAY_PORT] = ['TELLTALE_API_PORT', 'TELLTALE_DEV_GATEWAY_POR
 const START = '0-0';
 
 let folder: string;
+let database: TestDatabase;
 let settings: ServiceSettings;
 let start: Awaited<ReturnType<typeof npmStart>>;
 let admin: ApiClient;
@@ -43,7 +45,9 @@ async function telltale(args: readonly string[], more: ServiceSettings = {}): Pr
 before(async () => {
   folder = await mkdtemp(join(tmpdir(), 'telltale-sweep-'));
   settings = { ...(await findPlatformPorts()), [GATEWAY_PORT]: String(await findFreePort()), TELLTALE_DEV_DIR: folder };
-  start = await npmStart(['--no-sim', '--gateway'], settings);
+  // The routes are the same on the embedded database, which takes ten CPU seconds more.
+  database = await createTestDatabase();
+  start = await npmStart(['--no-sim', '--gateway'], { ...settings, DATABASE_URL: database.url });
   admin = await new ApiClient(urlOf(API_PORT)).signInByLink(start.link);
 
   const key = join(folder, 'device.pem');
@@ -84,6 +88,7 @@ before(async () => {
 
 after(async () => {
   await start[Symbol.asyncDispose]();
+  await database[Symbol.asyncDispose]();
   await rm(folder, { recursive: true });
 });
 

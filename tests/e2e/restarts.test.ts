@@ -24,8 +24,11 @@ import { LiveFleet } from '../support/live-fleet.ts';
 import { npmStart } from '../support/npm-start.ts';
 import { findPlatformPorts } from '../support/platform-ports.ts';
 import { startProgram } from '../support/process.ts';
+import { sweep } from '../support/sweeps.ts';
 
 const WITHIN_MS = 120_000;
+/** Each sends three messages a second. */
+const DEVICES = sweep({ sample: 4, whole: 20 });
 /** The command line of each process, by the name that people read. */
 const PARTS = {
   'the ingest service': /services\/ingest\/main/,
@@ -108,7 +111,7 @@ test('killing each process in turn loses no reading, alerts resume, and the phon
     await waitForProjection(info.redis_url, await write(new Registry(database)));
   };
   const stores = { databaseUrl: info.database_url };
-  await using fleet = await LiveFleet.open({ folder, ingestUrl: info.ingest_url, register, stores });
+  await using fleet = await LiveFleet.open({ folder, ingestUrl: info.ingest_url, register, stores }, DEVICES);
   // Each kill has a value of its own, so that its alert is a new message.
   const metrics = Object.keys(PARTS).map((_, index) => `level_${String.fromCharCode(97 + index)}`);
   await sendThroughGateway(Object.fromEntries(metrics.map((metric) => [metric, 1])));
@@ -118,7 +121,7 @@ test('killing each process in turn loses no reading, alerts resume, and the phon
 
   fleet.measure();
   for (const [index, [name, command]] of Object.entries(PARTS).entries()) {
-    await fleet.accepts(60);
+    await fleet.accepts(3 * DEVICES);
     const [pid = assert.fail(`${name} does not run`)] = findProcesses(command);
     const killedMs = performance.now();
     signalAll([pid], 'SIGKILL');

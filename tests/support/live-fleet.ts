@@ -26,7 +26,6 @@ import { seededRandom } from './seeded.ts';
 import { openExpected, type ExpectedReadings } from './stored-as-expected.ts';
 
 const SEED = 1;
-const DEVICES = 20;
 /** Packs a second of each device. */
 const RATE = 3;
 const SAMPLES = 3;
@@ -61,7 +60,7 @@ interface Stretch {
 }
 
 /**
- * Twenty devices that sign and send as those of `npm run sim` do, in the process of the test: they rest while it looks at what is
+ * Devices that sign and send as those of `npm run sim` do, in the process of the test: they rest while it looks at what is
  * stored, and go on where they were.
  */
 export class LiveFleet implements AsyncDisposable {
@@ -85,8 +84,8 @@ export class LiveFleet implements AsyncDisposable {
   }
 
   /** Registered when it returns. */
-  static async open(platform: FleetPlatform): Promise<LiveFleet> {
-    const options = { folder: join(platform.folder, 'live'), deviceCount: DEVICES, seed: SEED, scenario: 'calm' };
+  static async open(platform: FleetPlatform, deviceCount = 20): Promise<LiveFleet> {
+    const options = { folder: join(platform.folder, 'live'), deviceCount, seed: SEED, scenario: 'calm' };
     const enlisted = prepareScenarioFleet({ ...options, attack: 'none' });
     await platform.register((registry) => registry.registerDevices(toRegistrations(enlisted.devices)));
     const url = new URL(platform.ingestUrl);
