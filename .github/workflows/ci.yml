@@ -20,9 +20,8 @@ jobs:
           - { suite: check, command: npm run check }
           - { suite: quick, command: npm test }
           - { suite: full, command: 'npm run test:full' }
-          - { suite: release, command: 'npm run test:release' }
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 40
     # The checks need Debian 12's versions of PostgreSQL, clang-format and Cppcheck.
     container:
       image: node:26-bookworm
@@ -30,7 +29,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with:
-          # The upgrade tests build earlier releases from the history.
+          # Some tests read files of earlier releases from the history.
           fetch-depth: 0
           persist-credentials: false
       - name: Trust the checkout, which belongs to another user
@@ -41,26 +40,6 @@ jobs:
           path: ~/.npm
           key: npm-${{ hashFiles('package-lock.json') }}
           restore-keys: npm-
-      - name: Cache the earlier releases, the base image and Grafana's packages
-        if: matrix.suite == 'release'
-        uses: actions/cache@v6
-        with:
-          path: |
-            .cache/releases
-            .cache/image
-            .cache/grafana-scenes
-          key: builds-${{ hashFiles('package-lock.json', 'testbed/releases/*', 'scripts/test/build-image.sh', 'tests/integration/deploy/grafana-variables.test.ts') }}
-      - name: Cache the other servers
-        if: matrix.suite == 'release'
-        uses: actions/cache@v6
-        with:
-          path: /tmp/telltale-other-servers-0
-          key: servers-${{ hashFiles('scripts/test/other-installations.ts') }}
-          restore-keys: servers-
-      - uses: mamba-org/setup-micromamba@v3
-        if: matrix.suite == 'release'
-        with:
-          init-shell: none
       - run: ${{ matrix.command }}
       - name: Keep the time of each test file
         if: ${{ !cancelled() && matrix.suite != 'check' }}

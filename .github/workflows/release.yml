@@ -12,6 +12,26 @@ jobs:
   ci:
     uses: ./.github/workflows/ci.yml
 
+  release-tests:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    container:
+      image: node:26-bookworm
+      # The tests of the image, of systemd and of LAN access make namespaces and mounts, and are skipped where they cannot.
+      options: --init --privileged
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          # Some tests read files of earlier releases from the history.
+          fetch-depth: 0
+          persist-credentials: false
+      - name: Trust the checkout, which belongs to another user
+        run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          init-shell: none
+      - run: .ci/release
+
   upstream-binding:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
@@ -31,7 +51,7 @@ jobs:
         run: npm run test:release -- platform/native-server
 
   try-images:
-    needs: ci
+    needs: [ci, release-tests]
     strategy:
       matrix:
         include:

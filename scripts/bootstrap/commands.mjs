@@ -9,8 +9,7 @@ const TEST_TOOLS = [
   ...CUT_TOOLS,
   ...[postgis, mosquitto, mosquittoClients, compiler, mbedtls, chromium, prometheus, nginx],
   systemPackages.rtl433,
-  // The headless shell shows no notifications.
-  systemPackages.fullChromium,
+  systemPackages.pythonCryptography,
   // Only one test uses PgBouncer and it can do without, so do not require it of non-root users.
   ...(process.getuid?.() === 0 ? [pgbouncer] : []),
 ];
@@ -21,8 +20,12 @@ const ARDUINO_TOOLS = [systemPackages.arduino, systemPackages.unzip];
 const { curl, wget, collectd, yajl, influxdb, influxdbPython } = systemPackages;
 const SENDER_TOOLS = [curl, wget, collectd, yajl, influxdb, influxdbPython];
 const { firefox, webkit, xvfb } = systemPackages;
-/** Their test is skipped without them, so do not require them of non-root users. */
-const OTHER_BROWSERS = process.getuid?.() === 0 ? [firefox, webkit, xvfb] : [];
+const OTHER_BROWSERS = [
+  // The headless shell shows no notifications.
+  systemPackages.fullChromium,
+  // Their test is skipped without them, so do not require them of non-root users.
+  ...(process.getuid?.() === 0 ? [firefox, webkit, xvfb] : []),
+];
 const rollsBack = process.argv.some((arg) => /^--to(=|$)/.test(arg));
 
 /**
@@ -55,7 +58,6 @@ export const COMMANDS = {
   mutation: { built: false, script: 'measure/mutation/mutation.ts', packages: [] },
   test: { built: true, modulesOnly: true, script: 'scripts/test.js', packages: [redis] },
   'test:full': { built: true, modulesOnly: true, script: 'scripts/test-full.js', packages: [redis] },
-  'test:gate': { built: true, modulesOnly: true, script: 'scripts/test-gate.js', packages: [redis] },
   'test:release': { built: true, modulesOnly: true, script: 'scripts/test-release.js', packages: [redis] },
   // The test runner calls one of these, once it knows which files were selected.
   'prepare-quick-tests': { built: true, packages: [chromium] },

@@ -83,6 +83,11 @@ export const systemPackages = {
     debian: 'python3-influxdb',
     isPresent: () => existsSync('/usr/lib/python3/dist-packages/influxdb'),
   },
+  pythonCryptography: {
+    title: 'Python with the package cryptography',
+    debian: 'python3-cryptography',
+    isPresent: () => existsSync('/usr/lib/python3/dist-packages/cryptography'),
+  },
   nginx: { title: 'nginx', debian: 'nginx', isPresent: () => hasProgram('nginx') },
   buildah: { title: 'Buildah', debian: 'buildah', isPresent: () => hasProgram('buildah') },
   mmdebstrap: { title: 'mmdebstrap', debian: 'mmdebstrap', isPresent: () => hasProgram('mmdebstrap') },

@@ -12,23 +12,29 @@ function describeStarts(starts: TestFileTiming['starts']): string {
     .join(', ');
 }
 
-/** Formats the slowest files, and the totals of each group. */
-export function formatClosingTables(timings: readonly TestFileTiming[]): string {
+const NAME_WIDTH = 62;
+
+function formatRow(name: string, files: readonly TestFileTiming[], note: string): string {
+  const sums = (['tookMs', 'ownCpuMs', 'startedCpuMs'] as const).map((column) =>
+    seconds(files.reduce((sum, timing) => sum + timing[column], 0)).padStart(6),
+  );
+  return `  ${name.padEnd(NAME_WIDTH)} ${sums.join(' ')}  ${note}`.trimEnd();
+}
+
+export function formatSlowestFiles(timings: readonly TestFileTiming[]): string {
   const slowest = timings.toSorted((a, b) => b.tookMs - a.tookMs).slice(0, SLOWEST_SHOWN);
-  const width = Math.max(...slowest.map(({ file }) => file.length));
-  const row = (name: string, files: readonly TestFileTiming[], note: string): string => {
-    const sums = (['tookMs', 'ownCpuMs', 'startedCpuMs'] as const).map((column) =>
-      seconds(files.reduce((sum, timing) => sum + timing[column], 0)).padStart(6),
-    );
-    return `  ${name.padEnd(width)} ${sums.join(' ')}  ${note}`.trimEnd();
-  };
-  const total = (name: string, files: readonly TestFileTiming[]): string[] =>
-    files.length === 0 ? [] : [row(name, files, `${files.length} ${files.length === 1 ? 'file' : 'files'}`)];
-  const filesOf = (name: string) => timings.filter(({ file }) => groupOf(file).name === name);
   return [
     'Slowest files, in seconds: wall time, test CPU, child CPU, and any waits for startup',
-    ...slowest.map((timing) => row(timing.file, [timing], describeStarts(timing.starts))),
-    'Totals by group. Files run concurrently, and the CPU time of the shared PostgreSQL is not counted.',
+    ...slowest.map((timing) => formatRow(timing.file, [timing], describeStarts(timing.starts))),
+  ].join('\n');
+}
+
+export function formatGroupTimes(timings: readonly TestFileTiming[]): string {
+  const total = (name: string, files: readonly TestFileTiming[]): string[] =>
+    files.length === 0 ? [] : [formatRow(name, files, `${files.length} ${files.length === 1 ? 'file' : 'files'}`)];
+  const filesOf = (name: string) => timings.filter(({ file }) => groupOf(file).name === name);
+  return [
+    'Groups, in seconds: wall time, test CPU, child CPU. Files run concurrently, and the shared PostgreSQL is not counted.',
     ...TEST_GROUPS.flatMap(({ name }) => total(name, filesOf(name))),
     ...total('all', timings),
   ].join('\n');

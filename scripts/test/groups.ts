@@ -1,4 +1,4 @@
-/** `npm test` runs the quick suite, `npm run test:full` the full one, and `npm run test:release` the release suite. */
+/** `.ci/run` has the quick suite (`npm test`) and the full one (`npm run test:full`). Only `.ci/release` has the release suite. */
 export type Suite = 'quick' | 'full' | 'release';
 
 /** What a file starts: whole platforms, a browser, single servers, or nothing. */
@@ -10,169 +10,181 @@ export interface TestGroup {
   readonly load: Load;
   /** Matches paths below tests/. A file belongs to the first group that matches. */
   readonly paths: RegExp;
-  /** The gate runs the group only if one of these paths has changed. Without this, it always runs the group. */
+  /**
+   * `.ci/release` runs every group that has these paths, and with `--changed` only if one of them has changed. So a group of
+   * the full suite that has them runs a second time there, with its whole sweeps.
+   */
   readonly watches?: RegExp;
-  /** If set, the runner builds the previous release from Git before it starts the group's tests. */
-  readonly runsEarlierReleases?: boolean;
+  /** Set where the tests run with the product's own deadlines, because a starved platform shows faults of its own. */
+  readonly hasRealDeadlines?: true;
 }
 
+type GroupOfSuite = Omit<TestGroup, 'suite'>;
+type ReleaseGroup = GroupOfSuite & { readonly watches: RegExp };
+
 const GATEWAY = /^(services|runtime)\/gateway\//;
+const PYTHON = /\.py$|^(tests\/\w+\/)?(clients\/)?python\//;
 
-const INTEGRATION: TestGroup = { name: 'integration', suite: 'full', load: 'servers', paths: /^/ };
+const QUICK: readonly GroupOfSuite[] = [
+  { name: 'main path', load: 'platform', paths: /^main-path\// },
+  { name: 'unit', load: 'none', paths: /^unit\// },
+];
 
-/** Groups of the same load start in this order. */
-export const TEST_GROUPS: readonly TestGroup[] = [
-  { name: 'main path', suite: 'quick', load: 'platform', paths: /^main-path\// },
-  { name: 'unit', suite: 'quick', load: 'none', paths: /^unit\// },
+const OTHER_SOFTWARE: readonly ReleaseGroup[] = [
+  { name: 'other servers', load: 'platform', paths: /^e2e\/other-servers\./, watches: /^sql\/|\.lua$/ },
   {
-    name: 'older releases',
-    suite: 'release',
-    load: 'platform',
-    paths: /^e2e\/upgrade-from-older\./,
-    runsEarlierReleases: true,
-    watches: /^(sql|contracts\/(redis|operations)|platform\/(postgres|redis)|tests\/support\/compat)\/|\.lua$/,
-  },
-  { name: 'upgrades', suite: 'release', load: 'platform', paths: /^e2e\/upgrade/, runsEarlierReleases: true },
-  { name: 'package', suite: 'release', load: 'platform', paths: /^e2e\/installed\./ },
-  {
-    name: 'rollbacks',
-    suite: 'release',
+    name: 'other stores',
     load: 'servers',
-    paths: /^integration\/backup\/previous-release\./,
-    runsEarlierReleases: true,
+    paths: /^integration\/(archive(-minio)?|cluster|worker\/pooler)\./,
+    watches: /^(sql|control\/system\/archive|platform\/(archive|postgres|redis))\/|\.lua$/,
   },
+  { name: 'ObsPy', load: 'platform', paths: /^e2e\/obspy\./, watches: /fdsn|seismic-|seedlink/ },
   {
-    name: 'installation',
-    suite: 'release',
+    name: 'senders',
     load: 'platform',
-    paths: /^e2e\/(backup(-embedded)?|demo-to-production|leave-demo|move|recovery|screenshots|start-small)\./,
-    watches: /^(runtime|cli\/system\/(backup|demo)|control\/system\/demo|generate\/screenshots)\//,
-  },
-  {
-    name: 'image',
-    suite: 'release',
-    load: 'platform',
-    paths: /^integration\/image\//,
-    watches: /^(deploy\/docker\/|scripts\/image\/|docker-compose|\.dockerignore|package-lock)/,
-  },
-  {
-    name: 'other servers',
-    suite: 'release',
-    load: 'platform',
-    paths: /^e2e\/other-servers\./,
-    watches: /^sql\/|\.lua$/,
-  },
-  {
-    name: 'systemd',
-    suite: 'release',
-    load: 'platform',
-    paths: /^e2e\/systemd\./,
-    watches: /^(deploy\/systemd\/|docs\/install)/,
-  },
-  {
-    name: 'LAN access',
-    suite: 'release',
-    load: 'platform',
-    paths: /^e2e\/lan-access\./,
-    watches: /network-access|lan-(access|journey)|^(runtime\/restarts|scripts\/start|console\/pages\/setup)/,
-  },
-  { name: 'ObsPy', suite: 'release', load: 'platform', paths: /^e2e\/obspy\./, watches: /fdsn|seismic-|seedlink/ },
-  { name: 'plain senders', suite: 'release', load: 'platform', paths: /^e2e\/plain-senders\./, watches: GATEWAY },
-  {
-    name: 'real senders',
-    suite: 'release',
-    load: 'platform',
-    paths: /^e2e\/real-senders\./,
+    paths: /^e2e\/(plain|real)-senders\./,
     watches: /^((services|runtime)\/gateway\/|docs\/sensor-formats)/,
   },
-  { name: 'InfluxDB', suite: 'release', load: 'servers', paths: /^integration\/gateway\/influxdb\./, watches: GATEWAY },
+  { name: 'InfluxDB', load: 'servers', paths: /^integration\/gateway\/influxdb\./, watches: GATEWAY },
   {
     name: 'ntfy',
-    suite: 'release',
     load: 'servers',
     paths: /^integration\/notifier\/channels\/(ntfy|distant-phone|replies)[.-]/,
     watches: /^services\/notifier\//,
   },
   {
     name: 'uWebSockets.js',
-    suite: 'release',
     load: 'servers',
     paths: /^integration\/platform\/native-server\./,
     watches: /^(platform\/http|services\/(ingest|broadcaster))\//,
   },
   {
     name: 'other browsers',
-    suite: 'release',
     load: 'browser',
     paths: /^integration\/console\/other-browsers\./,
     watches: /^console\/resident\//,
   },
   {
-    name: 'packaging',
-    suite: 'release',
+    name: 'C journeys and Arduino',
+    load: 'servers',
+    paths: /^(e2e\/clients\/c\/|integration\/clients\/(arduino\/|c\/packaging\.))/,
+    watches: /^(tests\/\w+\/)?clients\/(arduino|c)\/|^control\/fleet\/rollouts\//,
+  },
+  {
+    name: 'MicroPython and Python tools',
+    load: 'servers',
+    paths: /^(e2e\/clients\/python\/|integration\/clients\/python\/(micropython|tools)\.)/,
+    watches: PYTHON,
+  },
+];
+
+const DEPLOYMENTS: readonly ReleaseGroup[] = [
+  {
+    name: 'image',
+    load: 'platform',
+    paths: /^integration\/image\//,
+    watches: /^(deploy\/docker\/|scripts\/image\/|docker-compose|\.dockerignore|package-lock)/,
+  },
+  {
+    name: 'installation',
+    load: 'platform',
+    paths: /^(e2e\/(demo-to-production|leave-demo|screenshots)|integration\/backup\/memory)\./,
+    watches: /^(runtime|cli\/system\/(backup|demo)|control\/system\/demo|generate\/screenshots)\//,
+  },
+  { name: 'systemd', load: 'platform', paths: /^e2e\/systemd\./, watches: /^(deploy\/systemd\/|docs\/install)/ },
+  {
+    name: 'LAN access',
+    load: 'platform',
+    paths: /^e2e\/lan-access\./,
+    watches: /network-access|lan-(access|journey)|^(runtime\/restarts|scripts\/start|console\/pages\/setup)/,
+  },
+  {
+    name: 'dashboards',
     load: 'servers',
     paths:
-      /^integration\/(clients\/package|scripts\/(install-modules|unpack-programs)|deploy\/(grafana-variables|install|kubernetes|systemd|upstream-binding|tools-of-others|workflows))\./,
+      /^integration\/deploy\/(calibrated-values|dashboard-plans|grafana-variables|measurements-dashboard|prometheus)\./,
+    watches: /^(sql|generate\/monitoring|deploy\/(grafana|prometheus))\/|\/metrics\.ts$/,
+  },
+  {
+    name: 'deployment files',
+    load: 'servers',
+    paths: /^integration\/(deploy\/|(clients\/package|scripts\/(install-modules|unpack-programs))\.)/,
     watches: /^(deploy\/|\.ci\/|\.github\/|clients\/js\/|scripts\/(bootstrap|package)|docker-compose|package)/,
   },
+];
+
+const OWN_TOOLS = /^(measure|testbed|firmware-sim|scripts\/test)\//;
+
+const TOOLS: readonly ReleaseGroup[] = [
+  { name: 'chaos', load: 'platform', paths: /^e2e\/chaos\./, watches: /^(measure\/chaos|testbed)\// },
   {
-    name: 'other stores',
-    suite: 'release',
+    name: 'tools on servers',
     load: 'servers',
-    paths: /^integration\/(backup\/|move\/|(archive(-minio)?|cluster|worker\/pooler|platform\/frozen-locks)\.)/,
-    watches: /^(sql|cli\/system\/backup|runtime\/move|control\/system\/archive|platform\/(archive|postgres|redis))\//,
+    paths: /^integration\/((chaos|testbed|firmware-sim)\/|scripts\/reruns\.)/,
+    watches: OWN_TOOLS,
   },
   {
-    name: 'C sanitizers',
-    suite: 'release',
-    load: 'servers',
-    paths: /^\w+\/clients\/(arduino|c)\//,
-    watches: /^(tests\/\w+\/)?clients\/(arduino|c)\//,
+    name: 'tools without servers',
+    load: 'none',
+    paths: /^simulation\/((scripts|firmware-sim)\/|fuzz\/fuzz\.)/,
+    watches: /^(measure|testbed|firmware-sim|core\/detection)\//,
   },
+];
+
+const REPLAYS: readonly ReleaseGroup[] = [
   {
-    name: 'Python',
-    suite: 'release',
-    load: 'servers',
-    paths: /^\w+\/clients\/python\//,
-    watches: /\.py$|^clients\/python\//,
-  },
-  {
-    name: 'main journeys',
-    suite: 'full',
+    name: 'earthquake replays',
     load: 'platform',
-    paths: /^e2e\/(cold-store|data-plane|kill|late-data|restarts|start|stop|town)\./,
-  },
-  {
-    name: 'earthquake journeys',
-    suite: 'full',
-    load: 'platform',
-    paths: /^e2e\/(distant-warning|public-stations|resident)\./,
+    paths: /^e2e\/resident\./,
     watches: /^(?!docs|tests).*(earthquake|quorum|seism|resident|place-warning|associat|seedlink|fdsn)/,
   },
-  { name: 'gateway journeys', suite: 'full', load: 'platform', paths: /^e2e\/gateway\./, watches: GATEWAY },
-  { name: 'health journeys', suite: 'full', load: 'platform', paths: /^e2e\/health\./, watches: /\/(health|probe)\// },
+];
+
+const FULL: readonly GroupOfSuite[] = [
   {
-    name: 'broken connections',
-    suite: 'full',
+    name: 'lost or doubled data',
     load: 'platform',
-    paths: /^e2e\/broken-connections\./,
-    watches: /^(runtime\/database|services\/(broadcaster|gateway\/inputs))\/|\/(http|alert-sockets)\//,
+    paths: /^e2e\/(data-plane|full-disk|kill|power-cut|recovery|restarts|start-small|stop)\./,
   },
-  { name: 'console journeys', suite: 'full', load: 'platform', paths: /^e2e\/manage\./, watches: /^console\// },
-  {
-    name: 'other journeys',
-    suite: 'full',
-    load: 'platform',
-    paths: /^e2e\//,
-    watches: /^(runtime\/|measure\/chaos\/|README|docs\/first-alert)|\/metrics\.ts$/,
-  },
+  { name: 'package, backup and move', load: 'platform', paths: /^e2e\/(installed|backup(-embedded)?|move)\./ },
+  { name: 'journeys', load: 'platform', paths: /^e2e\// },
   {
     name: 'browser',
-    suite: 'full',
     load: 'browser',
     paths: /^integration\/(console\/|(api\/other-pages|authorization\/console|clients\/network-loss)\.)/,
+    watches: /^(console|testbed\/browser)\//,
   },
-  { name: 'simulation', suite: 'full', load: 'none', paths: /^simulation\// },
+  { name: 'backup commands', load: 'servers', paths: /^integration\/(backup|move)\// },
+  { name: 'stored data', load: 'servers', paths: /^integration\/stored-data\// },
+  { name: 'authorisation', load: 'servers', paths: /^integration\/authorization\// },
+  {
+    name: 'API documents',
+    load: 'servers',
+    paths: /^integration\/api\/(document|earthquake-exports)\./,
+    watches: /^(contracts|services)\/api\//,
+  },
+  { name: 'C client', load: 'servers', paths: /^integration\/clients\/c\// },
+  { name: 'Python client', load: 'servers', paths: /^integration\/clients\/python\//, watches: PYTHON },
+  {
+    name: 'simulation',
+    load: 'none',
+    paths: /^simulation\//,
+    watches: /^(core|services\/(gateway|notifier|worker))\//,
+  },
+];
+
+const INTEGRATION: TestGroup = { name: 'integration', suite: 'full', load: 'servers', paths: /^/ };
+
+/** Groups of the same load start in this order, so those with long files come early. */
+export const TEST_GROUPS: readonly TestGroup[] = [
+  ...QUICK.map((group): TestGroup => ({ ...group, suite: 'quick' })),
+  ...[...DEPLOYMENTS, ...OTHER_SOFTWARE].map((group): TestGroup => ({
+    ...group,
+    suite: 'release',
+    hasRealDeadlines: true,
+  })),
+  ...[...REPLAYS, ...TOOLS].map((group): TestGroup => ({ ...group, suite: 'release' })),
+  ...FULL.map((group): TestGroup => ({ ...group, suite: 'full' })),
   INTEGRATION,
 ];
 

@@ -2,16 +2,17 @@ import { parseArgs } from 'node:util';
 import { CommandFailure } from '../../runtime/process/failure.ts';
 
 export const USAGE = `Usage: npm test [-- <word>... <option>...]
-test:full and test:release take the same arguments, and test:gate the same options. tests/README.md says which command runs what.
+test:full and test:release take the same arguments. tests/README.md says which command runs what.
 
   <word>                         run the files with this word in their path, and list their tests
   --verbose                      list every test
   --timings                      list the slowest files. .cache/test-timings.jsonl keeps every file's time
   --shuffle[=<seed>]             run the files in random order
-  --since=<commit>               for the gate: what counts as changed; by default, what origin/main lacks
+  --changed                      for .ci/release: run only the groups whose paths have changed
+  --since=<commit>               what counts as changed; by default, what origin/main lacks
   --test-name-pattern=<pattern>  run only the tests whose names match; Node's other options work too`;
 
-const OWN = ['help', 'h', 'shuffle', 'since', 'timings', 'verbose'];
+const OWN = ['changed', 'help', 'h', 'shuffle', 'since', 'timings', 'verbose'];
 const WITH_VALUE = {
   since: { type: 'string' },
   'test-name-pattern': { type: 'string' },
@@ -23,7 +24,7 @@ const isNodeOption = (name: string): boolean =>
 
 export function parseTestArguments(args: readonly string[]) {
   const parsed = parseArgs({ args: [...args], options: WITH_VALUE, strict: false, tokens: true });
-  const { help, h, shuffle, since, timings, verbose } = parsed.values;
+  const { changed, help, h, shuffle, since, timings, verbose } = parsed.values;
   const nodeOptions = parsed.tokens.flatMap((token) => {
     if (token.kind !== 'option' || OWN.includes(token.name)) return [];
     if (!isNodeOption(token.name)) throw new CommandFailure(`Unknown option ${token.rawName}.\n\n${USAGE}`);
@@ -35,6 +36,7 @@ export function parseTestArguments(args: readonly string[]) {
     /** Empty for a random seed. */
     seed: typeof shuffle === 'boolean' ? '' : shuffle,
     since: typeof since === 'boolean' ? '' : since,
+    onlyChanged: (changed ?? since) !== undefined,
     wantsHelp: (help ?? h) !== undefined,
     listsTests: parsed.positionals.length > 0 || verbose !== undefined,
     listsTimings: timings !== undefined,

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { runInForeground } from '../../runtime/process/run-attached.ts';
 import { openScratchFolder } from '../../testbed/stack/scratch-folder.ts';
-import { formatClosingTables } from './closing-tables.ts';
+import { formatGroupTimes, formatSlowestFiles } from './closing-tables.ts';
 import { failuresPath, processFailurePath, readFailures, type Failure } from './failures.ts';
 import { keepTestFileTimings, readTestFileTimings } from './file-timing.ts';
 import type { TestArguments } from './parse-arguments.ts';
@@ -98,7 +98,8 @@ async function attempt(files: readonly string[], { options, settings, stop }: Te
   const code = await runInForeground(process.execPath, args, { ...process.env, ...settings, ...own }, stop);
 
   const timings = readTestFileTimings(folder);
-  if (options.listsTimings) console.log(formatClosingTables(timings));
+  if (options.listsTimings) console.log(formatSlowestFiles(timings));
+  if (options.listsTimings || (options.words.length === 0 && files.length > 1)) console.log(formatGroupTimes(timings));
   const isPartial = stop.aborted || options.nodeOptions.some((option) => FILTER_OPTION.test(option));
   if (!isPartial) keepTestFileTimings(timings);
   const unfinished = isPartial ? [] : files.filter((file) => !timings.some((timing) => timing.file === file));

@@ -4,8 +4,6 @@ import { createShutdownSignal } from '../../platform/lifecycle/shutdown-signal.t
 import { CommandFailure } from '../../runtime/process/failure.ts';
 import { startOrphanProcessGuard } from '../../runtime/process/guard.ts';
 import { runInForeground } from '../../runtime/process/run-attached.ts';
-import { buildRelease, findCommit } from '../../testbed/releases/build-release.ts';
-import { PREVIOUS_RELEASE } from '../../testbed/releases/releases.ts';
 import { startPostgresServer } from '../../testbed/stack/postgres-server.ts';
 import { openScratchFolder } from '../../testbed/stack/scratch-folder.ts';
 import { buildImage } from './build-image.ts';
@@ -15,7 +13,7 @@ import { groupOf, type Suite } from './groups.ts';
 import { installOtherServers } from './other-installations.ts';
 import { parseTestArguments, USAGE, type TestArguments } from './parse-arguments.ts';
 import { runWithReruns } from './run-processes.ts';
-import { selectGateFiles, selectTestFiles, shuffleTestFiles } from './select-files.ts';
+import { selectChangedFiles, selectTestFiles, shuffleTestFiles } from './select-files.ts';
 import { createTemplateDatabase } from './template-database.ts';
 
 /**
@@ -29,22 +27,23 @@ const POSTGRES_SETTINGS = { autovacuum: 'off', shared_preload_libraries: 'postgi
  *
  * @returns the exit code
  */
-export async function runSuite(suite: Suite | 'gate', args: readonly string[]): Promise<number> {
+export async function runSuite(suite: Suite, args: readonly string[]): Promise<number> {
   const given = parseTestArguments(args);
   if (given.wantsHelp) {
     console.log(USAGE);
     return 0;
   }
-  const selected = suite === 'gate' ? selectGate(given) : selectTestFiles(suite, given.words);
-  const files = orderFiles(selected, given.seed);
+  const files = orderFiles(selectFiles(suite, given), given.seed);
+  if (files.length === 0) return 0;
   const options = { ...given, listsTimings: given.listsTimings || (suite !== 'quick' && given.words.length === 0) };
   const stop = createShutdownSignal();
   const suites = new Set(files.map(groupOf).flatMap((group) => (group.load === 'none' ? [] : [group.suite])));
   const needs = (['release', 'full', 'quick'] as const).find((each) => suites.has(each));
   // Only release tests reach a registry, and loading extra certificates takes up to a quarter of each program's start.
   const offline = needs === 'release' ? {} : { NODE_EXTRA_CA_CERTS: undefined };
+  const sweeps = suite === 'release' ? { TELLTALE_TEST_SWEEPS: 'whole' } : {};
   const run = (settings: NodeJS.ProcessEnv) =>
-    runWithReruns(files, { options, settings: { ...offline, ...settings }, stop });
+    runWithReruns(files, { options, settings: { ...offline, ...sweeps, ...settings }, stop });
   if (needs === undefined) return await run({});
 
   const prepare = ['scripts/bootstrap.mjs', `prepare-${needs}-tests`];
@@ -54,7 +53,6 @@ export async function runSuite(suite: Suite | 'gate', args: readonly string[]): 
   if (needs === 'quick') return await run({ TELLTALE_TEST_DATA: data.path });
 
   const installations = needs === 'release' ? await installOtherServers(stop) : undefined;
-  if (files.some((file) => groupOf(file).runsEarlierReleases)) await buildPreviousRelease();
   await using scratch = await openScratchFolder(tmpdir(), 'telltale-image-');
   const needsImage = files.some((file) => file.startsWith('tests/integration/image/'));
   const image = needsImage ? await buildImage(installations ?? '', scratch.path, stop) : undefined;
@@ -72,19 +70,18 @@ export async function runSuite(suite: Suite | 'gate', args: readonly string[]): 
   });
 }
 
-/** Runs before the tests, so that the release's `npm ci` happens once and does not count towards a file's timeout. */
-async function buildPreviousRelease(): Promise<void> {
-  if ((await findCommit(PREVIOUS_RELEASE)) !== undefined) await buildRelease(PREVIOUS_RELEASE);
-}
-
-function selectGate({ words, since }: TestArguments): readonly string[] {
-  if (words.length > 0) throw new CommandFailure('The gate chooses its own files. To choose them, use npm test.');
+function selectFiles(suite: Suite, { words, onlyChanged, since }: TestArguments): readonly string[] {
+  if (!onlyChanged) return selectTestFiles(suite, words);
+  if (suite !== 'release' || words.length > 0)
+    throw new CommandFailure('Only .ci/release takes --changed and --since, and then it takes no words.');
   const changed = findChangedPaths(since);
-  const files = selectGateFiles(changed?.paths);
-  const added = new Set(files.map(groupOf).flatMap(({ name, watches }) => (watches === undefined ? [] : [name])));
-  const reason =
-    changed === undefined ? 'as it has no commit to compare with' : `for the changes since ${changed.since}`;
-  console.log(`The gate runs its usual tests. Groups that it adds ${reason}: ${[...added].join(', ') || 'none'}.`);
+  if (changed === undefined) {
+    console.log('There is no commit to compare with, so every group runs.');
+    return selectTestFiles(suite, []);
+  }
+  const files = selectChangedFiles(changed.paths);
+  const groups = new Set(files.map((file) => groupOf(file).name));
+  console.log(`Groups to run for the changes since ${changed.since}: ${[...groups].join(', ') || 'none'}.`);
   return files;
 }
 

@@ -11,14 +11,17 @@ function listTestFiles(): string[] {
     .sort();
 }
 
-/** @param changed the changed paths; if they are unknown, every file is selected */
-export function selectGateFiles(changed: readonly string[] | undefined): string[] {
-  return listTestFiles().filter((file) => {
-    const { watches } = groupOf(file);
-    return (
-      watches === undefined || changed === undefined || changed.some((path) => path === file || watches.test(path))
-    );
-  });
+/** `.ci/release` also has the groups of the full suite whose sweeps it runs whole. */
+function isRunBy(suite: Suite, file: string): boolean {
+  const group = groupOf(file);
+  return suite === 'release' ? group.watches !== undefined : group.suite === suite;
+}
+
+/** Returns the files of `.ci/release` that have changed, or whose group watches a path that has. */
+export function selectChangedFiles(changed: readonly string[]): string[] {
+  return selectTestFiles('release', []).filter((file) =>
+    changed.some((path) => path === file || groupOf(file).watches?.test(path) === true),
+  );
 }
 
 /**
@@ -27,8 +30,9 @@ export function selectGateFiles(changed: readonly string[] | undefined): string[
  */
 export function selectTestFiles(suite: Suite, words: readonly string[]): string[] {
   const all = listTestFiles();
-  if (words.length === 0) return all.filter((file) => groupOf(file).suite === suite);
-  const isOwn = (file: string): boolean => (groupOf(file).suite === 'release') === (suite === 'release');
+  if (words.length === 0) return all.filter((file) => isRunBy(suite, file));
+  const isOwn = (file: string): boolean =>
+    suite === 'release' ? isRunBy(suite, file) : groupOf(file).suite !== 'release';
   const selected = new Set(
     words.flatMap((word) => {
       const matches = all.filter((file) => file.includes(word));

@@ -6,13 +6,10 @@ const { reply, projection } = DEADLINE_FACTOR_VARIABLES;
 const FACTOR = process.env[reply] ?? '10';
 const REAL = { [reply]: '1', [projection]: '1' };
 
-/**
- * Stretches the deadlines wherever tests wait for servers. The release tests that the gate does not always run keep the
- * real ones, because a starved platform shows faults of its own.
- */
-export function setDeadlinesFor({ suite, load, watches }: TestGroup): void {
+/** Stretches the deadlines wherever tests wait for servers, unless their group asks for the real ones. */
+export function setDeadlinesFor({ load, hasRealDeadlines }: TestGroup): void {
   useRealDeadlines();
-  if (load === 'none' || (suite === 'release' && watches !== undefined)) return;
+  if (load === 'none' || hasRealDeadlines === true) return;
   process.env[reply] = FACTOR;
   if (load === 'platform') process.env[projection] = FACTOR;
 }

@@ -17,7 +17,7 @@ test(
         shellcheck ?? '',
         ...['ci', 'firmware', 'release'].map((name) => `.github/workflows/${name}.yml`),
       ],
-      [shellcheck, '.ci/run', '.ci/build-release', '.ci/try-compose', 'deploy/docker/ready.sh'],
+      [shellcheck, '.ci/run', '.ci/release', '.ci/build-release', '.ci/try-compose', 'deploy/docker/ready.sh'],
     ]) {
       const { status, stdout, stderr } = spawnSync(program, args as string[], { encoding: 'utf8' });
       assert.equal(status, 0, stdout + stderr);

@@ -4,18 +4,25 @@ import { once } from 'node:events';
 import { dirname, join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { findProgram } from '../other-programs.ts';
+import { sweep } from '../sweeps.ts';
 
 const MICROPYTHON = findProgram('micropython');
 /** An ESP32 without external RAM has about 160 kB, but its objects are half as large as on this machine. */
 const MICROPYTHON_HEAP = 'heapsize=256k';
 
-export const skipWithoutPython = MICROPYTHON === undefined && 'MicroPython is not installed: see tests/README.md';
+export type Python = 'CPython' | 'MicroPython';
 
-export const PYTHONS = ['CPython', 'MicroPython'] as const;
-export type Python = (typeof PYTHONS)[number];
+export const PYTHONS = sweep<readonly Python[]>({ sample: ['CPython'], whole: ['CPython', 'MicroPython'] });
+
+/** Why the tests of this Python are skipped, or false if they run. */
+export const lacks = (python: Python): string | false =>
+  python === 'MicroPython' && MICROPYTHON === undefined && 'MicroPython is not installed: see tests/README.md';
 
 /** A program of the installation that has MicroPython. */
 export const pythonTool = (name: string): string => join(dirname(MICROPYTHON ?? ''), name);
+
+/** CI uses Debian's Python. The release tests use the newer one that is installed with MicroPython. */
+const CPYTHON = MICROPYTHON === undefined ? '/usr/bin/python3' : pythonTool('python');
 
 interface Answer {
   readonly result: unknown;
@@ -39,7 +46,7 @@ export function startInterpreter(python: Python, cwd: string, env: NodeJS.Proces
   const driver = [resolve('tests/support/python/driver.py'), resolve('clients/python')];
   const child =
     python === 'CPython'
-      ? spawn(pythonTool('python'), ['-u', '-B', '-W', 'error', ...driver], { cwd, env })
+      ? spawn(CPYTHON, ['-u', '-B', '-W', 'error', ...driver], { cwd, env })
       : spawn(pythonTool('micropython'), ['-X', MICROPYTHON_HEAP, ...driver], { cwd, env });
   const closed = once(child, 'close');
   let errors = '';

@@ -6,11 +6,16 @@ import { SOURCES } from '../../../scripts/bootstrap/sources.mjs';
 import { groupOf, TEST_GROUPS } from '../../../scripts/test/groups.ts';
 import { parseTestArguments } from '../../../scripts/test/parse-arguments.ts';
 import { planTestProcesses } from '../../../scripts/test/plan-processes.ts';
-import { selectGateFiles, selectTestFiles } from '../../../scripts/test/select-files.ts';
+import { selectChangedFiles, selectTestFiles } from '../../../scripts/test/select-files.ts';
 
-interface Workflow {
-  jobs: { ci: { strategy: { matrix: { include: { command: string }[] } } } };
+interface Job {
+  needs?: string | string[];
+  steps?: { run?: string }[];
+  strategy?: { matrix: { include: { command: string }[] } };
 }
+
+const readJobs = (workflow: string) =>
+  (parse(readFileSync(`.github/workflows/${workflow}.yml`, 'utf8')) as { jobs: Record<string, Job> }).jobs;
 
 const [quick, full, release] = [
   selectTestFiles('quick', []),
@@ -18,53 +23,63 @@ const [quick, full, release] = [
   selectTestFiles('release', []),
 ];
 
-test('CI runs each test file once, and the quick suite is two folders', () => {
+test('CI and the release command together run every test file, and the quick suite is two folders', () => {
   const all = readdirSync('tests', { recursive: true, encoding: 'utf8' })
     .filter((path) => path.endsWith('.test.ts'))
     .map((path) => `tests/${path}`)
     .sort();
-  assert.deepEqual([...quick, ...full, ...release].sort(), all);
+  assert.deepEqual([...new Set([...quick, ...full, ...release])].sort(), all);
   assert.deepEqual(
     quick,
     all.filter((file) => /^tests\/(unit|main-path)\//.test(file)),
   );
-  assert.deepEqual(readFileSync('.ci/run', 'utf8').match(/^npm (run )?test.*/gm), [
-    'npm test',
-    'npm run test:full',
-    'npm run test:release',
-  ]);
+  assert.deepEqual(readFileSync('.ci/run', 'utf8').match(/^npm (run )?test.*/gm), ['npm test', 'npm run test:full']);
 });
 
-test('the GitHub workflow runs the commands of .ci/run', () => {
-  const workflow = parse(readFileSync('.github/workflows/ci.yml', 'utf8')) as Workflow;
+test('the GitHub workflows run the commands of .ci/run, and publish nothing before all of .ci/release has passed', () => {
   assert.deepEqual(
-    workflow.jobs.ci.strategy.matrix.include.map(({ command }) => command),
+    readJobs('ci')['ci']?.strategy?.matrix.include.map(({ command }) => command),
     readFileSync('.ci/run', 'utf8').match(/^npm .*/gm),
   );
-});
-
-test('the gate always has the upgrade and rollback tests, and every test that starts no platform in the product suites', () => {
-  const gate = selectGateFiles([]);
-  const upgrades = release.filter((file) => /e2e\/upgrade(?!-from-older)|previous-release/.test(file));
-  const missing = [...quick, ...full, ...upgrades].filter((file) => !gate.includes(file));
-  assert.equal(upgrades.length, 5);
+  const jobs = readJobs('release');
+  const runsReleaseTests = (name: string): boolean =>
+    jobs[name]?.steps?.some(({ run }) => run === '.ci/release') === true ||
+    [jobs[name]?.needs ?? []].flat().some(runsReleaseTests);
   assert.deepEqual(
-    missing.filter((file) => !file.startsWith('tests/e2e/') || upgrades.includes(file)),
+    ['try-images', 'release', 'publish-images'].filter((name) => !runsReleaseTests(name)),
     [],
   );
 });
 
-test('the gate adds the groups whose paths have changed, a changed test, and everything if it cannot tell', () => {
-  const always = selectGateFiles([]);
-  const addedBy = (path: string) => selectGateFiles([path]).filter((file) => !always.includes(file));
-  const groupsFor = (path: string) => [...new Set(addedBy(path).map((file) => groupOf(file).name))].sort();
+test('CI has the tests of lost or doubled data, the authorisation sweeps, the old data and the installed package', () => {
+  const parts = [
+    ...['kill', 'stop', 'data-plane', 'power-cut', 'full-disk', 'restarts', 'installed'].map((name) => `e2e/${name}.`),
+    ...['e2e/anonymous-sweep.', 'integration/authorization/', 'integration/stored-data/'],
+  ];
+  for (const part of parts) {
+    const suites = new Set(selectTestFiles('full', [part]).map((file) => groupOf(file).suite));
+    assert.deepEqual(suites, new Set(['full']), part);
+  }
+});
+
+test('the release command runs the whole sweep of each test that takes a sample', () => {
+  const sampling = [...quick, ...full].filter((file) => /\/support\/sweeps\.ts';$/m.test(readFileSync(file, 'utf8')));
+  assert.notEqual(sampling.length, 0);
+  assert.deepEqual(
+    sampling.filter((file) => !release.includes(file)),
+    [],
+  );
+});
+
+test('--changed selects the groups whose paths have changed, and a changed test', () => {
+  const groupsFor = (path: string) => [...new Set(selectChangedFiles([path]).map((file) => groupOf(file).name))].sort();
   assert.deepEqual(groupsFor('control/fleet/zones/save-site.ts'), []);
-  assert.deepEqual(groupsFor('clients/python/telltale.py'), ['Python']);
-  assert.deepEqual(groupsFor('clients/arduino/library.json'), ['C sanitizers']);
-  assert.deepEqual(groupsFor('package-lock.json'), ['image', 'packaging']);
-  assert.deepEqual(groupsFor('core/seismology/intensity.ts'), ['earthquake journeys']);
-  assert.deepEqual(addedBy('tests/e2e/move.test.ts'), ['tests/e2e/move.test.ts']);
-  assert.deepEqual(selectGateFiles(undefined), [...quick, ...full, ...release].sort());
+  assert.deepEqual(groupsFor('clients/python/telltale.py'), ['MicroPython and Python tools', 'Python client']);
+  assert.deepEqual(groupsFor('clients/arduino/library.json'), ['C journeys and Arduino']);
+  assert.deepEqual(groupsFor('package-lock.json'), ['deployment files', 'image']);
+  assert.deepEqual(groupsFor('core/seismology/intensity.ts'), ['earthquake replays', 'simulation']);
+  assert.deepEqual(selectChangedFiles(['tests/e2e/obspy.test.ts']), ['tests/e2e/obspy.test.ts']);
+  assert.deepEqual(selectChangedFiles(['tests/e2e/kill.test.ts']), []);
 });
 
 test('every group has files, and the paths that it watches exist', () => {
@@ -84,7 +99,7 @@ test('every group has files, and the paths that it watches exist', () => {
 test('a word finds the files of the quick and full suites together, and release files if it matches no other', () => {
   const suitesOf = (word: string) => new Set(selectTestFiles('quick', [word]).map((file) => groupOf(file).suite));
   assert.deepEqual(suitesOf('console'), new Set(['quick', 'full']));
-  assert.deepEqual(suitesOf('e2e/upgrade'), new Set(['release']));
+  assert.deepEqual(suitesOf('e2e/obspy'), new Set(['release']));
 });
 
 test('a pattern may follow its option, and a mistyped option is refused with the usage', () => {

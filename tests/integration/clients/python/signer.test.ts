@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { createECDH, createHash, createPublicKey, verify } from 'node:crypto';
 import { test } from 'node:test';
 import { p256 } from '@noble/curves/nist.js';
-import { PYTHONS, skipWithoutPython as skip, startInterpreter } from '../../../support/python/interpreter.ts';
+import { lacks, PYTHONS, startInterpreter } from '../../../support/python/interpreter.ts';
 
 /** RFC 6979, A.2.5, with SHA-256: r and s. */
 const RFC_SECRET = 'c9afa9d845ba75166b5c215767b1d6934e50c3db36e89b127b8a622b120f6721';
@@ -26,6 +26,8 @@ const sign = (secret: string, message: string): string =>
   `telltale.binascii.hexlify(telltale._BuiltInKey(0x${secret}).sign(b"${message}")).decode()`;
 
 for (const python of PYTHONS) {
+  const skip = lacks(python);
+
   test(`${python}: the built-in signer gives the signatures of RFC 6979`, { skip }, async () => {
     await using device = startInterpreter(python, '.');
     for (const [message, signature] of Object.entries(RFC_SIGNATURES)) {
@@ -50,7 +52,7 @@ for (const python of PYTHONS) {
   });
 }
 
-test('the built-in signer takes the same steps for every scalar', { skip }, async () => {
+test('the built-in signer takes the same steps for every scalar', async () => {
   await using device = startInterpreter('CPython', '.');
   await device.run(`
 add_points = telltale._add_points

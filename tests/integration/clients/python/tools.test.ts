@@ -5,7 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { openScratchFolder } from '../../../../testbed/stack/scratch-folder.ts';
-import { pythonTool, skipWithoutPython as skip } from '../../../support/python/interpreter.ts';
+import { lacks, pythonTool } from '../../../support/python/interpreter.ts';
+
+const skip = lacks('MicroPython');
 
 function run(tool: string, args: readonly string[], cwd = '.'): string {
   const { status, stdout, stderr } = spawnSync(pythonTool(tool), args, { cwd, encoding: 'utf8' });
