@@ -69,7 +69,8 @@ test('an installation is backed up under load, destroyed and restored, and annou
     subscription,
     position: { type: 'Point', coordinates: [-99, 19] },
   });
-  const { token } = await admin.call<{ token: string }>('POST', '/sessions/alerts-token');
+  // A session's token for alerts lasts a minute, which is less than a backup and a restore take on a busy machine.
+  const token = (await telltale('token', '--ttl', '1h')).stdout.trim();
   await town.network.send('heat', [9]);
   await eventually(() => assert.equal(machine.posts.length, STATIONS));
   // A backup holds the embedded database's only session, and the earthquake is announced meanwhile.

@@ -117,6 +117,9 @@ test('a Redis that hangs is not waited for, and what it took then is a replay an
 
 test('a device is told to come back while no log has begun, and is served as soon as one has', async () => {
   const { redis } = platform.stores;
+  // After the previous outage, ingest may still be reconnecting to read the registry, which only an unseen device needs.
+  const unseen = await platform.addDevice();
+  await eventually(async () => assertAccepted(await send(platform.port, unseen.request()), 1));
   const device = await platform.addDevice();
   await redis.del(...[0, 1, 2, 3].map((shard) => redisKeys.epoch(shard)));
   const request = device.request();
