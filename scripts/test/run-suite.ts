@@ -1,5 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { createShutdownSignal } from '../../platform/lifecycle/shutdown-signal.ts';
 import { CommandFailure } from '../../runtime/process/failure.ts';
 import { startOrphanProcessGuard } from '../../runtime/process/guard.ts';
@@ -61,6 +62,8 @@ export async function runSuite(suite: Suite, args: readonly string[]): Promise<n
   const template = await createTemplateDatabase(cluster);
   if (stop.aborted) return 130;
   return await run({
+    // The tests start the same few programs hundreds of times, and compiling is a quarter of each start.
+    NODE_COMPILE_CACHE: join(data.path, 'compiled'),
     TELLTALE_TEST_DATA: data.path,
     TELLTALE_TEST_IMAGE: image,
     TELLTALE_TEST_INSTALLATIONS: installations,
