@@ -131,23 +131,37 @@ const TOOLS: readonly ReleaseGroup[] = [
   },
 ];
 
-const REPLAYS: readonly ReleaseGroup[] = [
+/** The dearest tests of one part each. CI tests the same code without a browser or a whole platform, or on its main paths. */
+const LONG_JOURNEYS: readonly ReleaseGroup[] = [
   {
     name: 'earthquake replays',
     load: 'platform',
-    paths: /^e2e\/resident\./,
+    paths: /^e2e\/(distant-warning|public-stations|resident)\./,
     watches: /^(?!docs|tests).*(earthquake|quorum|seism|resident|place-warning|associat|seedlink|fdsn)/,
+  },
+  {
+    name: 'ways to start',
+    load: 'platform',
+    paths: /^e2e\/(nightly-backups|own-stores|recovery|slow-start|start|start-without-database)\./,
+    watches:
+      /^(runtime\/|scripts\/(start|telltale)|cli\/system\/(backup|doctor)\/|README|docs\/(first-alert|get-started))/,
+  },
+  {
+    name: 'console in depth',
+    load: 'browser',
+    paths:
+      /^integration\/console\/(channel-form|device-limits|devices|excursions|fleet-setup|gateways|meters|overview|shaken-town|telling)\./,
+    watches: /^(console|contracts\/api|services\/api|testbed\/browser)\//,
   },
 ];
 
 const FULL: readonly GroupOfSuite[] = [
-  {
-    name: 'lost or doubled data',
-    load: 'platform',
-    paths: /^e2e\/(data-plane|full-disk|kill|power-cut|recovery|restarts|start-small|stop)\./,
-  },
+  { name: 'restarts', load: 'platform', paths: /^e2e\/restarts\./, watches: /^runtime\/(process|supervisor)\// },
+  { name: 'crashes', load: 'platform', paths: /^e2e\/(full-disk|kill|power-cut|start-small|stop)\./ },
   { name: 'package, backup and move', load: 'platform', paths: /^e2e\/(installed|backup(-embedded)?|move)\./ },
-  { name: 'journeys', load: 'platform', paths: /^e2e\// },
+  { name: 'shared platform', load: 'platform', paths: /^e2e\/shared-platform\./, watches: GATEWAY },
+  { name: 'health journey', load: 'platform', paths: /^e2e\/health\./, watches: /\/(health|probe)\// },
+  { name: 'other journeys', load: 'platform', paths: /^e2e\// },
   {
     name: 'browser',
     load: 'browser',
@@ -155,13 +169,19 @@ const FULL: readonly GroupOfSuite[] = [
     watches: /^(console|testbed\/browser)\//,
   },
   { name: 'backup commands', load: 'servers', paths: /^integration\/(backup|move)\// },
-  { name: 'stored data', load: 'servers', paths: /^integration\/stored-data\// },
+  {
+    name: 'stored data',
+    load: 'servers',
+    paths: /^integration\/stored-data\//,
+    watches:
+      /^(sql|contracts\/(redis|operations)|runtime\/database|cli\/system\/(backup|migrations)|tests\/fixtures\/stored)\/|^package-lock/,
+  },
   { name: 'authorisation', load: 'servers', paths: /^integration\/authorization\// },
   {
-    name: 'API documents',
+    name: 'sweeps on servers',
     load: 'servers',
-    paths: /^integration\/api\/(document|earthquake-exports)\./,
-    watches: /^(contracts|services)\/api\//,
+    paths: /^integration\/(api\/(document|earthquake-exports)|http-and-mqtt\/frozen-connection|jobs\/device-files)\./,
+    watches: /^(contracts\/api|services\/(api|ingest\/mqtt)|control\/fleet\/device-files)\//,
   },
   { name: 'C client', load: 'servers', paths: /^integration\/clients\/c\// },
   { name: 'Python client', load: 'servers', paths: /^integration\/clients\/python\//, watches: PYTHON },
@@ -183,7 +203,7 @@ export const TEST_GROUPS: readonly TestGroup[] = [
     suite: 'release',
     hasRealDeadlines: true,
   })),
-  ...[...REPLAYS, ...TOOLS].map((group): TestGroup => ({ ...group, suite: 'release' })),
+  ...[...LONG_JOURNEYS, ...TOOLS].map((group): TestGroup => ({ ...group, suite: 'release' })),
   ...FULL.map((group): TestGroup => ({ ...group, suite: 'full' })),
   INTEGRATION,
 ];

@@ -53,7 +53,7 @@ test('the GitHub workflows run the commands of .ci/run, and publish nothing befo
 
 test('CI has the tests of crashes, the authorisation sweeps, the old data and the installed package', () => {
   const parts = [
-    ...['kill', 'stop', 'data-plane', 'power-cut', 'full-disk', 'restarts', 'installed'].map((name) => `e2e/${name}.`),
+    ...['kill', 'stop', 'shared-platform', 'power-cut', 'full-disk', 'restarts', 'installed'].map((name) => `e2e/${name}.`),
     ...['e2e/anonymous-sweep.', 'integration/authorization/', 'integration/stored-data/'],
   ];
   for (const part of parts) {
