@@ -5,7 +5,7 @@ import { waitForExit } from '../../runtime/process/exit-status.ts';
 
 type Write = (text: string) => void;
 
-const FOLDERS = ['clients/arduino', 'clients/c', 'examples', 'measure', 'tests'];
+const FOLDERS = ['clients/arduino', 'clients/c', 'examples', 'measure', 'testbed', 'tests'];
 /** Output of ESP-IDF and PlatformIO. */
 const GENERATED = /(^|\/)(build|managed_components|\.pio)\//;
 

@@ -174,7 +174,7 @@ const FULL: readonly GroupOfSuite[] = [
     load: 'servers',
     paths: /^integration\/stored-data\//,
     watches:
-      /^(sql|contracts\/(redis|operations)|runtime\/database|cli\/system\/(backup|migrations)|tests\/fixtures\/stored)\/|^package-lock/,
+      /^(sql|contracts\/(redis|operations)|runtime\/database|cli\/system\/(backup|migrations)|(testbed|tests\/\w+)\/stored)\/|^package-lock/,
   },
   { name: 'authorisation', load: 'servers', paths: /^integration\/authorization\// },
   {
