@@ -80,7 +80,7 @@ for (let turn = 0; turn < turns; turn += 1) {
       database: bin === undefined ? undefined : await startDatabase(bin),
       redis: redis === undefined ? undefined : await startOtherRedis(redis),
     };
-    await using platform = await startPlatform({}, undefined, own);
+    await using platform = await startPlatform({}, own);
     await using expected = await openExpected(platform.stores.databaseUrl);
     await platform.register((registry) => registry.applyRules([shakenDeviceRule()]));
 

@@ -4,7 +4,7 @@ import { openDatabase } from '../../testbed/stack/clients.ts';
 import { openStack, settleAll } from '../../testbed/stack/stack.ts';
 import { eventually } from './eventually.ts';
 import { TestPlatform } from './platform.ts';
-import { THIS_BUILD, type ServiceSettings } from './process.ts';
+import type { ServiceSettings } from './process.ts';
 import { send, type RawRequest, type RawResponse } from '../../testbed/protocol/raw-http.ts';
 import { startRedis } from './redis.ts';
 import { Registry } from '../../testbed/registry/registry.ts';
@@ -36,7 +36,7 @@ export async function startEmbeddedPlatform({ services, settings = {}, register 
     wipe: () => assert.fail('the embedded database cannot be wiped'),
     [Symbol.asyncDispose]: () => Promise.resolve(),
   };
-  const platform = new TestPlatform(stack, ownedByStack, server, settings, THIS_BUILD);
+  const platform = new TestPlatform(stack, ownedByStack, server, settings);
   const timeouts = { connectTimeoutMs: DATABASE_WAIT_MS, statementTimeoutMs: DATABASE_WAIT_MS };
   const connections = { database: stack.parts.use(openDatabase(url, timeouts)), redis: stack.redis };
   try {

@@ -11,11 +11,10 @@ import { openDatabase } from '../../testbed/stack/clients.ts';
 import { openStack, settleAll, type Stack } from '../../testbed/stack/stack.ts';
 import { eventually } from './eventually.ts';
 import { readRequestLog } from './kept-requests.ts';
-import { createEmptyDatabase, createTestDatabase, type TestDatabase } from './postgres.ts';
+import { createTestDatabase, type TestDatabase } from './postgres.ts';
 import { startService, THIS_BUILD, type ServiceSettings, type TestService } from './process.ts';
 import { startRedis, type TestRedis } from './redis.ts';
 import { Registry } from '../../testbed/registry/registry.ts';
-import { runProgram } from './run-program.ts';
 import { assertNoSecrets } from './secrets.ts';
 import { DATA_PLANE_SERVICES } from '../../testbed/stack/data-plane.ts';
 
@@ -38,20 +37,17 @@ export class TestPlatform {
   readonly createAlertToken: () => Promise<string>;
   /** Serves the API and the console once `api` is started. */
   readonly consoleUrl: string;
-  /** The build that `start` runs by default. */
-  readonly tree: string;
   readonly keyRing: KeyRing;
   readonly #stack: Stack;
   readonly #database: TestDatabase;
   readonly #common: ServiceSettings;
   readonly #running = new Map<ServiceName, TestService>();
 
-  constructor(stack: Stack, database: TestDatabase, redis: TestRedis, common: ServiceSettings, tree: string) {
+  constructor(stack: Stack, database: TestDatabase, redis: TestRedis, common: ServiceSettings) {
     this.#stack = stack;
     this.#database = database;
     this.#common = common;
     this.redis = redis;
-    this.tree = tree;
     this.folder = stack.parts.folder;
     this.keyRing = stack.keyRing;
     this.stores = { databaseUrl: database.url, redisUrl: redis.url };
@@ -62,8 +58,11 @@ export class TestPlatform {
   }
 
   /** Starts a new instance on the service's port and waits until it is ready. An earlier instance keeps running. */
-  async start(service: ServiceName, tree = this.tree): Promise<void> {
-    this.#running.set(service, await startService(service, this.#common, tree, this.#stack.start.bind(this.#stack)));
+  async start(service: ServiceName): Promise<void> {
+    this.#running.set(
+      service,
+      await startService(service, this.#common, THIS_BUILD, this.#stack.start.bind(this.#stack)),
+    );
   }
 
   /** Sends SIGTERM, as an orchestrator does. */
@@ -144,26 +143,17 @@ export interface OwnServers {
 /**
  * Starts ingest, a worker and the broadcaster.
  * @param common settings of every service
- * @param tree the build that migrates the database and runs
  */
-export async function startPlatform(
-  common: ServiceSettings = {},
-  tree = THIS_BUILD,
-  own: OwnServers = {},
-): Promise<TestPlatform> {
-  const [database, redis] = await Promise.all([
-    own.database ?? (tree === THIS_BUILD ? createTestDatabase() : createEmptyDatabase()),
-    own.redis ?? startRedis(),
-  ]);
+export async function startPlatform(common: ServiceSettings = {}, own: OwnServers = {}): Promise<TestPlatform> {
+  const [database, redis] = await Promise.all([own.database ?? createTestDatabase(), own.redis ?? startRedis()]);
   const stack = await openStack({
     parent: tmpdir(),
     redis: { kind: 'given', url: redis.url },
     database: { kind: 'given', url: database.url },
     env: ENVIRONMENT,
   });
-  const platform = new TestPlatform(stack, database, redis, common, tree);
+  const platform = new TestPlatform(stack, database, redis, common);
   try {
-    if (tree !== THIS_BUILD) await runProgram('scripts/migrate.js', [], { DATABASE_URL: database.url }, tree);
     await settleAll(DATA_PLANE_SERVICES.map((service) => platform.start(service)));
     return platform;
   } catch (error) {

@@ -11,7 +11,7 @@ export const THIS_BUILD = 'dist';
 
 export type ServiceSettings = Settings;
 
-/** Keeps this machine's free space out of the health status. Earlier releases reject the setting. */
+/** Keeps this machine's free space out of the health status. */
 export const NO_DISK_CHECK = { TELLTALE_NOTIFIER_DISK_DIR: 'none' };
 
 export interface TestProcess extends AsyncDisposable {
@@ -46,9 +46,8 @@ export async function startProgram(
   program: string,
   args: readonly string[],
   settings: ServiceSettings,
-  tree = THIS_BUILD,
 ): Promise<TestProcess> {
-  const { options, wrap } = watchForSecrets(program, settings, tree, program.startsWith('services/'));
+  const { options, wrap } = watchForSecrets(program, settings, THIS_BUILD, program.startsWith('services/'));
   return wrap(await startChild(program, args, options));
 }
 
