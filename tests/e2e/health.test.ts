@@ -87,7 +87,7 @@ before(async () => {
   for (const server of [mail, hook, heartbeat]) await own('receiver', server).start();
   postgres = own('PostgreSQL', await startPostgres());
   const database = { url: postgres.url, wipe: () => Promise.resolve(), [Symbol.asyncDispose]: () => Promise.resolve() };
-  platform = own('platform', await startPlatform({}, undefined, { database }));
+  platform = own('platform', await startPlatform({}, { database }));
   stores = {
     database: openPostgresPool({ url: postgres.url, name: 'test', maxConnections: 2 }, log),
     redis: openRedis({ url: platform.stores.redisUrl, name: 'test', mode: 'offline-queue' }, log),

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { WebSocket } from 'ws';
-import { checkExposure } from '../../../cli/system/doctor/exposure-check.ts';
+import { checkExposure } from '../../../cli/system/doctor/run-doctor.ts';
 import { AlertClient } from '../../../clients/js/src/index.ts';
 import { publicStatusPageSchema } from '../../../contracts/api/public.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';

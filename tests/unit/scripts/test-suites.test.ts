@@ -53,7 +53,9 @@ test('the GitHub workflows run the commands of .ci/run, and publish nothing befo
 
 test('CI has the tests of crashes, the authorisation sweeps, the old data and the installed package', () => {
   const parts = [
-    ...['kill', 'stop', 'shared-platform', 'power-cut', 'full-disk', 'restarts', 'installed'].map((name) => `e2e/${name}.`),
+    ...['kill', 'stop', 'shared-platform', 'power-cut', 'full-disk', 'restarts', 'installed'].map(
+      (name) => `e2e/${name}.`,
+    ),
     ...['e2e/anonymous-sweep.', 'integration/authorization/', 'integration/stored-data/'],
   ];
   for (const part of parts) {
@@ -76,7 +78,7 @@ test('--changed selects the groups whose paths have changed, and a changed test'
   assert.deepEqual(groupsFor('control/fleet/zones/save-site.ts'), []);
   assert.deepEqual(groupsFor('clients/python/telltale.py'), ['MicroPython and Python tools', 'Python client']);
   assert.deepEqual(groupsFor('clients/arduino/library.json'), ['C journeys and Arduino']);
-  assert.deepEqual(groupsFor('package-lock.json'), ['deployment files', 'image']);
+  assert.deepEqual(groupsFor('package-lock.json'), ['deployment files', 'image', 'stored data']);
   assert.deepEqual(groupsFor('core/seismology/intensity.ts'), ['earthquake replays', 'simulation']);
   assert.deepEqual(selectChangedFiles(['tests/e2e/obspy.test.ts']), ['tests/e2e/obspy.test.ts']);
   assert.deepEqual(selectChangedFiles(['tests/e2e/kill.test.ts']), []);
