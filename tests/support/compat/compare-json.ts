@@ -3,6 +3,7 @@ import { DAY_MS } from '../../../core/time/units.ts';
 /** In a recorded value, these stand for any value of their kind. */
 const PLACEHOLDERS: Readonly<Record<string, (value: unknown) => boolean>> = {
   '<text>': (value) => typeof value === 'string' && value !== '',
+  '<number>': (value) => typeof value === 'number',
   '<time>': (value) => typeof value === 'string' && /^\d{4}-\d\d-\d\dT[\d:.]+Z$/.test(value),
 };
 
