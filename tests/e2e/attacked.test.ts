@@ -153,6 +153,7 @@ test('every query of every panel has an answer from a platform under load, and e
       assert.ok((await platform.metric('worker', 'security_events_stored_total')) > 0, 'no event'),
     );
     await eventually(async () => assert.ok((await platform.metric('ingest', 'rate_limited_total')) > 0, 'no flood'));
+    await eventually(async () => assert.ok((await platform.metric('ingest', 'ingest_blocks_total')) > 0, 'no block'));
     await eventually(() => assert.ok(siren.posts.length > 0, 'nobody is told'));
     await fleet.drain();
     await backtest();
