@@ -22,7 +22,7 @@ const NOT_RESTORED =
   /^\/(alerts|deliveries|outages|jobs)|^\/sites.*\.alerts:|^\/channels.*\.(state|fail\w+|last|recent|half_within_s)\b/;
 
 for (const release of sweep<readonly Release[]>({
-  sample: ['0.4.0', PREVIOUS_RELEASE],
+  sample: [PREVIOUS_RELEASE],
   whole: releasesSince('0.4.0'),
 })) {
   test(`the backup of ${release} is restored whole`, async () => {
