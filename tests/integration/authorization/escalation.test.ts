@@ -86,6 +86,14 @@ test("a zone's channel is never part of a wider route", async () => {
   await expect(403, north, 'POST /v1/channels/north-spare/secret', {});
 });
 
+test('a zone admin sees a route that also serves another zone, but can neither change nor delete it', async () => {
+  await expect(201, root, 'POST /v1/routes', { id: 'both', zones: ['north', 'south'], channels: ['siren'] });
+  assert.equal((await expect(200, north, 'GET /v1/routes/both'))['read_only'], true);
+  await expect(403, north, 'PATCH /v1/routes/both', { disabled: true });
+  await expect(403, north, 'DELETE /v1/routes/both');
+  await expect(204, root, 'DELETE /v1/routes/both');
+});
+
 test('cancelling an earthquake requires its origin and all its votes', async () => {
   const cancel = async (status: number, token: string, id: string) =>
     await expect(status, token, `POST /v1/alerts/${id}/cancellation`, { reason: 'A lorry.' });

@@ -95,8 +95,9 @@ test('a silence email names an offline gateway or broker and each further probe,
     { ...pack, units: ['%RH', 'Cel'] },
   ]);
   valueOf(await changeMetric({ database }, ADMIN, 'door', 'humdity', { merged_into: 'humidity' }));
+  valueOf(await changeMetric({ database }, ADMIN, 'door', 'top', { display_unit: 'degF' }));
   const offline = await found('updated', { offline_since_us: sinceUs });
-  assert.match(offline, /door: offline since.*It last reported top 4\.5 °C, humidity 82 %\./s);
+  assert.match(offline, /door: offline since.*It last reported top 40\.1 °F, humidity 82 %\./s);
 });
 
 test('an offline email quotes the last reading that is not deleted', async () => {
