@@ -17,7 +17,7 @@ import { sumMetric } from '../../../runtime/terminal/read-metrics.ts';
 import { says } from '../../../testbed/browser/console-browser.ts';
 import { Authenticator } from '../../support/authenticator.ts';
 import { archiveOf, createScratchFolder } from '../../support/backups.ts';
-import { runHere } from '../../support/command-line.ts';
+import { runHere, runTelltale } from '../../support/command-line.ts';
 import { ApiClient } from '../../support/compat/api-client.ts';
 import { press, textOf, type } from '../../support/console-browser.ts';
 import { openComposeProject, type ComposeProject } from '../../support/containers/compose-project.ts';
@@ -436,7 +436,8 @@ async function backUpEmbedded(folder: string, device: SignedDevice) {
   const { secret } = await admin.call<{ secret: string }>('POST', '/me/second-factor');
   const authenticator = new Authenticator(secret);
   await admin.call('PUT', '/me/second-factor', { code: authenticator.code() });
-  const { token } = await admin.call<{ token: string }>('POST', '/sessions/alerts-token');
+  // A session's token for alerts lasts a minute, which is less than the move takes on a busy machine.
+  const token = (await runTelltale(['token', '--ttl', '1h'], settings)).stdout.trim();
   const { api_key: apiKey } = await admin.call<{ api_key: string }>('POST', '/devices', {
     id: device.id,
     public_key: Buffer.from(device.key().publicKey).toString('base64url'),
